@@ -35,7 +35,7 @@ public final class GatewayCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         try {
-            return options.serve(interfaces.stream().map(Api::of).toList());
+            return options.serve(() -> interfaces.stream().map(Api::of).toList());
         } catch (IllegalArgumentException e) {
             throw CliException.mistake(e.getMessage(), e);
         }

@@ -1,6 +1,7 @@
 package dev.quorate.gateway;
 
 import dev.quorate.core.BftClient;
+import dev.quorate.core.InvocationException;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.ReplicaId;
@@ -18,6 +19,9 @@ public final class ScriptedClient implements BftClient {
     public final BlockingQueue<CompletableFuture<MapChanges>> watches = new LinkedBlockingQueue<>();
     private final BftClient bank = Bank.local();
     private volatile byte[] lastCall;
+
+    /** How questions for a position or a status fail; null if they do not. */
+    public volatile InvocationException outage;
 
     /** What the bank answers to the last call. */
     public byte[] rightAnswer() {
@@ -39,7 +43,7 @@ public final class ScriptedClient implements BftClient {
 
     @Override
     public CompletableFuture<MapChanges> watch(KeyRange range) {
-        return bank.watch(range);
+        return outage == null ? bank.watch(range) : CompletableFuture.failedFuture(outage);
     }
 
     @Override
@@ -51,7 +55,7 @@ public final class ScriptedClient implements BftClient {
 
     @Override
     public Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect() {
-        return Map.of();
+        return outage == null ? Map.of() : Map.of(new ReplicaId(0), CompletableFuture.failedFuture(outage));
     }
 
     @Override

@@ -1,14 +1,14 @@
 package dev.quorate.project;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.core.Limits;
 import dev.quorate.gateway.api.Api;
-import dev.quorate.gateway.api.Routes;
 import dev.quorate.gateway.http.Capacity;
 import dev.quorate.gateway.http.Guard;
 import dev.quorate.gateway.http.Server;
-import dev.quorate.gateway.json.Json;
 import dev.quorate.junit.Ports;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.LocalClient;
@@ -31,11 +31,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real gateways of the starter and the sample store, called as their guide says: by curl, and by a generated client. */
+/** Real gateways of the starter and the sample store, called as their guide says: by curl, and by generated clients. */
 @Tag("long")
 class GatewayGuideTest {
     private static final String GUIDE = Sources.read(Sources.ROOT.resolve("docs/guides/gateway.md"));
     private static final List<String> EXAMPLES = Sources.groups("(?s)```console\n(.*?)```", GUIDE);
+    private static final String GENERATOR = "org.openapitools:openapi-generator-cli:7.27.0";
     private static final String KV = "dev.quorate.sample.kv.cli.Main";
 
     private final List<Process> running = new ArrayList<>();
@@ -89,11 +90,15 @@ class GatewayGuideTest {
         Programs.assumeInstalled("npm");
         startStarter();
         String token = Sources.read(dir.resolve("data/gateway.token")).strip();
-        Routes routes =
-                new Routes(LocalClient.of(ObjectService.of(Echo.class, Echoing::new)), List.of(Api.of(Echo.class)));
+        LocalClient client = LocalClient.of(ObjectService.of(Echo.class, Echoing::new));
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.next());
         try (Server echo = new Server(
-                address, Optional.empty(), routes, new Guard(token, List.of()), Capacity.of(Limits.defaults()))) {
+                address,
+                Optional.empty(),
+                client,
+                List.of(Api.of(Echo.class)),
+                new Guard(List.of(token), List.of()),
+                Capacity.of(Limits.defaults()))) {
             Files.copy(Path.of("src/test/resources/gateway/client.ts"), dir.resolve("client.ts"));
             Files.writeString(dir.resolve("package.json"), "{\"type\": \"module\"}");
             run(
@@ -140,8 +145,7 @@ class GatewayGuideTest {
             String answer = run("curl -sS --noproxy '*' --cacert chain.pem --resolve gateway.example:" + secure
                     + ":127.0.0.1" + " -H \"Authorization: Bearer $(cat data/gateway.token)\" https://gateway.example:"
                     + secure + "/bytes/entries/proof");
-            Files.writeString(
-                    dir.resolve("proof"), Json.read(answer).get("proof").asText());
+            Files.writeString(dir.resolve("proof"), answer);
             assertThat(Programs.run(java(
                             classes,
                             KV,
@@ -149,7 +153,92 @@ class GatewayGuideTest {
                             cluster.folder().configFile().toString(),
                             "proof")))
                     .contains("color", "blue");
+            Files.writeString(dir.resolve("proof"), answer.replace("Ymx1ZQ==", "cmVk"));
+            assertThat(java(classes, KV, "check-proof", "data", "proof")
+                            .start()
+                            .errorReader()
+                            .lines())
+                    .anyMatch(line -> line.contains("differs from what its proof shows"));
         }
+    }
+
+    @Test
+    void aGeneratedPythonClientCallsTheStarter() throws Exception {
+        assumeTrue(
+                shell("python3 -c 'import dateutil, requests, urllib3; from pydantic import validate_call'")
+                                .start()
+                                .waitFor()
+                        == 0,
+                "python3 with pydantic 2, python-dateutil and requests is not installed");
+        generateClients("python", "client.py");
+        assertThat(run("PYTHONPATH=seats:kv python3 client.py " + starter()).lines())
+                .containsExactly("True", "True", "422", "12A", "14C", "True");
+    }
+
+    @Test
+    void aGeneratedGoClientCallsTheStarter() throws Exception {
+        Programs.assumeInstalled("go");
+        generateClients("go", "client.go");
+        Files.writeString(dir.resolve("go.mod"), "module example\n\ngo 1.18\n");
+        assertThat(run("rm seats/go.* kv/go.* && GOPROXY=off GOTOOLCHAIN=local go run client.go " + starter())
+                        .lines())
+                .containsExactly("true", "true", "422", "12A ann", "map[12A:ann]");
+    }
+
+    /** From the descriptions that the starter and the sample store print. The store has a method without a result. */
+    private void generateClients(String language, String program) throws Exception {
+        Programs.assumeInstalled("mvn");
+        assumeTrue(
+                shell("mvn -q dependency:copy -Dartifact=" + GENERATOR
+                                        + " -DoutputDirectory=. -Dmdep.stripVersion >mvn.log 2>&1")
+                                .start()
+                                .waitFor()
+                        == 0,
+                "Maven cannot get " + GENERATOR);
+        startStarter();
+        Files.writeString(
+                dir.resolve("seats.json"),
+                Programs.run(java("seats.jar", "com.example.seats.Operator", "gateway", "--openapi")));
+        Files.writeString(
+                dir.resolve("kv.json"),
+                Programs.run(java(System.getProperty("java.class.path"), KV, "gateway", "--openapi")));
+        for (String name : List.of("seats", "kv")) {
+            run(Programs.JAVA + " -XX:TieredStopAtLevel=1 -jar openapi-generator-cli.jar generate -g " + language
+                    + " -i NAME.json -o NAME --package-name NAME".replace("NAME", name));
+        }
+        Files.copy(Path.of("src/test/resources/gateway", program), dir.resolve(program));
+    }
+
+    /** The arguments of a client: the gateway's URL and its token. */
+    private String starter() {
+        return "http://127.0.0.1:" + port + " $(cat data/gateway.token)";
+    }
+
+    @Test
+    void aWatchPassesAnNginxWithItsDefaults() throws Exception {
+        Programs.assumeInstalled("curl");
+        Programs.assumeInstalled("nginx");
+        startStarter();
+        int proxy = Ports.next();
+        Files.writeString(dir.resolve("nginx.conf"), """
+            daemon off; master_process off; pid nginx.pid; events {}
+            http {
+              access_log off;
+              client_body_temp_path t; proxy_temp_path t; fastcgi_temp_path t; uwsgi_temp_path t; scgi_temp_path t;
+              server { listen 127.0.0.1:%d; location / { proxy_pass http://127.0.0.1:%d; } }
+            }
+            """.formatted(proxy, port));
+        running.add(shell("exec nginx -e nginx.log -p . -c nginx.conf").start());
+        String curl = "curl -fsN -H \"Authorization: Bearer $(cat data/gateway.token)\" 127.0.0.1:" + proxy;
+        Patience.eventually().until(() -> shell(curl + "/ready").start().waitFor() == 0);
+        Process watch = shell(curl + "/Seats/names/watch --max-time " + Patience.LIMIT.toSeconds())
+                .start();
+        running.add(watch);
+        assertThat(watch.inputReader(UTF_8).lines().anyMatch("event: start"::equals))
+                .isTrue();
+        run(curl + "/Seats/book -d '{\"seat\": \"1A\", \"name\": \"Zo\\u00eb\"}'");
+        assertThat(watch.inputReader(UTF_8).lines().anyMatch(line -> line.contains("Zoë")))
+                .isTrue();
     }
 
     private void generate(String name, String url, String token) throws Exception {
@@ -196,7 +285,7 @@ class GatewayGuideTest {
     }
 
     private ProcessBuilder shell(String script) {
-        return new ProcessBuilder("bash", "-c", script).directory(dir.toFile());
+        return new ProcessBuilder("bash", "-c", "export no_proxy='*'\n" + script).directory(dir.toFile());
     }
 
     private String run(String script) throws Exception {
@@ -206,7 +295,7 @@ class GatewayGuideTest {
     /** Runs each command, and compares its first lines with those that the guide shows. An ellipsis stands for any text. */
     private void follow(List<String> examples) throws Exception {
         assertThat(examples).isNotEmpty();
-        String variables = "export no_proxy='*'\n";
+        String variables = "";
         for (String step : Sources.groups("(?ms)^\\$ (.*?)(?=^\\$ |\\z)", String.join("", examples))) {
             List<String> lines = step.lines().toList();
             String command = lines.get(0).replace(":8400", ":" + port);

@@ -1,16 +1,25 @@
 package dev.quorate.sample.kv.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.ProofText;
 import dev.quorate.core.StateProof;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.TextFiles;
+import dev.quorate.gateway.json.Json;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.sample.kv.ProvenRange;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -33,7 +42,10 @@ final class CheckProofCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "CLUSTER", description = "A cluster.yaml that you trust, or its folder.")
     private Path cluster;
 
-    @Parameters(index = "1", paramLabel = "FILE", description = "The proof, binary or as text; - for standard input.")
+    @Parameters(
+            index = "1",
+            paramLabel = "FILE",
+            description = "The proof, binary, as text, or in a gateway's answer; - for standard input.")
     private Path file;
 
     @Option(names = "--hex", description = "Show keys and values in hexadecimal digits.")
@@ -64,13 +76,35 @@ final class CheckProofCommand implements Callable<Integer> {
         if (!isPiped && Files.notExists(file)) {
             throw CliException.mistake("there is no proof " + Text.quote(file));
         }
+        byte[] given;
+        try (InputStream in = isPiped ? null : Files.newInputStream(file)) {
+            given = (isPiped ? System.in : in).readNBytes(ProofText.MAX_BYTES + 1);
+        }
         try {
-            StateProof proof = isPiped
-                    ? StateProof.decode(Bytes.wrap(System.in.readNBytes(ProofText.MAX_BYTES + 1)))
-                    : StateProof.read(file);
-            return ProvenRange.check(proof, ProofOptions.configuration(cluster));
+            Optional<JsonNode> answer = gatewayAnswer(given);
+            byte[] proof = answer.map(json -> json.get("proof").asText().getBytes(UTF_8))
+                    .orElse(given);
+            ProvenRange proven =
+                    ProvenRange.check(StateProof.decode(Bytes.wrap(proof)), ProofOptions.configuration(cluster));
+            if (answer.isPresent() && !KvApi.agrees(answer.get(), proven)) {
+                throw CliException.mistake(
+                        Text.quote(file)
+                                + ": the answer differs from what its proof shows. Check the text of 'proof' alone to see that");
+            }
+            return proven;
         } catch (InvalidProofException e) {
             throw CliException.mistake(Text.quote(file) + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Empty for a proof in any other form. */
+    private static Optional<JsonNode> gatewayAnswer(byte[] given) throws IOException {
+        StringWriter text = new StringWriter();
+        TextFiles.reader(new ByteArrayInputStream(given)).transferTo(text);
+        try {
+            return Optional.of(Json.read(text.toString())).filter(json -> json.has("proof"));
+        } catch (IllegalArgumentException notJson) {
+            return Optional.empty();
         }
     }
 

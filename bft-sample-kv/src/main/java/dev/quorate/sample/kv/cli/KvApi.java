@@ -1,5 +1,6 @@
 package dev.quorate.sample.kv.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.KeyRange;
@@ -8,9 +9,14 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateProof;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.gateway.api.Api;
+import dev.quorate.gateway.api.Futures;
 import dev.quorate.gateway.api.Problem;
 import dev.quorate.gateway.api.Watchable;
+import dev.quorate.gateway.json.Json;
+import dev.quorate.gateway.json.Mapping;
 import dev.quorate.gateway.json.Mappings;
+import dev.quorate.gateway.json.Mistake;
+import dev.quorate.objects.Entries;
 import dev.quorate.objects.Watch;
 import dev.quorate.sample.kv.FormatException;
 import dev.quorate.sample.kv.KvClient;
@@ -43,15 +49,35 @@ record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fr
     /** What a scan returns. */
     record Page<T>(List<Entry<T, T>> entries, boolean more) {}
 
+    private static final KvApi<String> TEXT = new KvApi<>(String.class, KvApi::encode, KvApi::decode);
+    private static final KvApi<byte[]> BYTES = new KvApi<>(byte[].class, Bytes::wrap, Bytes::toArray);
+
     static List<Api> all() {
-        return List.of(
-                new KvApi<>(String.class, KvApi::encode, KvApi::decode).api("text"),
-                new KvApi<>(byte[].class, Bytes::wrap, Bytes::toArray).api("bytes"));
+        return List.of(TEXT.api("text"), BYTES.api("bytes"));
+    }
+
+    /** Whether a gateway's answer says exactly what its proof shows, as text or as bytes. */
+    static boolean agrees(JsonNode answer, ProvenRange proven) {
+        return BYTES.shows(answer, proven) || TEXT.shows(answer, proven);
+    }
+
+    private boolean shows(JsonNode answer, ProvenRange proven) {
+        Mapping mapping = new Mappings().of(Mappings.generic(Proof.class, type, type));
+        try {
+            Proof<T, T> expected = shown(proven, answer.path("proof").asText());
+            return answer.equals(Json.read(Json.write(out -> mapping.write(expected, out))));
+        } catch (Problem notText) {
+            return false;
+        }
+    }
+
+    private Proof<T, T> shown(ProvenRange proven, String proof) {
+        return new Proof<>(proven.position().value(), entries(proven.entries()), !proven.more(), proof);
     }
 
     private static Bytes encode(String text) {
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-            throw new IllegalArgumentException("A text is not valid Unicode. Use the paths below /bytes");
+            throw new Mistake("A text is not valid Unicode. Use the paths below /bytes");
         }
         return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -126,7 +152,7 @@ record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fr
 
     private Bytes bytes(Object value) {
         if (value == null) {
-            throw new IllegalArgumentException("Give a key or a value, not null");
+            throw new Mistake("Give a key or a value, not null");
         }
         return toBytes.apply(type.cast(value));
     }
@@ -185,14 +211,14 @@ record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fr
         AtomicReference<SequenceNumber> position = new AtomicReference<>(after);
         return () -> {
             CompletableFuture<MapChanges> next = new KvClient(client).watch(range(keys), position.get(), wait);
-            return Watchable.cancelling(next, next.thenApply(told -> {
+            return Futures.map(next, told -> {
                 List<Watch.Change<T, T>> changes = told.changes().stream()
                         .map(change -> new Watch.Change<>(
                                 fromBytes.apply(change.key()), change.value().map(fromBytes)))
                         .toList();
                 position.set(told.position());
                 return new Told<>(told.position(), new Watch.Changes<>(changes, told.hasGap()));
-            }));
+            });
         };
     }
 
@@ -205,23 +231,43 @@ record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fr
                 : kv.proveScan(range.from(), range.to(), KvLimits.MAX_SCAN_ENTRIES);
         return asked.thenApply(proof -> {
             try {
-                ProvenRange proven = ProvenRange.check(proof, client.cluster());
-                return new Proof<>(
-                        proven.position().value(), entries(proven.entries()), !proven.more(), proof.toText());
+                return shown(ProvenRange.check(proof, client.cluster()), proof.toText());
             } catch (InvalidProofException e) {
                 throw new CompletionException(e);
             }
         });
     }
 
+    @Override
+    public CompletableFuture<Entries.Page<T, T>> read(BftClient client, Keys<T> keys, Bytes cursor, int limit) {
+        KeyRange range = range(keys);
+        if (!cursor.isEmpty() && !range.contains(cursor)) {
+            throw new Mistake("The cursor is not one of these keys. Ask for the same keys on every page");
+        }
+        return Futures.map(
+                new KvClient(client).readRange(cursor.isEmpty() ? range.from() : cursor, range.to(), limit),
+                page -> new Entries.Page<>(
+                        entries(page.entries()).stream()
+                                .map(entry -> Map.entry(entry.key(), entry.value()))
+                                .toList(),
+                        page.more()
+                                ? KeyRange.key(page.entries()
+                                                .get(page.entries().size() - 1)
+                                                .key())
+                                        .to()
+                                : Optional.empty()));
+    }
+
     private KeyRange range(Keys<T> keys) {
+        Optional<Bytes> next =
+                keys.after().flatMap(last -> KeyRange.key(bytes(last)).to());
         if (keys.key().isPresent()) {
             return KeyRange.key(bytes(keys.key().get()));
         } else if (keys.prefix().isPresent()) {
-            return KeyRange.withPrefix(bytes(keys.prefix().get()));
+            KeyRange all = KeyRange.withPrefix(bytes(keys.prefix().get()));
+            return new KeyRange(
+                    next.filter(key -> key.compareTo(all.from()) > 0).orElse(all.from()), all.to());
         }
-        Optional<Bytes> next =
-                keys.after().flatMap(last -> KeyRange.key(bytes(last)).to());
         return new KeyRange(
                 keys.from().map(toBytes).or(() -> next).orElse(Bytes.EMPTY),
                 keys.to().map(toBytes));

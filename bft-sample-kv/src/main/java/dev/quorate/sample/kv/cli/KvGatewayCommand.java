@@ -16,7 +16,7 @@ final class KvGatewayCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        LogLevel.choose("WARN");
-        return options.serve(KvApi.all());
+        LogLevel.choose("INFO");
+        return options.serve(KvApi::all);
     }
 }

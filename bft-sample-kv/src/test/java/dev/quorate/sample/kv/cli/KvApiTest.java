@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.CallRules;
+import dev.quorate.gateway.api.Body;
 import dev.quorate.gateway.api.Problem;
 import dev.quorate.gateway.api.Route;
 import dev.quorate.gateway.api.Routes;
@@ -19,25 +20,26 @@ class KvApiTest {
             new Routes(LocalClient.of(KeyValueStore.onMap(1000), CallRules.newest()), KvApi.all());
 
     private CompletableFuture<Route.Reply> ask(
-            String verb, String path, Map<String, List<String>> query, String body, String... header) {
-        return routes.find(verb, path)
+            String path, Map<String, List<String>> query, String body, String... header) {
+        return routes.find(path)
                 .answer(new Route.Request(
-                        query, name -> List.of(header), body.replace('\'', '"').getBytes(UTF_8), Runnable::run));
+                        query, name -> List.of(header), Body.of(body.replace('\'', '"')), () -> new Body(bytes -> {})));
     }
 
     private static String text(CompletableFuture<Route.Reply> reply) {
-        byte[] body = reply.handle((done, failure) ->
-                        failure == null ? done.body() : Problem.of(failure).toJson())
+        byte[] body = reply.handle((done, failure) -> failure == null
+                        ? done.body().takeAll()
+                        : Problem.of(failure).toJson())
                 .join();
         return new String(body, UTF_8).replace('"', '\'').strip();
     }
 
     private String call(String path, String body, String... key) {
-        return text(ask("POST", path, Map.of(), body, key));
+        return text(ask(path, Map.of(), body, key));
     }
 
     private String changes(String parameter, String value) {
-        return text(ask("GET", "/text/entries/watch", Map.of(parameter, List.of(value)), "", "0")
+        return text(ask("/text/entries/watch", Map.of(parameter, List.of(value)), "", "0")
                 .join()
                 .rest()
                 .orElseThrow()
@@ -51,7 +53,7 @@ class KvApiTest {
         assertThat(call("/text/compare-and-set", "{'key':'a','value':'x'}")).isEqualTo("false");
         assertThat(call("/text/compare-and-set", "{'key':'a','expected':'é','value':'x'}", "k"))
                 .isEqualTo("true");
-        assertThat(text(ask("GET", "/outcome", Map.of(), "", "k"))).endsWith("'result':true}");
+        assertThat(text(ask("/outcome", Map.of(), "", "k"))).endsWith("'result':true}");
         assertThat(call("/text/scan", "{'from':'','limit':5}"))
                 .isEqualTo("{'entries':[{'key':'a','value':'x'}],'more':false}");
         assertThat(call("/text/size", "")).isEqualTo("'1'");
@@ -77,5 +79,20 @@ class KvApiTest {
         assertThat(changes("after", "ab")).endsWith("[{'key':'b','value':''}]");
         assertThat(changes("from", "b")).endsWith("[{'key':'b','value':''}]");
         assertThat(changes("to", "ab")).endsWith("[{'key':'a','value':''}]");
+    }
+
+    @Test
+    void aChangeThatIsNoTextBecomesAGap() {
+        call("/bytes/put", "{'key':'YQ==','value':'/w=='}");
+        assertThat(changes("key", "a")).contains("/bytes").endsWith("id: 1\nevent: gap\ndata: []");
+    }
+
+    @Test
+    void aPrefixIsReadInPages() {
+        List.of("a", "ab", "b").forEach(key -> call("/text/put", "{'key':'" + key + "','value':''}"));
+        assertThat(text(ask("/text/entries/read", Map.of("prefix", List.of("a"), "limit", List.of("1")), "")))
+                .isEqualTo("{'entries':[{'key':'a','value':''}],'next':'YQA'}");
+        assertThat(text(ask("/text/entries/read", Map.of("prefix", List.of("a"), "cursor", List.of("YQA")), "")))
+                .isEqualTo("{'entries':[{'key':'ab','value':''}],'next':null}");
     }
 }

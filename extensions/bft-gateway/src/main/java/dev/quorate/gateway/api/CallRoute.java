@@ -7,10 +7,10 @@ import dev.quorate.core.InvocationException;
 import dev.quorate.gateway.json.Json;
 import dev.quorate.gateway.json.Mapping;
 import dev.quorate.gateway.json.Mappings;
+import dev.quorate.gateway.json.Mistake;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -61,14 +61,14 @@ final class CallRoute {
             problem.putArray("allOf").add(Json.reference(OpenApi.PROBLEM)).add(thrown);
             OpenApi.response(operation, "409", "A declared exception, or a refusal", Problem.MEDIA_TYPE, problem);
         }
-        return new Route("POST", path, false, operation, this::answer);
+        return new Route(call.isReadOnly() ? Route.Kind.READ : Route.Kind.WRITE, path, operation, this::answer);
     }
 
     static Optional<CallKey> key(Route.Request request) {
         return request.header(KEY).map(text -> {
             Matcher form = KEY_FORM.matcher(text);
             if (!form.matches()) {
-                throw new IllegalArgumentException("Give an " + KEY + " of 1 to " + CallKey.MAX_BYTES
+                throw new Mistake("Give an " + KEY + " of 1 to " + CallKey.MAX_BYTES
                         + " printable ASCII characters, without \" or \\ inside");
             }
             return new CallKey(form.group(2));
@@ -76,25 +76,42 @@ final class CallRoute {
     }
 
     private CompletableFuture<Route.Reply> answer(Route.Request request) {
-        Object values =
-                arguments.reader().apply(request.body().length == 0 ? Json.object() : Json.read(request.body()));
+        Optional<CallKey> key = key(request);
+        byte[] body = request.body().takeAll();
+        Object values = arguments.reader().apply(body.length == 0 ? Json.object() : Json.read(body));
         byte[] operation = call.encoder().apply((Object[]) values);
-        Optional<BftClient> keyed = key(request).map(key -> key.on(client));
-        return request.when(
+        return Futures.map(
                 call.isReadOnly()
-                        ? repeatIfForgotten(() -> client.read(operation))
-                        : keyed.map(once -> repeatIfForgotten(() -> once.invoke(operation)))
-                                .orElseGet(() -> client.invoke(operation)),
-                answer -> new Route.Reply(Json.write(decode(answer))));
+                        ? client.read(operation)
+                        : key.map(once -> once.on(client)).orElse(client).invoke(operation),
+                answer -> reply(request, answer, call.isReadOnly() || key.isPresent()));
     }
 
-    /** The client repeats no call that would lose its turn by that. But the gateway's callers are unrelated, and need no order. */
-    private static CompletableFuture<byte[]> repeatIfForgotten(Supplier<CompletableFuture<byte[]>> send) {
-        CompletableFuture<byte[]> first = send.get();
-        return Watchable.cancelling(
-                first,
-                first.exceptionallyCompose(failure ->
-                        failure instanceof InvocationException e && e.reason().isForgotten() ? send.get() : first));
+    private Route.Reply reply(Route.Request request, byte[] answer, boolean isRepeatable) {
+        try {
+            return request.reply(decode(answer));
+        } catch (Problem e) {
+            if (e.kind() == Problem.Kind.EXCEPTION) {
+                return thrown(request, e);
+            }
+            throw e.kind() == Problem.Kind.RESULT_DROPPED && !isRepeatable
+                    ? new Problem(
+                            Problem.Kind.NO_RESULT,
+                            "The call has run, but the gateway has no room for its result. Give such calls an " + KEY)
+                    : e;
+        }
+    }
+
+    /** A declared exception needs memory like a result. Its call was undone, whether or not it gets that memory. */
+    private static Route.Reply thrown(Route.Request request, Problem exception) {
+        try {
+            return new Route.Reply(
+                    request.answers().get().add(exception::writeTo), Optional.of(exception), Optional.empty());
+        } catch (Problem e) {
+            throw e.kind() == Problem.Kind.RESULT_DROPPED
+                    ? Problem.full()
+                    : new Problem(Problem.Kind.REFUSED, exception.getMessage());
+        }
     }
 
     /** Throws a {@link Problem} if the method has not returned, or its result cannot be read. */
@@ -107,7 +124,7 @@ final class CallRoute {
         } catch (Exception e) {
             if (call.exceptions().containsKey(e.getClass())) {
                 String detail = Objects.toString(e.getMessage(), e.getClass().getSimpleName());
-                throw new Problem(Problem.Kind.EXCEPTION, detail, Optional.of(out -> exceptions.write(e, out)));
+                throw new Problem(Problem.Kind.EXCEPTION, detail, Optional.of(out -> exceptions.write(e, out)), null);
             }
             throw unreadable(e);
         }

@@ -3,30 +3,29 @@ package dev.quorate.gateway.api;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.quorate.core.BftClient;
-import dev.quorate.core.InvocationException;
-import dev.quorate.core.SequenceNumber;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.gateway.json.Json;
 import dev.quorate.gateway.json.Mapping;
 import dev.quorate.gateway.json.Mappings;
+import dev.quorate.gateway.json.Mistake;
 import dev.quorate.objects.Watch;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Type;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 
-/** Watches and proves the entries of one collection. */
+/** Watches, reads and proves the entries of one collection. */
 final class CollectionRoutes<K, V> {
-    private static final String LAST_EVENT = "Last-Event-ID";
+    private static final int DEFAULT_LIMIT = 1000;
+    private static final int MAX_LIMIT = 10_000;
+    private static final Set<String> PAGING = Set.of("cursor", "limit");
 
-    /** A quiet stream gets its position this often. That keeps it open, and the position fresh. */
-    private static final Duration WAIT = Duration.ofSeconds(15);
+    /** What {@code read} returns. */
+    record EntryPage<K, V>(List<Watchable.Entry<K, V>> entries, Optional<String> next) {}
 
     private final BftClient client;
     private final Watchable<K, V> collection;
@@ -34,6 +33,7 @@ final class CollectionRoutes<K, V> {
     private final Mapping prefix;
     private final Mapping changes;
     private final Mapping proof;
+    private final Mapping page;
 
     CollectionRoutes(BftClient client, Watchable<K, V> collection, Mappings mappings) {
         Type keyType = collection.keyType();
@@ -45,6 +45,7 @@ final class CollectionRoutes<K, V> {
                 : key;
         this.changes = mappings.of(Mappings.generic(
                 List.class, Mappings.generic(Watch.Change.class, boxed(keyType), boxed(collection.valueType()))));
+        this.page = mappings.of(Mappings.generic(EntryPage.class, boxed(keyType), boxed(collection.valueType())));
         this.proof =
                 mappings.of(Mappings.generic(Watchable.Proof.class, boxed(keyType), boxed(collection.valueType())));
     }
@@ -61,11 +62,13 @@ final class CollectionRoutes<K, V> {
                 "Streams the server-sent events start, changes, gap and problem. The schema is that of the data of changes",
                 Routes.EVENTS,
                 changes.schema());
-        OpenApi.parameter(watch, "header", LAST_EVENT, "Resumes after the event with this id")
+        OpenApi.parameter(watch, "header", Events.LAST_EVENT, "Resumes after the event with this id")
                 .set("schema", Json.schema("string"));
         ObjectNode prove =
                 OpenApi.operation(path + "/proof", "Gets entries with a proof", OpenApi.JSON, proof.schema());
-        for (ObjectNode operation : List.of(watch, prove)) {
+        ObjectNode read = OpenApi.operation(
+                path + "/read", "Gets a page of the entries that a watch follows", OpenApi.JSON, page.schema());
+        for (ObjectNode operation : List.of(watch, read, prove)) {
             describe(operation, "key", "Only this key", key);
             if (collection.hasPrefixes()) {
                 describe(operation, "prefix", "The keys that begin with this", prefix);
@@ -74,24 +77,43 @@ final class CollectionRoutes<K, V> {
             describe(operation, "after", "The keys after this one", key);
             describe(operation, "to", "The keys before this one", key);
         }
+        OpenApi.parameter(read, "query", "cursor", "The member next of the page before")
+                .set("schema", Json.schema("string"));
+        OpenApi.parameter(read, "query", "limit", "The most entries in this page")
+                .set(
+                        "schema",
+                        Json.schema("integer")
+                                .put("minimum", 1)
+                                .put("maximum", MAX_LIMIT)
+                                .put("default", DEFAULT_LIMIT));
         return List.of(
-                new Route("GET", path + "/watch", true, watch, this::watch),
-                new Route("GET", path + "/proof", false, prove, this::prove));
+                new Route(Route.Kind.WATCH, path + "/watch", watch, this::watch),
+                new Route(Route.Kind.QUERY, path + "/read", read, this::page),
+                new Route(Route.Kind.QUERY, path + "/proof", prove, this::prove));
     }
 
     private static void describe(ObjectNode operation, String name, String description, Mapping mapping) {
         ObjectNode parameter = OpenApi.parameter(operation, "query", name, description);
-        if (mapping.isText()) {
+        if (mapping.isText() || mapping.schema().path("type").asText().matches("integer|boolean")) {
             parameter.set("schema", mapping.schema());
         } else {
-            OpenApi.content(parameter, OpenApi.JSON, mapping.schema());
+            // Generators would write an object or an array in a form of their own.
+            parameter
+                    .put("description", description + ", as JSON")
+                    .set(
+                            "schema",
+                            Json.schema("string")
+                                    .put("contentMediaType", OpenApi.JSON)
+                                    .set("contentSchema", mapping.schema()));
         }
     }
 
-    private Watchable.Keys<K> keys(Route.Request request) {
-        Set<String> given = request.query().keySet();
+    /** @param paging the parameters that go together with any others */
+    private Watchable.Keys<K> keys(Route.Request request, Set<String> paging) {
+        Set<String> given = new HashSet<>(request.query().keySet());
+        given.removeAll(paging);
         if (given.size() > 1 && !given.equals(Set.of("from", "to")) && !given.equals(Set.of("after", "to"))) {
-            throw new IllegalArgumentException("Give key or prefix alone. Only from or after goes together with to");
+            throw new Mistake("Give key or prefix alone. Only from or after goes together with to");
         }
         return new Watchable.Keys<>(
                 key(request, "key"),
@@ -111,69 +133,47 @@ final class CollectionRoutes<K, V> {
             try {
                 return mapping.reader().apply(mapping.isText() ? new TextNode(text) : Json.read(text));
             } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException(name + ": " + e.getMessage(), e);
+                throw new Mistake(name + ": " + e.getMessage(), e);
             }
         });
     }
 
     private CompletableFuture<Route.Reply> prove(Route.Request request) {
-        return request.when(
-                collection.prove(client, keys(request)),
-                proven -> new Route.Reply(Json.write(out -> proof.write(proven, out))));
+        Watchable.Keys<K> keys = keys(request, request.query().containsKey("prefix") ? Set.of("after") : Set.of());
+        return Futures.map(collection.prove(client, keys), proven -> request.reply(out -> proof.write(proven, out)));
     }
 
     private CompletableFuture<Route.Reply> watch(Route.Request request) {
-        Watchable.Keys<K> keys = keys(request);
-        Optional<SequenceNumber> resumed = request.header(LAST_EVENT).map(id -> {
-            if (!id.matches("[0-9]{1,18}")) {
-                throw new IllegalArgumentException("Give the id of an earlier event as " + LAST_EVENT);
-            }
-            return new SequenceNumber(Long.parseLong(id));
-        });
-        // A watch that resumes asks, too: a refusal then has a status of its own.
-        return request.when(collection.now(client, keys), now -> {
-            SequenceNumber start = resumed.orElse(now);
-            Events events = new Events(request.executor(), collection.watch(client, keys, start, WAIT));
-            return events.part("id: " + start.value() + "\nevent: start\ndata: []\n\n");
+        return new Events<>(client, collection, keys(request, Set.of()), changes, request).start();
+    }
+
+    private CompletableFuture<Route.Reply> page(Route.Request request) {
+        return Futures.map(collection.read(client, keys(request, PAGING), cursor(request), limit(request)), found -> {
+            EntryPage<K, V> shown = new EntryPage<>(
+                    found.entries().stream()
+                            .map(entry -> new Watchable.Entry<>(entry.getKey(), entry.getValue()))
+                            .toList(),
+                    found.next().map(Bytes::toArray).map(Base64.getUrlEncoder().withoutPadding()::encodeToString));
+            return request.reply(out -> page.write(shown, out));
         });
     }
 
-    /** One stream. An event has all changes up to its id, so a caller can resume after any event. */
-    private final class Events {
-        /** Not the whole request: its body no longer counts towards the limit once the stream has begun. */
-        private final Executor executor;
-
-        private final Supplier<CompletableFuture<Watchable.Told<K, V>>> watch;
-
-        Events(Executor executor, Supplier<CompletableFuture<Watchable.Told<K, V>>> watch) {
-            this.executor = executor;
-            this.watch = watch;
+    private static Bytes cursor(Route.Request request) {
+        String text = request.parameter("cursor").orElse("");
+        try {
+            return Bytes.wrap(Base64.getUrlDecoder().decode(text));
+        } catch (IllegalArgumentException e) {
+            throw new Mistake("cursor: expected the member next of the page before", e);
         }
+    }
 
-        Route.Reply part(String text) {
-            return new Route.Reply(text.getBytes(StandardCharsets.UTF_8), Optional.of(this::next));
+    private static int limit(Route.Request request) {
+        int limit = request.parameter("limit")
+                .map(text -> text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0)
+                .orElse(DEFAULT_LIMIT);
+        if (limit < 1 || limit > MAX_LIMIT) {
+            throw new Mistake("limit: expected an integer from 1 to " + MAX_LIMIT);
         }
-
-        private CompletableFuture<Route.Reply> next() {
-            CompletableFuture<Watchable.Told<K, V>> told = watch.get();
-            return Watchable.cancelling(told, told.handleAsync(this::event, executor));
-        }
-
-        private Route.Reply event(Watchable.Told<K, V> told, Throwable failure) {
-            if (failure != null) {
-                Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                if (cause instanceof InvocationException e && e.reason() == InvocationException.Reason.TIMEOUT) {
-                    return part(": too few replicas answer; still trying\n\n");
-                }
-                throw new CompletionException(cause);
-            }
-            String id = "id: " + told.position().value() + "\n";
-            if (!told.changes().hasGap() && told.changes().changes().isEmpty()) {
-                return part(id + "\n");
-            }
-            String data =
-                    new String(Json.write(out -> changes.write(told.changes().changes(), out)), StandardCharsets.UTF_8);
-            return part(id + "event: " + (told.changes().hasGap() ? "gap" : "changes") + "\ndata: " + data + "\n");
-        }
+        return limit;
     }
 }

@@ -74,6 +74,7 @@ final class OpenApi {
                 .substring(0, 12);
         ObjectNode document = Json.object().put("openapi", "3.1.0");
         document.putObject("info").put("title", title).put("version", version);
+        document.putArray("servers").addObject().put("url", "/");
         document.putArray("security").addObject().putArray("token");
         document.set("paths", paths);
         ObjectNode components = document.putObject("components");
@@ -83,6 +84,6 @@ final class OpenApi {
                 .put("type", "http")
                 .put("scheme", "bearer");
         components.set("schemas", schemas);
-        return (document.toPrettyString() + "\n").getBytes(StandardCharsets.UTF_8);
+        return Json.pretty(document).getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -6,6 +6,7 @@ import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.InvocationException;
 import dev.quorate.gateway.json.Json;
+import dev.quorate.gateway.json.Mistake;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -31,18 +32,18 @@ record OutcomeRoute(BftClient client, Map<String, CallRoute> calls) {
         OpenApi.parameter(operation, "header", CallRoute.KEY, "The key of the call")
                 .put("required", true)
                 .set("schema", Json.schema("string"));
-        return new Route("GET", PATH, false, operation, this::answer);
+        return new Route(Route.Kind.QUERY, PATH, operation, this::answer);
     }
 
     private CompletableFuture<Route.Reply> answer(Route.Request request) {
-        CallKey key = CallRoute.key(request)
-                .orElseThrow(() -> new IllegalArgumentException("Name the call in the header " + CallRoute.KEY));
-        return request.when(key.outcome(client), found -> {
+        CallKey key =
+                CallRoute.key(request).orElseThrow(() -> new Mistake("Name the call in the header " + CallRoute.KEY));
+        return Futures.map(key.outcome(client), found -> {
             CallKey.Outcome outcome = found.orElseThrow(
                     () -> new Problem(
                             Problem.Kind.NO_OUTCOME,
                             "No call with this key has run so far, or its outcome has expired. One that is under way may still run, so repeat it"));
-            return new Route.Reply(Json.write(out -> write(outcome, out)));
+            return request.reply(out -> write(outcome, out));
         });
     }
 
@@ -50,14 +51,17 @@ record OutcomeRoute(BftClient client, Map<String, CallRoute> calls) {
         out.writeStartObject();
         out.writeStringField("method", outcome.method());
         out.writeStringField("time", outcome.time().toString());
+        Json.Content content;
+        String member;
         try {
-            Json.Content result = result(outcome);
-            out.writeFieldName("result");
-            result.writeTo(out);
+            content = result(outcome);
+            member = "result";
         } catch (InvocationException | Problem e) {
-            out.writeFieldName("problem");
-            Problem.of(e).writeTo(out);
+            content = Problem.of(e)::writeTo;
+            member = "problem";
         }
+        out.writeFieldName(member);
+        content.writeTo(out);
         out.writeEndObject();
     }
 

@@ -8,15 +8,11 @@ import dev.quorate.gateway.json.Json;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** An error as in RFC 9457. Its member {@code outcome} tells whether the request has taken effect. */
 public final class Problem extends RuntimeException {
     private static final long serialVersionUID = 1;
-    private static final Logger LOG = LoggerFactory.getLogger(Problem.class);
 
     public static final String MEDIA_TYPE = "application/problem+json";
 
@@ -28,17 +24,21 @@ public final class Problem extends RuntimeException {
         INVALID_REQUEST(400, "refused"),
         UNAUTHORIZED(401, "refused"),
         FOREIGN_REQUEST(403, "refused"),
+        READ_ONLY(403, "refused"),
         NOT_FOUND(404, "refused"),
         NO_OUTCOME(404, "unknown"),
+        WRONG_METHOD(405, "refused"),
         TOO_SLOW(408, "refused"),
         EXCEPTION(409, "refused"),
         REFUSED(409, "refused"),
         TOO_LARGE(413, "refused"),
+        URL_TOO_LONG(414, "refused"),
         KEY_CONFLICT(422, "refused"),
         OVERLOADED(429, "refused"),
         SERVICE_FAILED(500, "refused"),
         GATEWAY_FAILED(500, "unknown"),
         NO_RESULT(502, "executed"),
+        RESULT_DROPPED(503, "unknown"),
         OUTCOME_UNKNOWN(504, "unknown");
 
         private final int status;
@@ -70,24 +70,35 @@ public final class Problem extends RuntimeException {
     private final transient Optional<Json.Content> exception;
 
     public Problem(Kind kind, String detail) {
-        this(kind, detail, Optional.empty());
+        this(kind, detail, Optional.empty(), null);
     }
 
     /** @param exception a declared one */
-    Problem(Kind kind, String detail, Optional<Json.Content> exception) {
-        super(detail.length() > MAX_DETAIL ? detail.substring(0, MAX_DETAIL) + "..." : detail, null, false, false);
+    Problem(Kind kind, String detail, Optional<Json.Content> exception, Throwable cause) {
+        super(detail.length() > MAX_DETAIL ? detail.substring(0, MAX_DETAIL) + "..." : detail, cause, false, false);
         this.kind = kind;
         this.exception = exception;
+    }
+
+    /** The cluster has answered, but the gateway has no memory for the result now. */
+    public static Problem resultDropped() {
+        return new Problem(
+                Kind.RESULT_DROPPED,
+                "The gateway holds too many large results. Repeat the call later, with the same Idempotency-Key");
+    }
+
+    /** The gateway has no memory for a request that has changed nothing. */
+    public static Problem full() {
+        return new Problem(Kind.OVERLOADED, "The gateway holds too many large messages. Try again later");
     }
 
     public Kind kind() {
         return kind;
     }
 
-    /** What a failure means for the caller. An unexpected one is logged, and promises nothing about the call. */
+    /** What a failure means for the caller. An unexpected one stays its cause, for the log, and promises nothing about the call. */
     public static Problem of(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = Futures.unwrap(failure);
         if (cause instanceof Problem problem) {
             return problem;
         } else if (cause instanceof InvocationException invocation) {
@@ -95,8 +106,7 @@ public final class Problem extends RuntimeException {
         } else if (cause.getCause() instanceof InvocationException invocation) {
             return of(invocation, cause.getMessage());
         }
-        LOG.warn("The gateway could not answer a request", cause);
-        return new Problem(Kind.GATEWAY_FAILED, "The gateway failed: " + cause);
+        return new Problem(Kind.GATEWAY_FAILED, "The gateway failed: " + cause, Optional.empty(), cause);
     }
 
     private static Problem of(InvocationException failure, String why) {

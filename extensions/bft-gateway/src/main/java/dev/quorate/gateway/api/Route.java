@@ -1,48 +1,57 @@
 package dev.quorate.gateway.api;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.quorate.gateway.json.Json;
+import dev.quorate.gateway.json.Mistake;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * One path of a gateway.
  *
- * @param verb its HTTP method
  * @param operation its description in OpenAPI
  * @param queryNames the parameters that this description allows in the query
- * @param handler throws only before it has sent anything to the cluster. Cancelling its future withdraws what still waits
+ * @param handler runs code of the service. Throws only before it has sent anything to the cluster. Cancelling its future withdraws what still waits
  */
 public record Route(
-        String verb,
+        Kind kind,
         String path,
-        boolean isWatch,
         ObjectNode operation,
         List<String> queryNames,
         Function<Request, CompletableFuture<Reply>> handler) {
+    /** What a route does. Only a write changes anything. */
+    public enum Kind {
+        WRITE,
+        READ,
+        QUERY,
+        WATCH
+    }
+
     /** @param operation has all its parameters already */
-    Route(
-            String verb,
-            String path,
-            boolean isWatch,
-            ObjectNode operation,
-            Function<Request, CompletableFuture<Reply>> handler) {
-        this(verb, path, isWatch, operation, List.copyOf(OpenApi.queryOf(operation)), handler);
+    Route(Kind kind, String path, ObjectNode operation, Function<Request, CompletableFuture<Reply>> handler) {
+        this(kind, path, operation, List.copyOf(OpenApi.queryOf(operation)), handler);
+    }
+
+    /** The route's HTTP method. */
+    public String verb() {
+        return kind == Kind.WRITE || kind == Kind.READ ? "POST" : "GET";
     }
 
     /**
      * A request that has arrived in full.
      *
      * @param headers gives all values of a header
-     * @param executor for what is too slow for the threads of the cluster's client
+     * @param answers makes an empty body for an answer. Writing to that throws a {@link Problem} if memory is short
      */
-    @SuppressWarnings("ArrayRecordComponent") // Bodies are large, and are neither shared nor compared.
     public record Request(
-            Map<String, List<String>> query, Function<String, List<String>> headers, byte[] body, Executor executor) {
+            Map<String, List<String>> query,
+            Function<String, List<String>> headers,
+            Body body,
+            Supplier<Body> answers) {
         Optional<String> header(String name) {
             return single(name, headers.apply(name));
         }
@@ -53,26 +62,25 @@ public record Route(
 
         private static Optional<String> single(String name, List<String> values) {
             if (values.size() > 1) {
-                throw new IllegalArgumentException("Give " + name + " only once");
+                throw new Mistake("Give " + name + " only once");
             }
             return values.stream().findFirst();
         }
 
-        /** Makes the reply on the executor. */
-        <T> CompletableFuture<Reply> when(CompletableFuture<T> answer, Function<T, Reply> reply) {
-            return Watchable.cancelling(answer, answer.thenApplyAsync(reply, executor));
+        Reply reply(Json.Content content) {
+            return new Reply(answers.get().add(content));
         }
     }
 
     /**
-     * A successful answer, or a part of a stream.
+     * An answer, or a part of a stream.
      *
-     * @param rest asks for the next part of a stream
+     * @param problem what the body tells, unless it is a result
+     * @param rest asks for the next part of a stream. It runs code of the service
      */
-    @SuppressWarnings("ArrayRecordComponent") // As above.
-    public record Reply(byte[] body, Optional<Supplier<CompletableFuture<Reply>>> rest) {
-        Reply(byte[] body) {
-            this(body, Optional.empty());
+    public record Reply(Body body, Optional<Problem> problem, Optional<Supplier<CompletableFuture<Reply>>> rest) {
+        Reply(Body body) {
+            this(body, Optional.empty(), Optional.empty());
         }
     }
 
@@ -82,8 +90,7 @@ public record Route(
             // A misspelled parameter would otherwise select all keys.
             for (String name : request.query().keySet()) {
                 if (!queryNames.contains(name)) {
-                    throw new IllegalArgumentException(
-                            "Remove '" + name + "' from the query. This path takes " + queryNames);
+                    throw new Mistake("Remove '" + name + "' from the query. This path takes " + queryNames);
                 }
             }
             return handler.apply(request);

@@ -1,5 +1,7 @@
 package dev.quorate.gateway.api;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.quorate.core.BftClient;
 import dev.quorate.gateway.json.Json;
 import dev.quorate.gateway.json.Mappings;
@@ -17,6 +19,7 @@ public final class Routes {
     public static final String DESCRIPTION = "/openapi.json";
 
     private final Map<String, Route> byPath = new TreeMap<>();
+    private final byte[] description;
 
     /** @throws IllegalArgumentException if two things have one path, or a type has no JSON */
     public Routes(BftClient client, List<Api> apis) {
@@ -37,9 +40,17 @@ public final class Routes {
         }
         add(new OutcomeRoute(client, kept).route());
         String title = apis.stream().map(Api::name).collect(Collectors.joining(", "));
-        Route.Reply description = new Route.Reply(OpenApi.document(title, byPath.values(), mappings.schemas()));
+        description = OpenApi.document(title, byPath.values(), mappings.schemas());
         add(new Route(
-                "GET", DESCRIPTION, false, Json.object(), request -> CompletableFuture.completedFuture(description)));
+                Route.Kind.QUERY,
+                DESCRIPTION,
+                Json.object(),
+                request -> CompletableFuture.completedFuture(new Route.Reply(Body.of(description)))));
+    }
+
+    /** The description in OpenAPI. Making it calls no route, and so needs no client. */
+    public static String describe(List<Api> apis) {
+        return new String(new Routes(null, apis).description, UTF_8);
     }
 
     private void add(Route route) {
@@ -49,12 +60,10 @@ public final class Routes {
     }
 
     /** Throws a {@link Problem} if there is none. */
-    public Route find(String verb, String path) {
+    public Route find(String path) {
         Route route = byPath.get(path);
         if (route == null) {
             throw new Problem(Problem.Kind.NOT_FOUND, "There is no such path. GET " + DESCRIPTION + " lists them all");
-        } else if (!route.verb().equals(verb)) {
-            throw new Problem(Problem.Kind.NOT_FOUND, "Use " + route.verb() + " for this path");
         }
         return route;
     }

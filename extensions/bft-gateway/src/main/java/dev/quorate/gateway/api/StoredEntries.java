@@ -3,6 +3,7 @@ package dev.quorate.gateway.api;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.Entries;
 import dev.quorate.objects.EntryProof;
 import dev.quorate.objects.Prefix;
@@ -48,10 +49,7 @@ record StoredEntries<K, V>(Entries<K, V> entries) implements Watchable<K, V> {
         Watch<K, V> watch = components(keys)
                 .map(first -> entries.watch(client, first, after))
                 .orElseGet(() -> entries.watch(client, span(keys), after));
-        return () -> {
-            CompletableFuture<Watch.Changes<K, V>> next = watch.nextAsync(wait);
-            return Watchable.cancelling(next, next.thenApply(changes -> new Told<>(watch.position(), changes)));
-        };
+        return () -> Futures.map(watch.nextAsync(wait), changes -> new Told<>(watch.position(), changes));
     }
 
     @Override
@@ -76,6 +74,13 @@ record StoredEntries<K, V>(Entries<K, V> entries) implements Watchable<K, V> {
         });
     }
 
+    @Override
+    public CompletableFuture<Entries.Page<K, V>> read(BftClient client, Keys<K> keys, Bytes cursor, int limit) {
+        return components(keys)
+                .map(first -> entries.read(client, first, cursor, limit))
+                .orElseGet(() -> entries.read(client, span(keys), cursor, limit));
+    }
+
     /** The prefix of a record. That of a text is a span. */
     @SuppressWarnings("unchecked") // The prefix was read for the type of the keys.
     private Optional<Prefix<K>> components(Keys<K> keys) {
@@ -88,7 +93,12 @@ record StoredEntries<K, V>(Entries<K, V> entries) implements Watchable<K, V> {
         if (keys.key().isPresent()) {
             return Span.key(keys.key().get());
         } else if (keys.prefix().orElse(null) instanceof String text) {
-            return (Span<K>) Span.startingWith(text);
+            Span<K> all = (Span<K>) Span.startingWith(text);
+            return keys.after()
+                            .filter(last -> text.compareTo((String) last) <= 0)
+                            .isPresent()
+                    ? new Span<>(keys.after(), false, all.to(), false)
+                    : all;
         }
         Span<K> start = keys.from()
                 .map(Span::from)

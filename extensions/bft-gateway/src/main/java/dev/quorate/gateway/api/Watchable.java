@@ -2,6 +2,8 @@ package dev.quorate.gateway.api;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.Entries;
 import dev.quorate.objects.Watch;
 import java.lang.reflect.Type;
 import java.time.Duration;
@@ -10,10 +12,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Entries that callers can watch and prove. The futures fail as those of {@link BftClient} do. */
+/** Entries that callers can watch, read and prove. The futures fail as those of {@link BftClient} do. */
 public interface Watchable<K, V> {
     /**
-     * The keys that a caller has asked for: one key, those with a prefix, or a range.
+     * The keys that a caller has asked for: one key, those with a prefix, or a range. A proof may have both a prefix and {@code after}.
      *
      * @param prefix a key, or for a record an array of its first components
      * @param from inclusive
@@ -51,9 +53,10 @@ public interface Watchable<K, V> {
 
     CompletableFuture<Proof<K, V>> prove(BftClient client, Keys<K> keys);
 
-    /** Returns {@code derived}, whose cancellation now reaches its source. */
-    static <T> CompletableFuture<T> cancelling(CompletableFuture<?> source, CompletableFuture<T> derived) {
-        var unused = derived.whenComplete((result, failure) -> source.cancel(false));
-        return derived;
-    }
+    /**
+     * Reads one page, with no more rights than a watch of these keys needs.
+     *
+     * @param cursor empty for the first page
+     */
+    CompletableFuture<Entries.Page<K, V>> read(BftClient client, Keys<K> keys, Bytes cursor, int limit);
 }

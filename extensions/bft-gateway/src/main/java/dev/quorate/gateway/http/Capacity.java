@@ -3,10 +3,13 @@ package dev.quorate.gateway.http;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.gateway.api.Problem;
+import dev.quorate.gateway.api.Route;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -15,31 +18,43 @@ public final class Capacity {
     /** How long a caller may take for the head of a request, for its body, and to read an answer or an event. */
     static final Duration PATIENCE = Duration.ofSeconds(20);
 
-    /** A message up to this size always has room, so that large ones cannot block small ones. */
-    static final int SMALL_BYTES = 16 << 10;
+    static final int TICKS_PER_SECOND = 10;
+
+    /** Longer than a caller may stall, so that an answer gets that caller's memory. */
+    private static final Duration WAIT_FOR_MEMORY = Duration.ofSeconds(2);
 
     private final int maxConnections;
     private final int maxWatches;
     private final int maxBodyBytes;
-    private final long maxHeldBytes;
+    private final int maxRunning;
+    private final Memory memory;
 
     /** Connections that have not shown the token, the oldest first. They cannot take the places of those that have. */
     private final Set<Connection> strangers = new LinkedHashSet<>();
 
     private final Set<Connection> callers = new HashSet<>();
     private final Set<Connection> watches = new HashSet<>();
-    private long heldBytes;
+    private final Map<String, RouteQueue> queues = new HashMap<>();
 
-    Capacity(int maxConnections, int maxWatches, int maxBodyBytes, long maxHeldBytes) {
+    /** @param maxRunning how many requests for one path may be at the cluster */
+    Capacity(int maxConnections, int maxWatches, int maxBodyBytes, int maxRunning, Memory memory) {
         this.maxConnections = maxConnections;
         this.maxWatches = maxWatches;
         this.maxBodyBytes = maxBodyBytes;
-        this.maxHeldBytes = maxHeldBytes;
+        this.maxRunning = maxRunning;
+        this.memory = memory;
     }
 
     /** Limits that fit a heap of 128 MiB. A body has room for the largest operation in Base64. */
     public static Capacity of(Limits limits) {
-        return new Capacity(512, 256, 2 * limits.get(Limit.MAX_OPERATION_BYTES), 16 << 20);
+        int bodyBytes = 2 * limits.get(Limit.MAX_OPERATION_BYTES);
+        Memory memory = new Memory(Runtime.getRuntime().maxMemory() / 4, WAIT_FOR_MEMORY);
+        return new Capacity(
+                512,
+                256,
+                (int) Math.min(bodyBytes, memory.maxBytes() / 2),
+                2 * limits.get(Limit.REQUESTS_PER_SESSION),
+                memory);
     }
 
     void accept(Connection connection) {
@@ -88,13 +103,32 @@ public final class Capacity {
         }
     }
 
-    /** Whether a connection may hold a message of this size, in place of the bytes that it holds now. */
-    boolean hasRoom(int bytes, int own) {
-        return bytes <= SMALL_BYTES || heldBytes - own < maxHeldBytes;
+    Memory memory() {
+        return memory;
     }
 
-    /** @param bytes negative to release them */
-    void hold(int bytes) {
-        heldBytes += bytes;
+    int watches() {
+        return watches.size();
+    }
+
+    RouteQueue queue(Route route) {
+        return queues.computeIfAbsent(route.path(), path -> new RouteQueue(maxRunning));
+    }
+
+    /** Ticks are the clock, so that a pause of the gateway does not count against its callers. */
+    void tick() {
+        queues.values().forEach(RouteQueue::tick);
+        callers.forEach(Connection::tick);
+        if (memory.isShort()) {
+            closeStalled();
+        }
+    }
+
+    /** Frees the memory of the callers that have stopped sending or reading a large message. */
+    void closeStalled() {
+        callers.stream()
+                .filter(Connection::isStalled)
+                .toList()
+                .forEach(stalled -> stalled.drop("stalled", "others need its memory"));
     }
 }

@@ -1,59 +1,61 @@
 package dev.quorate.gateway.http;
 
+import dev.quorate.gateway.api.Body;
 import dev.quorate.gateway.api.Problem;
-import dev.quorate.gateway.api.Route;
-import dev.quorate.gateway.api.Routes;
-import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.CodecException;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseEncoder;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpUtil;
-import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.handler.codec.http.QueryStringDecoder;
+import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.Future;
-import java.io.ByteArrayOutputStream;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
 
 /**
- * One caller's connection, which carries one request at a time. Whenever it waits for the caller, it has a deadline. While it waits for
- * the cluster, the client's timeout applies. For the event loop only.
+ * One caller's connection, which carries one {@link Exchange} at a time. Whenever it waits for the caller, it has a deadline. While it
+ * waits for the cluster, the client's timeout applies. For the event loop only.
  */
 final class Connection extends SimpleChannelInboundHandler<HttpObject> {
-    private static final String FULL = "The gateway holds too many large messages. Try again later";
+    /** A caller that moves fewer bytes in a second is stalling. */
+    private static final int PROGRESS_BYTES = 256 << 10;
 
     private final Channel channel;
-    private final Routes routes;
-    private final Guard guard;
-    private final Capacity capacity;
+    private final Shared shared;
+    private final Memory.Account account;
 
     /** Null between requests. */
     private Exchange exchange;
 
+    /** Null while the caller waits for the gateway. */
     private Future<?> deadline;
-    private boolean isLast;
-    private int heldBytes;
 
-    private Connection(Channel channel, Routes routes, Guard guard, Capacity capacity) {
+    private int idleTicks;
+    private int movedBytes;
+
+    private Connection(Channel channel, Shared shared) {
         this.channel = channel;
-        this.routes = routes;
-        this.guard = guard;
-        this.capacity = capacity;
+        this.shared = shared;
+        this.account = shared.capacity().memory().new Account();
     }
 
-    static void serve(Channel channel, Routes routes, Guard guard, Capacity capacity) {
-        Connection connection = new Connection(channel, routes, guard, capacity);
+    static void serve(Channel channel, Shared shared) {
+        Connection connection = new Connection(channel, shared);
         channel.pipeline().addLast(new RequestDecoder(), new HttpResponseEncoder(), connection);
-        capacity.accept(connection);
+        shared.capacity().accept(connection);
         connection.awaitCaller();
         ignore(channel.closeFuture().addListener(closed -> connection.release()));
     }
@@ -63,28 +65,181 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
         if (!channel.isOpen()) {
             return;
         } else if (exchange == null && message instanceof HttpRequest head) {
-            exchange = new Exchange(head);
+            exchange = new Exchange(this, shared, head);
             awaitCaller();
         }
-        if (exchange == null || exchange.isReceived) {
-            isLast = true; // A pipelined request is not run. Its caller learns that from the header Connection.
-        } else {
+        if (exchange != null) {
             exchange.receive(message);
         }
     }
 
-    /** A caller that resets its connection or fails its handshake is not worth a line in the log. */
+    /** A caller that has closed its half may still want its answer (RFC 9112, 9.6). */
     @Override
-    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof ChannelInputShutdownEvent && (exchange == null || !exchange.outlastsInput())) {
+            close();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable thrown) {
+        onFailure(thrown);
+    }
+
+    private void onFailure(Throwable thrown) {
+        Throwable cause = thrown instanceof CodecException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        if (cause instanceof Error) {
+            shared.health().fail("its network thread met " + cause);
+            close();
+        } else if (cause instanceof SSLException) {
+            // Netty's message would show the plain request, with its token.
+            drop("tls", cause instanceof NotSslRecordException ? "the caller has to use https" : cause.getMessage());
+        } else if (cause instanceof IOException) {
+            close(); // The caller has left.
+        } else {
+            drop("failed", cause + RequestLog.where(cause.getStackTrace()));
+        }
+    }
+
+    /** Runs a step on the event loop, if the connection is still open then. On any thread. */
+    void later(Runnable step) {
+        channel.eventLoop().execute(() -> {
+            try {
+                if (channel.isOpen()) {
+                    step.run();
+                }
+            } catch (RuntimeException | Error e) {
+                onFailure(e);
+            }
+        });
+    }
+
+    Memory.Account account() {
+        return account;
+    }
+
+    boolean isTls() {
+        return channel.pipeline().get(SslHandler.class) != null;
+    }
+
+    String peer() {
+        return channel.remoteAddress() instanceof InetSocketAddress address
+                ? NetUtil.toSocketAddressString(address)
+                : "-";
+    }
+
+    // --- moving bytes
+
+    /** Counts a part of a request's body, or throws a {@link Problem}. */
+    void reserve(int bytes) {
+        onMoved(bytes);
+        if (!account.tryTake(bytes)) {
+            shared.capacity().closeStalled();
+            if (!account.tryTake(bytes)) {
+                throw Problem.full();
+            }
+        }
+    }
+
+    /** The head leaves with the first piece of its body. */
+    void write(HttpResponse head) {
+        ignore(channel.write(head));
+    }
+
+    void proceed() {
+        ignore(channel.writeAndFlush(Responses.proceed()));
+    }
+
+    /** Sends a body piece by piece, each when the socket has taken the one before. */
+    void send(Body body, boolean isEnd, Runnable then) {
+        awaitCaller();
+        account.keep(body.length());
+        sendPiece(body, isEnd, then);
+    }
+
+    private void sendPiece(Body body, boolean isEnd, Runnable then) {
+        ByteBuf piece = Unpooled.wrappedBuffer(body.take());
+        onMoved(piece.readableBytes());
+        HttpContent content =
+                isEnd && body.length() == 0 ? new DefaultLastHttpContent(piece) : new DefaultHttpContent(piece);
+        ignore(channel.writeAndFlush(content).addListener(written -> {
+            account.keep(body.length());
+            if (!channel.isOpen()) {
+                return;
+            } else if (!written.isSuccess()) {
+                onFailure(written.cause());
+            } else if (body.length() > 0) {
+                later(() -> sendPiece(body, isEnd, then));
+            } else {
+                then.run();
+            }
+        }));
+    }
+
+    // --- time
+
+    private void onMoved(int bytes) {
+        movedBytes += bytes;
+        if (movedBytes >= PROGRESS_BYTES) {
+            movedBytes = 0;
+            idleTicks = 0;
+        }
+    }
+
+    void tick() {
+        idleTicks++;
+    }
+
+    boolean isStalled() {
+        return deadline != null && idleTicks >= Capacity.TICKS_PER_SECOND && account.isLarge();
+    }
+
+    private void awaitCaller() {
+        stopDeadline();
+        idleTicks = 0;
+        deadline = channel.eventLoop().schedule(this::expire, Capacity.PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    void stopDeadline() {
+        if (deadline != null) {
+            deadline.cancel(false);
+            deadline = null;
+        }
+    }
+
+    private void expire() {
+        if (exchange != null) {
+            exchange.expire();
+        }
         close();
+    }
+
+    // --- ends
+
+    void awaitNextRequest() {
+        exchange = null;
+        awaitCaller();
     }
 
     /** Lets a call finish, and ends anything else. */
     void stop() {
-        isLast = true;
-        if (exchange == null || (exchange.route != null && exchange.route.isWatch())) {
+        if (exchange == null) {
             close();
+        } else {
+            exchange.stop();
         }
+    }
+
+    /** Closes the connection at once, and tells the log and the metrics why. */
+    void drop(String reason, String detail) {
+        shared.meters().onDropped(reason);
+        shared.log()
+                .warn(
+                        reason,
+                        () -> (exchange == null ? peer() : exchange.toString()) + " closed, " + reason + ": " + detail);
+        // TLS would keep the connection and its memory while it tries to send its last message.
+        ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
+        ignore(tls == null ? channel.close() : tls.close());
     }
 
     Future<?> closed() {
@@ -96,206 +251,14 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private void release() {
-        deadline.cancel(false);
-        hold(0);
-        capacity.remove(this);
-        if (exchange != null && exchange.pending != null) {
-            exchange.pending.cancel(false);
+        stopDeadline();
+        account.close();
+        shared.capacity().remove(this);
+        if (exchange != null) {
+            exchange.abandon();
         }
-    }
-
-    private void hold(int bytes) {
-        capacity.hold(bytes - heldBytes);
-        heldBytes = bytes;
-    }
-
-    private void awaitCaller() {
-        if (deadline != null) {
-            deadline.cancel(false);
-        }
-        deadline = channel.eventLoop().schedule(this::expire, Capacity.PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
-    }
-
-    private void expire() {
-        if (exchange != null && !exchange.isReceived && !exchange.isAnswered) {
-            exchange.fail(new Problem(
-                    Problem.Kind.TOO_SLOW, "Send the body within " + Capacity.PATIENCE.toSeconds() + " seconds"));
-        }
-        close();
     }
 
     /** A connection that fails is closed, and nothing else is to be done. */
     private static void ignore(java.util.concurrent.Future<?> unused) {}
-
-    /** One request and its answer. */
-    private final class Exchange {
-        private final HttpRequest head;
-        private Route route;
-        private Map<String, List<String>> query;
-        private ByteArrayOutputStream body = new ByteArrayOutputStream();
-        private CompletableFuture<Route.Reply> pending;
-        private boolean isReceived;
-        private boolean isAnswered;
-        private boolean isSent;
-
-        Exchange(HttpRequest head) {
-            this.head = head;
-        }
-
-        /** After an early refusal, the rest is read and dropped. Closing at once could reset the connection before the caller reads why. */
-        void receive(HttpObject message) {
-            boolean isBroken = message.decoderResult().isFailure();
-            isReceived = isBroken || message instanceof LastHttpContent;
-            isLast |= isBroken || !HttpUtil.isKeepAlive(head);
-            if (isAnswered) {
-                finish();
-                return;
-            }
-            try {
-                if (isBroken) {
-                    throw new Problem(
-                            Problem.Kind.INVALID_REQUEST,
-                            "This is not valid HTTP, or its URL exceeds 4 KiB, or its headers 8 KiB or "
-                                    + RequestDecoder.MAX_HEADERS + " lines");
-                } else if (message instanceof HttpContent content) {
-                    append(content);
-                } else {
-                    begin();
-                }
-            } catch (Problem e) {
-                isLast = true;
-                body = null;
-                fail(e);
-                return;
-            }
-            if (isReceived) {
-                Route.Request request =
-                        new Route.Request(query, head.headers()::getAll, body.toByteArray(), channel.eventLoop());
-                body = null;
-                await(route.answer(request));
-            }
-        }
-
-        private void begin() {
-            guard.check(head.headers(), channel.pipeline().get(SslHandler.class) != null);
-            capacity.admit(Connection.this);
-            try {
-                QueryStringDecoder uri =
-                        QueryStringDecoder.builder().semicolonIsNormalChar(true).build(head.uri());
-                route = routes.find(head.method().name(), uri.path());
-                query = uri.parameters();
-                // Netty would read raw bytes as Latin-1, and replace invalid UTF-8. Either would name another key.
-                if (head.uri().chars().anyMatch(c -> c > '~')
-                        || query.toString().contains("\uFFFD")) {
-                    throw new IllegalArgumentException("not UTF-8");
-                }
-            } catch (IllegalArgumentException e) {
-                throw new Problem(Problem.Kind.INVALID_REQUEST, "Percent-encode the URL, in UTF-8");
-            }
-            capacity.requireFit(HttpUtil.getContentLength(head, 0L));
-            if (route.isWatch()) {
-                isLast = true;
-                capacity.admitWatch(Connection.this);
-            }
-            if (HttpUtil.is100ContinueExpected(head)) {
-                ignore(channel.writeAndFlush(Responses.proceed()));
-            }
-        }
-
-        private void append(HttpContent content) {
-            int bytes = body.size() + content.content().readableBytes();
-            capacity.requireFit(bytes);
-            if (!capacity.hasRoom(bytes, heldBytes)) {
-                throw new Problem(Problem.Kind.OVERLOADED, FULL);
-            }
-            hold(bytes);
-            body.writeBytes(ByteBufUtil.getBytes(content.content()));
-        }
-
-        private void await(CompletableFuture<Route.Reply> reply) {
-            deadline.cancel(false);
-            pending = reply;
-            ignore(reply.whenComplete((done, failure) -> {
-                if (channel.eventLoop().inEventLoop()) {
-                    answer(done, failure);
-                } else {
-                    channel.eventLoop().execute(() -> answer(done, failure));
-                }
-            }));
-        }
-
-        private void answer(Route.Reply reply, Throwable failure) {
-            pending = null;
-            if (!channel.isOpen()) {
-                return;
-            } else if (failure != null) {
-                fail(Problem.of(failure));
-            } else if (!capacity.hasRoom(reply.body().length, heldBytes)) {
-                fail(
-                        route.verb().equals("GET")
-                                ? new Problem(Problem.Kind.OVERLOADED, FULL)
-                                : new Problem(
-                                        Problem.Kind.NO_RESULT,
-                                        "The call has run, but the gateway has no room for its result. Repeat it if it only reads, or has an Idempotency-Key"));
-            } else if (reply.rest().isPresent()) {
-                if (!isAnswered) {
-                    ignore(channel.write(Responses.stream()));
-                }
-                // The next changes are fetched only when these are out, so a slow reader holds one event.
-                Supplier<CompletableFuture<Route.Reply>> rest = reply.rest().get();
-                send(Responses.part(reply.body()), reply.body().length, () -> await(rest.get()));
-            } else {
-                sendLast(Responses.whole(head, HttpResponseStatus.OK, reply.body(), isLast), reply.body().length);
-            }
-        }
-
-        void fail(Problem problem) {
-            byte[] text;
-            try {
-                text = isAnswered ? Responses.event(problem) : problem.toJson();
-            } catch (RuntimeException e) {
-                fail(Problem.of(e)); // The fields of a declared exception may have no JSON.
-                return;
-            }
-            if (!capacity.hasRoom(text.length, heldBytes)) {
-                // Only a declared exception can be large, and its call was undone.
-                fail(new Problem(Problem.Kind.OVERLOADED, FULL));
-                return;
-            }
-            HttpResponseStatus status =
-                    HttpResponseStatus.valueOf(problem.kind().status());
-            isLast |= !isReceived;
-            sendLast(isAnswered ? Responses.part(text) : Responses.whole(head, status, text, isLast), text.length);
-        }
-
-        private void sendLast(HttpObject message, int bytes) {
-            send(message, bytes, () -> {
-                isSent = true;
-                finish();
-            });
-        }
-
-        private void send(HttpObject message, int bytes, Runnable then) {
-            isAnswered = true;
-            hold(bytes);
-            awaitCaller();
-            ignore(channel.writeAndFlush(message).addListener(written -> {
-                if (written.isSuccess() && channel.isOpen()) {
-                    hold(0);
-                    then.run();
-                } else {
-                    close();
-                }
-            }));
-        }
-
-        private void finish() {
-            if (isSent && isReceived && isLast) {
-                close();
-            } else if (isSent && isReceived) {
-                exchange = null;
-                awaitCaller();
-            }
-        }
-    }
 }

@@ -2,21 +2,28 @@ package dev.quorate.gateway.http;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigException;
+import dev.quorate.core.Limit;
+import dev.quorate.core.runtime.Library;
+import dev.quorate.core.service.LogText;
+import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.gateway.api.Api;
 import dev.quorate.gateway.api.Routes;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClientKey;
 import dev.quorate.operator.cli.HttpAddress;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -26,6 +33,9 @@ import picocli.CommandLine.Spec;
 public final class GatewayOptions {
     public static final String TRUST =
             "Whoever has its token acts with your client's key, and has to trust its answers. Run it beside your own programs.";
+
+    /** How long the start waits for the replicas to admit or refuse the key. */
+    private static final int KEY_CHECK_MILLIS = 3000;
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
@@ -45,7 +55,8 @@ public final class GatewayOptions {
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "The token that callers need; made if it is missing (default: DIR/gateway.token).")
+            description =
+                    "The tokens that callers need, one in a line; made if it is missing (default: DIR/gateway.token).")
     private Path tokenFile;
 
     @Option(names = "--tls-cert", paramLabel = "FILE", description = "The certificate chain for HTTPS, in PEM.")
@@ -63,46 +74,115 @@ public final class GatewayOptions {
             description = "A further host name by which callers reach it. May be repeated.")
     private List<String> names = new ArrayList<>();
 
-    /** Serves until the process ends or the thread is interrupted. Calls that are under way then get their answers. */
-    public int serve(List<Api> apis) throws IOException {
+    @Option(names = "--openapi", help = true, description = "Print the description in OpenAPI, and exit. Needs no DIR.")
+    private boolean describes;
+
+    /** For each secret whose files cannot be read any more, what the log has said about that. */
+    private final Map<String, String> warnings = new HashMap<>();
+
+    /** Reads files again. */
+    private interface Reload {
+        void run() throws IOException;
+    }
+
+    /**
+     * Serves until the process ends or the thread is interrupted. Calls that are under way then get their answers.
+     *
+     * @throws CliException when the gateway can no longer serve
+     */
+    public int serve(Supplier<List<Api>> served) throws IOException {
+        Stream.of(Library.NETTY, Library.JACKSON, Library.MICROMETER)
+                .forEach(library -> library.require(GatewayOptions.class.getClassLoader()));
+        List<Api> apis = served.get();
+        if (describes) {
+            print(Routes.describe(apis).strip());
+            return 0;
+        }
         ClusterConfig config = key.config(spec);
-        Optional<SslContext> tls = tls();
-        Path token = tokenFile == null ? key.path().resolve("gateway.token") : tokenFile;
+        Optional<Tls> tls = tls();
+        Guard.createIfMissing(tokenFile());
         Guard guard = new Guard(
-                Guard.token(token),
+                Guard.read(tokenFile()),
                 Stream.concat(names.stream(), Stream.of(address.getHostString()))
                         .toList());
-        try (BftClient client = key.connect(config);
-                Server server =
-                        new Server(address, tls, new Routes(client, apis), guard, Capacity.of(config.limits()))) {
-            Runtime.getRuntime().addShutdownHook(new Thread(server::close));
-            String url = HttpAddress.url(server.address()).replaceFirst("^http", tls.isPresent() ? "https" : "http");
-            spec.commandLine()
-                    .getOut()
-                    .println("The gateway listens at " + url + " with the token in " + token
-                            + ". Its description is at " + Routes.DESCRIPTION);
-            spec.commandLine().getOut().flush();
-            new CountDownLatch(1).await();
+        try (BftClient client = key.connect(config)) {
+            requireAdmitted(config);
+            try (Server server = new Server(
+                    address, tls.map(files -> files::context), client, apis, guard, Capacity.of(config.limits()))) {
+                Thread hook = new Thread(() -> stop(server, client));
+                Runtime.getRuntime().addShutdownHook(hook);
+                try {
+                    supervise(server, guard, tls);
+                } finally {
+                    Runtime.getRuntime().removeShutdownHook(hook);
+                }
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         return 0;
     }
 
-    private Optional<SslContext> tls() {
+    /** A cluster that does not answer is no reason not to start, so this asks with a client that gives up soon. */
+    private void requireAdmitted(ClusterConfig config) throws IOException {
+        try (BftClient brief =
+                key.connect(config.withLimits(config.limits().with(Limit.CLIENT_TIMEOUT, KEY_CHECK_MILLIS)))) {
+            Optional<String> refusal = Health.keyRefusal(brief).join();
+            if (refusal.isPresent()) {
+                throw CliException.mistake(refusal.get());
+            }
+        }
+    }
+
+    private void supervise(Server server, Guard guard, Optional<Tls> tls) throws InterruptedException {
+        Optional<String> failure = server.check();
+        String url = HttpAddress.url(server.address()).replaceFirst("^http", tls.isPresent() ? "https" : "http");
+        print("The gateway listens at " + url + " with the token in " + tokenFile() + ". Its description is at "
+                + Routes.DESCRIPTION);
+        while (failure.isEmpty()) {
+            TimeUnit.SECONDS.sleep(1);
+            reload("tokens", () -> guard.accept(Guard.read(tokenFile())));
+            tls.ifPresent(files -> reload("certificate", files::load));
+            failure = server.check();
+        }
+        throw CliException.failure("the gateway can no longer serve: " + failure.get());
+    }
+
+    private void reload(String secret, Reload files) {
+        try {
+            files.run();
+            warnings.remove(secret);
+        } catch (IOException | ConfigException e) {
+            String why = e instanceof IOException io ? PrivateFiles.explain(io) : e.getMessage();
+            if (!why.equals(warnings.put(secret, why))) {
+                // No constant: a program may choose its log's level after it has made its commands.
+                LoggerFactory.getLogger(GatewayOptions.class)
+                        .warn("The gateway keeps its earlier {}: {}", secret, LogText.of(why));
+            }
+        }
+    }
+
+    /** Closing the client frees its session. */
+    private static void stop(Server server, BftClient client) {
+        server.close();
+        client.close();
+    }
+
+    private void print(String text) {
+        spec.commandLine().getOut().println(text);
+        spec.commandLine().getOut().flush();
+    }
+
+    private Path tokenFile() {
+        return tokenFile == null ? key.path().resolve("gateway.token") : tokenFile;
+    }
+
+    private Optional<Tls> tls() throws IOException {
         if (certificate == null && privateKey == null) {
             return Optional.empty();
         } else if (certificate == null || privateKey == null) {
             throw CliException.mistake("give both --tls-cert and --tls-key");
         }
-        try {
-            return Optional.of(SslContextBuilder.forServer(certificate.toFile(), privateKey.toFile())
-                    .build());
-        } catch (IOException | IllegalArgumentException e) {
-            throw CliException.mistake(
-                    e.getMessage()
-                            + ". Give files in PEM, and the key as PKCS #8 without a password: openssl pkcs8 -topk8 -nocrypt converts it",
-                    e);
-        }
+        return Optional.of(new Tls(certificate, privateKey));
     }
 }

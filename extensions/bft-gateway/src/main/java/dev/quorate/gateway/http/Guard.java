@@ -5,43 +5,54 @@ import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.KeyFiles;
 import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.TextFiles;
 import dev.quorate.gateway.api.Problem;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Decides who may call. A caller acts with the party's key, so it needs the token, and must not be a foreign web page. */
 public final class Guard {
     private static final int TOKEN_BYTES = 32;
-    private static final Pattern TOKEN = Pattern.compile("[\\w.~+/=-]{32,512}");
+    private static final int MAX_FILE_BYTES = 64 << 10;
+    private static final Pattern TOKEN = Pattern.compile("[\\w.~+/=-]{32,512}(\\s+read-only)?");
     private static final Pattern HOST = Pattern.compile("(\\[.*]|[^:]+)(:[0-9]+)?");
     private static final String SCHEME = "Bearer ";
 
-    private final byte[] digest;
+    /** Whether each token may write, by its digest. So the time of a look-up tells nothing about a token. */
+    private volatile Map<Digest, Boolean> tokens;
+
     private final Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
 
     /** @param names the host names that callers use, besides {@code localhost} and IP addresses */
-    public Guard(String token, Collection<String> names) {
-        this.digest = digest(token);
+    public Guard(List<String> lines, Collection<String> names) {
+        accept(lines);
         this.names.add("localhost");
         this.names.addAll(names);
     }
 
-    /** The token in a file. If there is no such file, it makes one that only its owner can read. */
-    static String token(Path file) throws IOException {
+    /** Replaces the tokens by those of these {@linkplain #read lines}. On any thread. */
+    void accept(List<String> lines) {
+        tokens = lines.stream()
+                .map(line -> line.split("\\s+", 2))
+                .collect(Collectors.toMap(words -> digest(words[0]), words -> words.length == 1, Boolean::logicalAnd));
+    }
+
+    /** Makes a file with a new token, which only its owner can read, unless the file exists. */
+    static void createIfMissing(Path file) throws IOException {
         if (!PrivateFiles.exists(file)) {
             byte[] random = new byte[TOKEN_BYTES];
             new SecureRandom().nextBytes(random);
@@ -49,38 +60,52 @@ public final class Guard {
             DurableWrite.FOLDER_SECRET.create(
                     file, (HexFormat.of().formatHex(random) + "\n").getBytes(StandardCharsets.US_ASCII));
         }
+    }
+
+    /** The lines of a file of tokens. */
+    static List<String> read(Path file) throws IOException {
         if (KeyFiles.isExposed(file)) {
             throw new ConfigException(file + " is readable by other users. Run: chmod 600 " + file);
         }
-        String token = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
-        if (!TOKEN.matcher(token).matches()) {
+        List<String> lines = TextFiles.readPasted(file, MAX_FILE_BYTES)
+                .lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty())
+                .toList();
+        if (lines.isEmpty() || !lines.stream().allMatch(TOKEN.asMatchPredicate())) {
             throw new ConfigException(
-                    file + " has no token of 32 to 512 letters and digits. Delete it to get a new one");
+                    file
+                            + " needs a token of 32 to 512 letters and digits in each line, which 'read-only' may follow. Delete it to get a new one at the next start");
         }
-        return token;
+        return lines;
     }
 
-    /** Throws a {@link Problem} unless the request may be served. */
-    void check(HttpHeaders headers, boolean isTls) {
-        List<String> hosts = headers.getAll(HttpHeaderNames.HOST);
-        if (hosts.size() != 1 || !isOwn(hosts.get(0))) {
+    /** Throws a {@link Problem} if the request may come from a foreign web page. */
+    void requireOwn(String host, HttpHeaders headers, boolean isTls) {
+        if (!isOwn(host)) {
             throw new Problem(
                     Problem.Kind.FOREIGN_REQUEST,
                     "The header Host does not name this gateway. Use its IP address, or start it with --name");
         }
-        String own = (isTls ? "https://" : "http://") + hosts.get(0);
+        String own = (isTls ? "https://" : "http://") + host;
         if (!headers.getAll(HttpHeaderNames.ORIGIN).stream().allMatch(own::equalsIgnoreCase)) {
             throw new Problem(
                     Problem.Kind.FOREIGN_REQUEST, "Web pages may not call this gateway. Call it from your server");
         }
+    }
+
+    /** Throws a {@link Problem} unless the request has a token with enough rights. */
+    void requireToken(HttpHeaders headers, boolean isWrite) {
         String given = headers.get(HttpHeaderNames.AUTHORIZATION, "");
-        // Digests have one length, so the time of the comparison tells nothing about the token.
-        if (!given.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
-                || !MessageDigest.isEqual(
-                        digest, digest(given.substring(SCHEME.length()).strip()))) {
+        Boolean mayWrite = given.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
+                ? tokens.get(digest(given.substring(SCHEME.length()).strip()))
+                : null;
+        if (mayWrite == null) {
             throw new Problem(
                     Problem.Kind.UNAUTHORIZED,
                     "Send the header 'Authorization: Bearer TOKEN', with the token from the gateway's token file");
+        } else if (isWrite && !mayWrite) {
+            throw new Problem(Problem.Kind.READ_ONLY, "This token may only read. Use one that is not marked read-only");
         }
     }
 
@@ -93,7 +118,7 @@ public final class Guard {
                         || NetUtil.isValidIpV6Address(host.group(1)));
     }
 
-    private static byte[] digest(String token) {
-        return Digest.sha256(token.getBytes(StandardCharsets.UTF_8)).toArray();
+    private static Digest digest(String token) {
+        return Digest.sha256(token.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -1,8 +1,12 @@
 package dev.quorate.gateway.http;
 
+import dev.quorate.gateway.api.Problem;
 import io.netty.handler.codec.http.HttpMessage;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.AsciiString;
 
 /** Netty bounds the bytes of the request line and of the headers. This also bounds the number of headers, including trailers. */
@@ -25,5 +29,14 @@ final class RequestDecoder extends HttpRequestDecoder {
             throw new TooLongHttpHeaderException("more than " + MAX_HEADERS + " headers");
         }
         return super.splitHeaderName(line, start, length);
+    }
+
+    /** Why a message could not be decoded. */
+    static Problem problem(HttpObject broken) {
+        return broken instanceof HttpRequest && broken.decoderResult().cause() instanceof TooLongHttpLineException
+                ? new Problem(Problem.Kind.URL_TOO_LONG, "The URL exceeds 4 KiB. Name a shorter key, or a prefix")
+                : new Problem(
+                        Problem.Kind.INVALID_REQUEST,
+                        "This is not valid HTTP, or its headers exceed 8 KiB or " + MAX_HEADERS + " lines");
     }
 }

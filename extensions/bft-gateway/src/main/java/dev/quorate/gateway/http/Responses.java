@@ -1,12 +1,9 @@
 package dev.quorate.gateway.http;
 
-import dev.quorate.gateway.api.Problem;
 import dev.quorate.gateway.api.Routes;
-import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
-import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
@@ -15,49 +12,46 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
-import java.nio.charset.StandardCharsets;
+import java.util.Date;
 
-/** Answers as Netty's messages. */
+/** The heads of answers. */
 final class Responses {
+    static final String REQUEST_ID = "x-request-id";
+
     private Responses() {}
 
-    static HttpResponse whole(HttpRequest request, HttpResponseStatus status, byte[] body, boolean isLast) {
-        HttpResponse response = new DefaultFullHttpResponse(
-                HttpVersion.HTTP_1_1,
-                status,
-                request.method().equals(HttpMethod.HEAD) ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(body));
-        HttpUtil.setContentLength(response, body.length);
-        if (status.equals(HttpResponseStatus.UNAUTHORIZED)) {
-            response.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
-        } else if (status.equals(HttpResponseStatus.TOO_MANY_REQUESTS)) {
-            response.headers().setInt(HttpHeaderNames.RETRY_AFTER, 1);
+    static HttpResponse whole(int status, String mediaType, long bytes) {
+        HttpResponse response = of(status, mediaType);
+        HttpUtil.setContentLength(response, bytes);
+        switch (status) {
+            case 401 -> response.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
+            case 429, 503 -> response.headers().setInt(HttpHeaderNames.RETRY_AFTER, 1);
+            default -> {}
         }
-        return typed(response, status.equals(HttpResponseStatus.OK) ? Routes.JSON : Problem.MEDIA_TYPE, isLast);
+        return response;
     }
 
-    /** The head of a stream, which ends with its connection. */
-    static HttpResponse stream() {
-        return typed(new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK), Routes.EVENTS, true);
-    }
-
-    static HttpContent part(byte[] bytes) {
-        return new DefaultHttpContent(Unpooled.wrappedBuffer(bytes));
-    }
-
-    /** The last event of a stream that has failed. */
-    static byte[] event(Problem problem) {
-        String json = new String(problem.toJson(), StandardCharsets.UTF_8);
-        return ("event: problem\ndata: " + json + "\n").getBytes(StandardCharsets.UTF_8);
+    /** Without chunks, some clients wait for a full buffer, and so does nginx without its header. HTTP/1.0 has no chunks. */
+    static HttpResponse stream(HttpRequest request) {
+        HttpResponse response = of(200, Routes.EVENTS + "; charset=utf-8");
+        response.headers().set("x-accel-buffering", "no");
+        HttpUtil.setTransferEncodingChunked(
+                response,
+                !request.method().equals(HttpMethod.HEAD)
+                        && !request.protocolVersion().equals(HttpVersion.HTTP_1_0));
+        return response;
     }
 
     static HttpResponse proceed() {
         return new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE);
     }
 
-    private static HttpResponse typed(HttpResponse response, String mediaType, boolean isLast) {
+    @SuppressWarnings("JavaUtilDate") // Netty writes only that class as HTTP wants it.
+    private static HttpResponse of(int status, String mediaType) {
+        HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
         response.headers()
+                .set(HttpHeaderNames.DATE, DateFormatter.format(new Date()))
                 .set(HttpHeaderNames.CONTENT_TYPE, mediaType)
-                .set(HttpHeaderNames.CONNECTION, isLast ? HttpHeaderValues.CLOSE : HttpHeaderValues.KEEP_ALIVE)
                 .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
                 .set("x-content-type-options", "nosniff");
         return response;

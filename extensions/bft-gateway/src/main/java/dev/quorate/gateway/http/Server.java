@@ -1,7 +1,8 @@
 package dev.quorate.gateway.http;
 
+import dev.quorate.core.BftClient;
 import dev.quorate.core.ConfigException;
-import dev.quorate.gateway.api.Routes;
+import dev.quorate.gateway.api.Api;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -15,52 +16,100 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
-/** Serves routes over HTTP/1.1. One thread does all the work, and never waits. */
+/** Serves routes over HTTP/1.1. One thread serves all sockets, and never waits. The {@link Workers} read and write the JSON. */
 public final class Server implements AutoCloseable {
+    /** How long calls may go on when the gateway has failed, and how long its thread may take to end. */
+    private static final Duration BRIEFLY = Duration.ofSeconds(2);
+
     private final EventLoopGroup loop;
-    private final Capacity capacity;
+    private final WorkerThreads workers;
+    private final Shared shared;
     private final Channel listener;
+    private final AtomicInteger checksSinceTick = new AtomicInteger();
+    private boolean isClosed;
 
     /**
      * Begins to listen. The server owns the capacity from now on.
      *
      * @throws ConfigException if the address needs TLS, or is not available
      */
-    public Server(InetSocketAddress address, Optional<SslContext> tls, Routes routes, Guard guard, Capacity capacity) {
+    public Server(
+            InetSocketAddress address,
+            Optional<Supplier<SslContext>> tls,
+            BftClient client,
+            List<Api> apis,
+            Guard guard,
+            Capacity capacity) {
         String shown = NetUtil.toSocketAddressString(address);
         if (tls.isEmpty() && !address.getAddress().isLoopbackAddress()) {
             throw new ConfigException("other machines could read the token at " + shown
                     + ": give --tls-cert and --tls-key, or listen on loopback");
         }
-        this.capacity = capacity;
+        this.workers = new WorkerThreads();
+        try {
+            this.shared = Shared.of(client, apis, guard, capacity, workers);
+        } catch (RuntimeException e) {
+            workers.close();
+            throw e;
+        }
         this.loop = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("quorate-gateway", true), NioIoHandler.newFactory());
         ChannelFuture bound = new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_REUSEADDR, true)
+                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
-                        tls.ifPresent(context -> channel.pipeline().addLast(context.newHandler(channel.alloc())));
-                        Connection.serve(channel, routes, guard, capacity);
+                        tls.ifPresent(context ->
+                                channel.pipeline().addLast(context.get().newHandler(channel.alloc())));
+                        Connection.serve(channel, shared);
                     }
                 })
                 .bind(address)
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            stopLoop();
+            stopThreads();
             throw new ConfigException(
                     "cannot listen at " + shown + " (" + bound.cause().getMessage()
                             + "): choose another port or address with --http",
                     bound.cause());
         }
         this.listener = bound.channel();
+        long tickMillis = 1000 / Capacity.TICKS_PER_SECOND;
+        loop.scheduleWithFixedDelay(this::tick, tickMillis, tickMillis, TimeUnit.MILLISECONDS)
+                .addListener(ended -> shared.health().fail("its network thread has stopped: " + ended.cause()));
+    }
+
+    private void tick() {
+        checksSinceTick.set(0);
+        shared.capacity().tick();
+    }
+
+    /** Looks at every thread that the gateway needs, once a second. Returns why the gateway can no longer serve; empty if it can. */
+    synchronized Optional<String> check() {
+        if (isClosed) {
+            return Optional.empty();
+        }
+        Health health = shared.health();
+        health.check();
+        workers.findBlocked(Health.PATIENCE_CHECKS)
+                .ifPresent(thread ->
+                        health.fail("code of the service does not return," + RequestLog.where(thread.getStackTrace())));
+        if (checksSinceTick.incrementAndGet() > Health.PATIENCE_CHECKS || !listener.isOpen()) {
+            health.fail("its network thread is blocked, or no longer listens");
+        }
+        return health.failure();
     }
 
     public InetSocketAddress address() {
@@ -70,25 +119,33 @@ public final class Server implements AutoCloseable {
     /** Takes no more requests, ends the watches, and waits a while for the calls that are under way. */
     @Override
     public synchronized void close() {
-        if (loop.isShuttingDown()) {
+        if (isClosed) {
             return;
         }
-        listener.close().awaitUninterruptibly();
-        List<Connection> open = loop.submit(() -> {
-                    List<Connection> all = capacity.connections();
-                    all.forEach(Connection::stop);
-                    return all;
-                })
-                .syncUninterruptibly()
-                .getNow();
-        long end = System.nanoTime() + Capacity.PATIENCE.toNanos();
-        for (Connection connection : open) {
-            connection.closed().awaitUninterruptibly(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
+        isClosed = true;
+        long end = System.nanoTime() + (shared.health().failure().isEmpty() ? Capacity.PATIENCE : BRIEFLY).toNanos();
+        if (!loop.isShuttingDown()) {
+            Future<List<Connection>> open = loop.submit(() -> {
+                var unused = listener.close();
+                List<Connection> all = shared.capacity().connections();
+                all.forEach(Connection::stop);
+                return all;
+            });
+            await(open, end);
+            if (open.isSuccess()) {
+                open.getNow().forEach(connection -> await(connection.closed(), end));
+            }
         }
-        stopLoop();
+        stopThreads();
     }
 
-    private void stopLoop() {
-        loop.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
+    /** Every wait has an end, because the network thread may be what has failed. */
+    private static void await(Future<?> future, long endNanos) {
+        future.awaitUninterruptibly(Math.max(0, endNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
+    }
+
+    private void stopThreads() {
+        await(loop.shutdownGracefully(0, 1, TimeUnit.SECONDS), System.nanoTime() + BRIEFLY.toNanos());
+        workers.close();
     }
 }

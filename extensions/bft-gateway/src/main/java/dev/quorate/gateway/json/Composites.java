@@ -5,9 +5,12 @@ import static dev.quorate.gateway.json.Mapping.require;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.quorate.objects.codec.ArgumentLimits;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,8 +41,7 @@ final class Composites {
                     require(json.isObject(), expected);
                     for (Map.Entry<String, JsonNode> given : json.properties()) {
                         if (!members.containsKey(given.getKey())) {
-                            throw new IllegalArgumentException(
-                                    "expected " + expected + ", but it has '" + given.getKey() + "'");
+                            throw new Mistake("expected " + expected + ", but it has '" + given.getKey() + "'");
                         }
                     }
                     return members.entrySet().stream()
@@ -116,8 +118,13 @@ final class Composites {
                 json -> {
                     require(json.isArray(), "an array");
                     Collection<Object> all = empty.get();
-                    for (int i = 0; i < json.size(); i++) {
-                        Object value = element.read(json.get(i), i);
+                    List<Object> values = IntStream.range(0, json.size())
+                            .mapToObj(i -> element.read(json.get(i), i))
+                            .toList();
+                    if (all instanceof HashSet) {
+                        requireFewCollisions(values);
+                    }
+                    for (Object value : values) {
                         require(
                                 value != null || !(all instanceof SortedSet || all instanceof Deque),
                                 "no null among the elements");
@@ -134,12 +141,21 @@ final class Composites {
                 });
     }
 
+    private static void requireFewCollisions(List<Object> keys) {
+        var unused = comparing(() -> {
+            ArgumentLimits.requireFewCollisions(keys);
+            return keys;
+        });
+    }
+
     /** The application's {@code compareTo} may fail on what a caller has sent, such as a record with a null. */
     private static <T> T comparing(Supplier<T> insertion) {
         try {
             return insertion.get();
+        } catch (IllegalArgumentException e) {
+            throw e;
         } catch (RuntimeException e) {
-            throw new IllegalArgumentException("expected values that can be compared, but got " + e, e);
+            throw new Mistake("expected values that can be compared, but got " + e, e);
         }
     }
 
@@ -170,9 +186,16 @@ final class Composites {
                 .as(
                         entries -> {
                             Map<Object, Object> map = empty.get();
-                            for (Object each : (List<?>) entries) {
-                                Object[] entry = (Object[]) each;
-                                require(entry != null && entry[0] != null, "a key in each entry");
+                            List<Object[]> all = ((List<?>) entries)
+                                    .stream().map(Object[].class::cast).toList();
+                            require(
+                                    all.stream().allMatch(entry -> entry != null && entry[0] != null),
+                                    "a key in each entry");
+                            if (map instanceof HashMap) {
+                                requireFewCollisions(
+                                        all.stream().map(entry -> entry[0]).toList());
+                            }
+                            for (Object[] entry : all) {
                                 int size = map.size();
                                 var unused = comparing(() -> map.put(entry[0], entry[1]));
                                 require(map.size() > size, "each key only once");

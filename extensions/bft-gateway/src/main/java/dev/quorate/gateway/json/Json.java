@@ -8,11 +8,13 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -59,7 +61,7 @@ public final class Json {
             }
             return read(text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text);
         } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("The body is not text in UTF-8. Send it in that encoding", e);
+            throw new Mistake("The body is not text in UTF-8. Send it in that encoding", e);
         }
     }
 
@@ -68,11 +70,11 @@ public final class Json {
         try (JsonParser parser = MAPPER.createParser(text)) {
             JsonNode json = MAPPER.readTree(parser);
             if (json == null || parser.nextToken() != null) {
-                throw new IllegalArgumentException("Send exactly one JSON value");
+                throw new Mistake("Send exactly one JSON value");
             }
             return json;
         } catch (StreamConstraintsException e) {
-            throw new IllegalArgumentException(
+            throw new Mistake(
                     "The JSON exceeds a limit, so send less: "
                             + e.getOriginalMessage().replaceFirst(", from `.*`", ""),
                     e);
@@ -81,7 +83,7 @@ public final class Json {
             // Jackson's advice is about its own options, which the caller cannot set.
             String why = e.getOriginalMessage()
                     .replaceFirst("(?s)(: enable `| \\((not recognized as|start marker|for \\w+ starting)).*", "");
-            throw new IllegalArgumentException(
+            throw new Mistake(
                     "Invalid JSON in line " + at.getLineNr() + ", column " + at.getColumnNr() + ": " + why, e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -91,13 +93,31 @@ public final class Json {
     /** One line in UTF-8, with its line break. */
     public static byte[] write(Content content) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator out = MAPPER.createGenerator(bytes)) {
+        write(content, bytes);
+        return bytes.toByteArray();
+    }
+
+    /** Writes one line to a stream, which stays open. */
+    public static void write(Content content, OutputStream stream) {
+        try (JsonGenerator out = MAPPER.createGenerator(stream).disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET)) {
+            out.setCharacterEscapes(LineBreaks.ESCAPES);
             content.writeTo(out);
             out.writeRaw('\n');
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return bytes.toByteArray();
+    }
+
+    /** Indented and in ASCII, so that it survives any terminal's encoding. */
+    public static String pretty(JsonNode json) {
+        try {
+            return MAPPER.writerWithDefaultPrettyPrinter()
+                            .with(JsonWriteFeature.ESCAPE_NON_ASCII)
+                            .writeValueAsString(json)
+                    + "\n";
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     public static ObjectNode object() {

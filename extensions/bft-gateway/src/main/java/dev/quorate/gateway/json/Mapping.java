@@ -51,7 +51,7 @@ public record Mapping(ObjectNode schema, Function<JsonNode, Object> reader, Writ
             return read(json);
         } catch (IllegalArgumentException e) {
             String message = String.valueOf(e.getMessage());
-            throw new IllegalArgumentException("/" + place + (message.startsWith("/") ? "" : ": ") + message, e);
+            throw new Mistake("/" + place + (message.startsWith("/") ? "" : ": ") + message, e);
         }
     }
 
@@ -78,7 +78,7 @@ public record Mapping(ObjectNode schema, Function<JsonNode, Object> reader, Writ
 
     static void require(boolean condition, String expected) {
         if (!condition) {
-            throw new IllegalArgumentException("expected " + expected);
+            throw new Mistake("expected " + expected);
         }
     }
 }

@@ -5,6 +5,7 @@ import static dev.quorate.gateway.json.Mapping.require;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.quorate.objects.codec.ArgumentLimits;
 import java.lang.invoke.MethodType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -40,7 +41,8 @@ final class Scalars {
     private static final Map<Class<?>, Mapping> ALL = new HashMap<>();
 
     static {
-        ALL.put(Void.class, new Mapping(Json.schema("null"), json -> null, (value, out) -> out.writeNull()));
+        // Common generators fail on a result of the type null.
+        ALL.put(Void.class, new Mapping(Json.object(), json -> null, (value, out) -> out.writeNull()));
         ALL.put(
                 Boolean.class,
                 new Mapping(Json.schema("boolean"), Scalars::truth, (value, out) -> out.writeBoolean((Boolean) value)));
@@ -175,7 +177,8 @@ final class Scalars {
 
     private static <T extends Number> void floating(Class<T> type, Function<String, T> parse, Mapping.Writer writer) {
         ObjectNode schema = Json.object();
-        ArrayNode forms = schema.putArray("anyOf").add(Json.schema("number"));
+        ArrayNode forms = schema.putArray("anyOf")
+                .add(Json.schema("number").put("format", type == Float.class ? "float" : "double"));
         NOT_FINITE.forEach(forms.addObject().put("type", "string").putArray("enum")::add);
         ALL.put(
                 type,
@@ -213,11 +216,14 @@ final class Scalars {
                         schema,
                         json -> {
                             require(json.isTextual(), expected);
+                            T value;
                             try {
-                                return parse.apply(json.textValue());
+                                value = parse.apply(json.textValue());
                             } catch (IllegalArgumentException | DateTimeException | ArithmeticException e) {
-                                throw new IllegalArgumentException("expected " + expected);
+                                throw new Mistake("expected " + expected);
                             }
+                            ArgumentLimits.requireSmall(value);
+                            return value;
                         },
                         (value, out) -> out.writeString(print.apply(type.cast(value)))));
         return schema;

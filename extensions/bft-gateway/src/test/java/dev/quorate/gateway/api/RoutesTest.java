@@ -12,6 +12,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.gateway.Bank;
 import dev.quorate.gateway.ScriptedClient;
 import dev.quorate.gateway.json.Json;
+import dev.quorate.gateway.json.Mappings;
 import dev.quorate.objects.LocalClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +20,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +32,8 @@ class RoutesTest {
 
     private Routes routes = new Routes(Bank.local(), List.of(Api.of(Bank.class)));
 
+    private IntConsumer reserve = bytes -> {};
+
     private ScriptedClient scripted() {
         ScriptedClient client = new ScriptedClient();
         routes = new Routes(client, List.of(Api.of(Bank.class)));
@@ -36,23 +41,23 @@ class RoutesTest {
     }
 
     private CompletableFuture<Route.Reply> ask(
-            String verb, String path, Map<String, List<String>> query, String body, String... headers) {
-        return routes.find(verb, path)
+            String path, Map<String, List<String>> query, String body, String... headers) {
+        return routes.find(path)
                 .answer(new Route.Request(
-                        query, name -> List.of(headers), body.replace('\'', '"').getBytes(UTF_8), Runnable::run));
+                        query, name -> List.of(headers), Body.of(body.replace('\'', '"')), () -> new Body(reserve)));
     }
 
     private CompletableFuture<Route.Reply> call(String method, String body, String... key) {
-        return ask("POST", "/Bank/" + method, Map.of(), body, key);
+        return ask("/Bank/" + method, Map.of(), body, key);
     }
 
     private CompletableFuture<Route.Reply> outcome(String... key) {
-        return ask("GET", "/outcome", Map.of(), "", key);
+        return ask("/outcome", Map.of(), "", key);
     }
 
     private CompletableFuture<Route.Reply> watch(
             String collection, Map<String, List<String>> query, String... lastEvent) {
-        return ask("GET", "/Bank/" + collection + "/watch", query, "", lastEvent);
+        return ask("/Bank/" + collection + "/watch", query, "", lastEvent);
     }
 
     private static CompletableFuture<Route.Reply> next(CompletableFuture<Route.Reply> part) {
@@ -60,8 +65,9 @@ class RoutesTest {
     }
 
     private static String text(CompletableFuture<Route.Reply> reply) {
-        byte[] body = reply.handle((done, failure) ->
-                        failure == null ? done.body() : Problem.of(failure).toJson())
+        byte[] body = reply.handle((done, failure) -> failure == null
+                        ? done.body().takeAll()
+                        : Problem.of(failure).toJson())
                 .join();
         return new String(body, UTF_8).replace('"', '\'').strip();
     }
@@ -127,18 +133,6 @@ class RoutesTest {
         CompletableFuture<Route.Reply> reply = call("transfer", PAY);
         client.calls.remove().completeExceptionally(new InvocationException(reason, "why"));
         assertThat(text(reply)).contains("'status':" + status + ",'outcome':'" + outcome + "'");
-    }
-
-    @Test
-    void aCallWithAKeyIsRepeatedIfItsResultIsForgotten() {
-        ScriptedClient client = scripted();
-        CompletableFuture<Route.Reply> reply = call("transfer", PAY, "order");
-        client.calls
-                .remove()
-                .completeExceptionally(new InvocationException(InvocationException.Reason.NUMBER_TOO_OLD, "why"));
-
-        assertThat(reply).isNotDone();
-        assertThat(client.calls).hasSize(1);
     }
 
     @Test
@@ -216,17 +210,78 @@ class RoutesTest {
     @Test
     void theDescriptionHasEveryPathAndEverySchemaThatItNames() {
         JsonNode document =
-                Json.read(ask("GET", Routes.DESCRIPTION, Map.of(), "").join().body());
+                Json.read(ask(Routes.DESCRIPTION, Map.of(), "").join().body().takeAll());
         assertThat(document.get("openapi").asText()).isEqualTo("3.1.0");
         assertThat(document.get("paths").fieldNames())
                 .toIterable()
-                .hasSize(13)
+                .hasSize(17)
                 .contains("/outcome", "/Bank/balances/proof");
         assertThat(document.findValuesAsText("$ref"))
                 .isNotEmpty()
                 .allMatch(name -> document.at(name.substring(1)).isObject());
         assertThat(document.at("/paths/~1Bank~1transfer/post").toString())
                 .contains("Idempotency-Key", "DeniedException", "/Transfer");
+    }
+
+    @Test
+    void theDescriptionSuitsCommonGenerators() {
+        JsonNode document = Json.read(Routes.describe(List.of(Api.of(Bank.class))));
+        assertThat(document.at("/servers/0/url").asText()).isEqualTo("/");
+        assertThat(document.at("/paths/~1Bank~1repeat_String/post/responses/200/content/application~1json/schema"))
+                .hasToString("{}");
+        assertThat(new Mappings().of(double.class).schema().findValuesAsText("format"))
+                .containsExactly("double");
+    }
+
+    @Test
+    void anIdAheadOfTheClusterGetsAGap() {
+        CompletableFuture<Route.Reply> start = watch("balances", Map.of(), "5000");
+        assertThat(text(start)).isEqualTo("id: 5000\nevent: start\ndata: []\n\nid: 0\nevent: gap\ndata: []");
+        call("transfer", PAY).join();
+        assertThat(text(next(start))).startsWith("id: 1\nevent: changes");
+    }
+
+    @Test
+    void anEventWithoutMemoryComesLater() {
+        AtomicBoolean isFull = new AtomicBoolean(true);
+        call("transfer", PAY).join();
+        reserve = bytes -> {
+            if (isFull.get()) {
+                throw Problem.resultDropped();
+            }
+        };
+        CompletableFuture<Route.Reply> part = next(watch("balances", Map.of(), "0"));
+        assertThat(text(part)).startsWith(":").doesNotContain("id:");
+        isFull.set(false);
+        assertThat(text(next(part))).startsWith("id: 1\nevent: changes");
+    }
+
+    @Test
+    void aResumedWatchWaitsForTheCluster() {
+        ScriptedClient client = scripted();
+        client.outage = new InvocationException(InvocationException.Reason.TIMEOUT, "");
+        assertThat(text(watch("balances", Map.of()))).contains("504");
+        CompletableFuture<Route.Reply> part = watch("balances", Map.of(), "0");
+        assertThat(text(part)).startsWith(": too few replicas");
+        client.outage = null;
+        assertThat(text(next(part))).startsWith("id: 0\nevent: start");
+    }
+
+    @Test
+    void theEntriesOfAWatchAreReadInPages() {
+        List.of("ann", "bob")
+                .forEach(name -> call("transfer", PAY.replace("ann", name)).join());
+        List<String> bank = List.of("[\"bank\"]");
+        String first = text(ask("/Bank/turnover/read", Map.of("prefix", bank, "limit", List.of("1")), ""));
+        assertThat(first).contains("'ann'").doesNotContain("'bob'");
+        List<String> cursor = Json.read(first.replace('\'', '"')).findValuesAsText("next");
+        assertThat(text(ask("/Bank/turnover/read", Map.of("prefix", bank, "cursor", cursor), "")))
+                .isEqualTo("{'entries':[{'key':{'from':'bank','to':'bob'},'value':'9007199254740993'}],'next':null}");
+        assertThat(text(ask("/Bank/balances/read", Map.of("cursor", cursor), "")))
+                .contains("400", "cursor");
+        assertThat(text(ask("/Bank/balances/read", Map.of("limit", List.of("0")), "")))
+                .contains("400", "limit");
+        assertThat(text(ask("/Bank/secret/read", Map.of(), ""))).contains("409", "WatchRule");
     }
 
     @Test

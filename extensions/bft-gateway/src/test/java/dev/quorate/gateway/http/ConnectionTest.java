@@ -4,10 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.MapChanges;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.gateway.Bank;
 import dev.quorate.gateway.ScriptedClient;
 import dev.quorate.gateway.api.Api;
-import dev.quorate.gateway.api.Routes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -16,6 +17,8 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,12 +29,32 @@ class ConnectionTest {
     private static final String BALANCE = post("balance", "{\"account\":\"ann\"}");
     private static final String WRITE = post("repeat_String", "{\"text\":\"a\"}");
     private static final String WATCH = "GET /Bank/balances/watch HTTP/1.1\r\n" + HEADERS + "\r\n";
-    private static final int LARGE = 2 * Capacity.SMALL_BYTES;
+    private static final int LARGE = 2 * Memory.SMALL_BYTES;
     private static final List<Api> APIS = List.of(Api.of(Bank.class));
 
     private final ScriptedClient client = new ScriptedClient();
-    private final Routes routes = new Routes(client, APIS);
-    private final Capacity capacity = new Capacity(3, 1, 2 * LARGE, LARGE);
+    private final Guard guard = new Guard(List.of("secret", "reader read-only"), List.of("gateway.example"));
+    private final Memory memory = new Memory(4 * LARGE, Duration.ZERO);
+    private Shared shared = withPlaces(3);
+
+    private Shared withPlaces(int connections) {
+        return Shared.of(client, APIS, guard, new Capacity(connections, 1, 2 * LARGE, 128, memory), (bytes, task) -> {
+            task.run();
+            return () -> {};
+        });
+    }
+
+    private void tick(int times) {
+        IntStream.range(0, times).forEach(i -> shared.capacity().tick());
+    }
+
+    private static String letters(int count) {
+        return post("repeat_String_int", "{\"text\":\"a\",\"times\":" + count + "}");
+    }
+
+    private static String with(String header, String request) {
+        return request.replace("Host", header + "\r\nHost");
+    }
 
     private static String post(String method, String body) {
         return head(method, "Content-Length: " + body.length()) + body;
@@ -44,7 +67,7 @@ class ConnectionTest {
     private EmbeddedChannel connect() {
         EmbeddedChannel channel = new EmbeddedChannel();
         channel.freezeTime();
-        Connection.serve(channel, routes, new Guard("secret", List.of("gateway.example")), capacity);
+        Connection.serve(channel, shared);
         return channel;
     }
 
@@ -92,12 +115,15 @@ class ConnectionTest {
         localhost:8400 | 127.0.0.1                                       | 200
         localhost:8400 | Gateway.example                                 | 200
         localhost:8400 | localhost.evil.example:8400                     | 403
-        Host           | Other                                           | 403
-        Host           | Host: localhost~Host                            | 403
+        Host           | Other                                           | 400
+        Host           | Host: localhost~Host                            | 400
         Host           | Origin: http://localhost:8400~Host              | 200
         Host           | Origin: http://localhost:3000~Host              | 403
         Host           | Origin: null~Host                               | 403
-        POST           | GET                                             | 404
+        POST           | GET                                             | 405
+        /Bank          | http://localhost/Bank                           | 200
+        /Bank          | http://evil.example/Bank                        | 403
+        Bearer secret  | Bearer reader                                   | 200
         /balance       | /balanc                                         | 404
         /balance       | /balance?key=%zz                                | 400
         Host           | Content-Length: 3~Host                          | 400
@@ -111,7 +137,7 @@ class ConnectionTest {
     void aKeyInTheQueryIsNotGuessedAt() {
         assertThat(send(connect(), WATCH.replace("watch", "watch?key=é"))).contains("Percent-encode");
         assertThat(send(connect(), WATCH.replace("watch", "watch?key=%E9"))).contains("Percent-encode");
-        assertThat(send(connect(), WATCH.replace("watch", "watch?key=%C3%A9;a")))
+        assertThat(send(connect(), WATCH.replace("watch", "watch?key=%C3%A9;a%EF%BF%BD")))
                 .contains("event: start");
     }
 
@@ -207,7 +233,7 @@ class ConnectionTest {
 
     @Test
     void largeMessagesShareALimitThatSparesSmallOnes() {
-        String largeResult = post("repeat_String_int", "{\"text\":\"a\",\"times\":" + LARGE + "}");
+        String largeResult = letters(3 * LARGE);
         String largeBody = post("balance", "{\"account\":\"a\"}" + " ".repeat(LARGE));
         EmbeddedChannel hog = connectDeaf();
         send(hog, largeResult);
@@ -221,8 +247,15 @@ class ConnectionTest {
         answerCall();
         assertThat(read(other)).contains("\"outcome\":\"executed\"");
 
-        pass(hog, Capacity.PATIENCE);
+        send(other, with("Idempotency-Key: k", largeResult));
+        answerCall();
+        assertThat(read(other)).startsWith("HTTP/1.1 503").contains("retry-after");
+
+        tick(Capacity.TICKS_PER_SECOND);
+        assertThat(hog.isOpen()).as("while nobody needs its memory").isTrue();
         assertThat(send(other, largeBody)).startsWith("HTTP/1.1 200");
+        assertThat(hog.isOpen()).isFalse();
+        assertThat(memory.usedBytes()).isZero();
     }
 
     @Test
@@ -258,7 +291,83 @@ class ConnectionTest {
         EmbeddedChannel watcher = connect();
         send(watcher, WATCH);
         client.watches.remove().completeExceptionally(InvocationException.refused("revoked".getBytes(UTF_8)));
-        assertThat(read(watcher)).startsWith("event: problem\ndata: {").endsWith("\"revoked\"}\n\n");
+        assertThat(read(watcher)).contains("event: problem\ndata: {").endsWith("\"revoked\"}\n\n\r\n0\r\n\r\n");
         assertThat(watcher.isOpen()).isFalse();
+    }
+
+    @Test
+    void anAnswerThatCanNeverFitSaysSo() {
+        EmbeddedChannel channel = connect();
+        send(channel, letters(5 * LARGE));
+        answerCall();
+        assertThat(read(channel)).startsWith("HTTP/1.1 502").contains("larger heap");
+        assertThat(memory.usedBytes()).isZero();
+    }
+
+    @Test
+    void afterLargeAnswersAnExcessIsRefusedBeforeItIsSent() {
+        shared = withPlaces(99);
+        anAnswerThatCanNeverFitSaysSo();
+        List<EmbeddedChannel> callers =
+                Stream.generate(this::connect).limit(RouteQueue.MIN_RUNNING + 2).toList();
+        callers.forEach(caller -> send(caller, letters(1)));
+        assertThat(send(connect(), BALANCE)).startsWith("HTTP/1.1 200");
+        answerCall();
+        assertThat(read(callers.get(0))).startsWith("HTTP/1.1 200");
+        tick(RouteQueue.SHORT_WAIT_TICKS + 1);
+        assertThat(read(callers.get(callers.size() - 1))).startsWith("HTTP/1.1 429");
+        assertThat(client.calls).hasSize(RouteQueue.MIN_RUNNING);
+    }
+
+    @Test
+    void answersHaveWhatTheStandardAsksFor() {
+        EmbeddedChannel channel = connect();
+        assertThat(send(channel, "HEAD /openapi.json HTTP/1.1\r\n" + HEADERS + "\r\n"))
+                .startsWith("HTTP/1.1 200")
+                .containsPattern("date: .* GMT")
+                .containsPattern("content-length: \\d{4}")
+                .endsWith("\r\n\r\n");
+        assertThat(send(channel, WATCH.replace("GET", "PUT"))).contains(" 405 ", "allow: GET, HEAD");
+        assertThat(send(connect(), WATCH.replace("watch", "a".repeat(5000)))).startsWith("HTTP/1.1 414");
+        assertThat(send(connect(), WATCH.replace("GET", "HEAD"))).endsWith("close\r\n\r\n");
+        assertThat(client.watches).isEmpty();
+    }
+
+    @Test
+    void aStreamPassesBuffersAndAnEventSourceIsNeverSentAway() {
+        EmbeddedChannel watcher = connect();
+        assertThat(send(watcher, WATCH)).contains("charset=utf-8", "x-accel-buffering: no", "chunked");
+        assertThat(send(connect(), with("Accept: text/event-stream", WATCH)))
+                .startsWith("HTTP/1.1 200")
+                .contains("event: problem", "overloaded");
+        watcher.finishAndReleaseAll();
+        assertThat(send(connect(), WATCH.replace("1.1", "1.0")))
+                .contains("\r\n\r\nid: 0")
+                .doesNotContain("chunked");
+    }
+
+    @Test
+    void aTokenMayBeReadOnlyAndItsWatchesEndWithIt() {
+        assertThat(send(connect(), WRITE.replace("secret", "reader"))).contains(" 403 ", "read-only");
+        EmbeddedChannel watcher = connect();
+        send(watcher, WATCH.replace("secret", "reader"));
+        guard.accept(List.of("secret"));
+        client.watches.remove().complete(new MapChanges(List.of(), new SequenceNumber(9), true));
+        assertThat(read(watcher)).contains("unauthorized").doesNotContain("id: 9");
+    }
+
+    @Test
+    void probesAndMetricsNeedNeitherATokenNorAPlace() {
+        Stream.generate(this::connect).limit(3).forEach(caller -> send(caller, BALANCE));
+        send(connect(), BALANCE.replace("balance", "invented"));
+        assertThat(send(connect(), "GET /live HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 200");
+        assertThat(send(connect(), "GET /ready HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 503");
+        assertThat(send(connect(), "GET /metrics HTTP/1.1\r\nHost: evil.example\r\n\r\n"))
+                .startsWith("HTTP/1.1 403");
+        assertThat(send(connect(), "GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n"))
+                .contains("quorate_gateway_requests_total{path=\"/Bank/balance\",status=\"200\"} 3")
+                .doesNotContain("invented");
+        connect().pipeline().fireExceptionCaught(new OutOfMemoryError("direct"));
+        assertThat(send(connect(), "GET /live HTTP/1.0\r\n\r\n")).contains(" 503 ", "OutOfMemoryError");
     }
 }

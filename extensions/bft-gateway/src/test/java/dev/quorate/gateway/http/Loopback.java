@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.Limits;
 import dev.quorate.gateway.api.Api;
-import dev.quorate.gateway.api.Routes;
 import dev.quorate.junit.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -19,7 +18,7 @@ import java.util.Optional;
 final class Loopback implements AutoCloseable {
     static final String TOKEN = "Authorization: Bearer secret\r\n";
 
-    private final Server server;
+    final Server server;
     private final List<Socket> sockets = new ArrayList<>();
 
     Loopback(BftClient client, Class<?> type) {
@@ -30,8 +29,9 @@ final class Loopback implements AutoCloseable {
         this.server = new Server(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.next()),
                 Optional.empty(),
-                new Routes(client, List.of(Api.of(type))),
-                new Guard("secret", List.of()),
+                client,
+                List.of(Api.of(type)),
+                new Guard(List.of("secret"), List.of()),
                 capacity);
     }
 

@@ -6,6 +6,7 @@ import dev.quorate.core.CallRules;
 import dev.quorate.objects.LocalClient;
 import dev.quorate.objects.ObjectService;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
@@ -85,9 +86,11 @@ class OddCallsTest {
 
     @Test
     void aLargeExceptionNeedsRoomLikeAnyAnswer() throws IOException {
-        try (Loopback full = new Loopback(client, Shop.class, new Capacity(3, 1, 1000, 0))) {
+        Memory memory = new Memory(1 << 20, Duration.ZERO);
+        memory.new Account().newAnswer().write(new byte[1 << 20]);
+        try (Loopback full = new Loopback(client, Shop.class, new Capacity(3, 1, 1000, 8, memory))) {
             assertThat(full.post("/Shop/order", "{'item':'tea','letters':1}")).contains("'offers':{'tea':'a'}");
-            assertThat(full.post("/Shop/order", "{'item':'tea','letters':" + Capacity.SMALL_BYTES + "}"))
+            assertThat(full.post("/Shop/order", "{'item':'tea','letters':" + Memory.SMALL_BYTES + "}"))
                     .startsWith("HTTP/1.1 429");
         }
     }

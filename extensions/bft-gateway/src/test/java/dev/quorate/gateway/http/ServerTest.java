@@ -8,7 +8,6 @@ import dev.quorate.core.Limits;
 import dev.quorate.gateway.Bank;
 import dev.quorate.gateway.ScriptedClient;
 import dev.quorate.gateway.api.Api;
-import dev.quorate.gateway.api.Routes;
 import dev.quorate.junit.Ports;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
@@ -30,9 +29,14 @@ class ServerTest {
     private final ScriptedClient client = new ScriptedClient();
 
     private Server start(InetSocketAddress address) {
-        Routes routes = new Routes(client, List.of(Api.of(Bank.class)));
+
         return new Server(
-                address, Optional.empty(), routes, new Guard("secret", List.of()), Capacity.of(Limits.defaults()));
+                address,
+                Optional.empty(),
+                client,
+                List.of(Api.of(Bank.class)),
+                new Guard(List.of("secret"), List.of()),
+                Capacity.of(Limits.defaults()));
     }
 
     private static Socket send(Server server, String line, String body) throws IOException {
@@ -58,7 +62,7 @@ class ServerTest {
             Thread closing = new Thread(server::close);
             closing.start();
 
-            assertThat(rest(watcher)).contains("event: start");
+            assertThat(rest(watcher)).contains("event: start").endsWith("0\r\n\r\n");
             call.complete(answer);
             assertThat(rest(caller)).startsWith("HTTP/1.1 200").contains("connection: close");
             closing.join();
@@ -81,14 +85,30 @@ class ServerTest {
     @Test
     void theTokenIsMadeOnceAndStaysPrivate(@TempDir Path dir) throws IOException {
         Path file = dir.resolve("token");
-        assertThat(Guard.token(file))
-                .hasSize(64)
-                .isEqualTo(Guard.token(file))
-                .isNotEqualTo(Guard.token(dir.resolve("other")));
+        assertThat(token(file)).hasSize(64).isEqualTo(token(file)).isNotEqualTo(token(dir.resolve("other")));
 
         Files.writeString(file, "short\n");
-        assertThatThrownBy(() -> Guard.token(file)).hasMessageContaining("Delete it");
+        assertThatThrownBy(() -> token(file)).hasMessageContaining("Delete it");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
-        assertThatThrownBy(() -> Guard.token(file)).hasMessageContaining("chmod 600");
+        assertThatThrownBy(() -> token(file)).hasMessageContaining("chmod 600");
+    }
+
+    private static String token(Path file) throws IOException {
+        Guard.createIfMissing(file);
+        return Guard.read(file).get(0);
+    }
+
+    @Test
+    void aCallerThatClosesItsHalfGetsItsAnswer() throws Exception {
+        try (Server server = start(new InetSocketAddress(LOOPBACK, Ports.next()));
+                Socket caller = send(server, "POST /Bank/repeat_String", "{\"text\":\"a\"}");
+                Socket watcher = send(server, "GET /Bank/balances/watch", "")) {
+            caller.shutdownOutput();
+            CompletableFuture<byte[]> call = client.calls.take();
+            watcher.shutdownOutput();
+            assertThat(rest(watcher)).doesNotContain("problem");
+            call.complete(client.rightAnswer());
+            assertThat(rest(caller)).startsWith("HTTP/1.1 200");
+        }
     }
 }

@@ -20,6 +20,7 @@ import java.time.OffsetDateTime;
 import java.time.Period;
 import java.time.YearMonth;
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.UUID;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -123,12 +125,12 @@ class MappingsTest {
         real     | "NaN"
         single   | "-Infinity"
         letter   | "é"
-        text     | "a\\n\\uD800"
+        text     | "a\\n\\uD800\\u2028\\u0085"
         bytes    | "AP/+"
         big      | "-123456789012345678901234567890"
         decimal  | "12.50"
         decimal  | "0.000000010"
-        decimal  | "1E+999999999"
+        decimal  | "1E+1000"
         id       | "123e4567-e89b-12d3-a456-426614174000"
         instant  | "2030-01-31T12:00:00.000000001Z"
         offset   | "2030-01-31T12:00:00+01:00"
@@ -214,9 +216,50 @@ class MappingsTest {
                 List.of("[".repeat(65) + "]".repeat(65), "1".repeat(101), "[" + "0,".repeat(250_000) + "0]")) {
             assertThatThrownBy(() -> Json.read(json)).hasMessageContaining("exceeds a limit");
         }
-        assertThat(again("big", '"' + "1".repeat(10_000) + '"')).hasSize(10_002);
+        assertThat(again("big", '"' + "1".repeat(9_800) + '"')).hasSize(9_802);
         assertThatThrownBy(() -> again("big", '"' + "1".repeat(10_001) + '"'))
                 .hasMessageContaining("expected an integer");
+    }
+
+    record Unseen(
+            Optional<BigDecimal> decimal,
+            Optional<BigInteger> integer,
+            Optional<LinkedHashSet<LocalDateTime>> times,
+            Optional<LinkedHashMap<LocalDateTime, Integer>> counts) {
+        Unseen {
+            if (decimal != null) {
+                throw new IllegalStateException("the constructor has run");
+            }
+        }
+    }
+
+    @Test
+    void noConstructorSeesWhatTheReplicasWouldRefuse() {
+        // The two halves of these nanoseconds cancel out in the hash code.
+        List<String> colliding = LongStream.range(0, 40)
+                .mapToObj(i -> "'" + LocalDate.EPOCH.atTime(LocalTime.ofNanoOfDay(i << 32 | i)) + "'")
+                .toList();
+        Map.of(
+                        "'decimal':'1e1000'",
+                        "the constructor has run",
+                        "'decimal':'1e1001'",
+                        "/decimal: the number's exponent",
+                        "'decimal':'0e-99999999'",
+                        "/decimal: the number's exponent",
+                        "'decimal':'" + "1".repeat(1300) + "'",
+                        "/decimal: the number's digits",
+                        "'integer':'" + "1".repeat(9900) + "'",
+                        "/integer: the number's digits",
+                        "'times':" + colliding,
+                        "/times: too many keys",
+                        "'counts':"
+                                + colliding.stream()
+                                        .map(key -> "{'value':1,'key':" + key + "}")
+                                        .toList(),
+                        "/counts: too many keys")
+                .forEach((member, message) -> assertThatThrownBy(
+                                () -> mappings.of(Unseen.class).read(Json.read("{" + member.replace('\'', '"') + "}")))
+                        .hasMessageStartingWith(message));
     }
 
     @Test

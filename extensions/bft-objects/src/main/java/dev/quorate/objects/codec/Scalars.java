@@ -29,12 +29,12 @@ final class Scalars {
     static final String SIZED = "time:";
 
     /** An exponent beyond it, in what a client sends, would make a number of gigabytes in the first addition. */
-    private static final int MAX_FOREIGN_SCALE = 1_000;
+    static final int MAX_FOREIGN_SCALE = 1_000;
 
     /** Dividing and printing take quadratic time. These allow about 1 200 and 9 800 digits. */
-    private static final int MAX_DECIMAL_BYTES = 512;
+    static final int MAX_DECIMAL_BYTES = 512;
 
-    private static final int MAX_INTEGER_BYTES = 4096;
+    static final int MAX_INTEGER_BYTES = 4096;
 
     private static final List<String> WORDS = List.of("a", "b", "c");
     private static final long SAMPLE_SECONDS = 1_800_000_000;

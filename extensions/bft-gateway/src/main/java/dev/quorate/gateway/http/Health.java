@@ -1,0 +1,115 @@
+package dev.quorate.gateway.http;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ClusterHealth;
+import dev.quorate.core.ConfigException;
+import dev.quorate.core.InvocationException;
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.gateway.api.Futures;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Whether a gateway can serve now, and whether it ever will again. One thread calls {@link #check}; any may call the rest. */
+final class Health {
+    private static final Logger LOG = LoggerFactory.getLogger(Health.class);
+
+    /** A thread that gets no further for this many checks is blocked. Checks are the clock, so a paused process is not. */
+    static final int PATIENCE_CHECKS = 20;
+
+    /** How the client names the replicas that do not admit its key. */
+    private static final Pattern KEY_REFUSAL = Pattern.compile("(replica \\d+(?:, replica \\d+)*): [^;]*this key");
+
+    private final BftClient client;
+    private final AtomicReference<String> failure = new AtomicReference<>();
+    private volatile Optional<String> notReady = Optional.of("the gateway is starting");
+    private CompletableFuture<?> inspection = CompletableFuture.completedFuture(null);
+    private CompletableFuture<?> keyCheck = CompletableFuture.completedFuture(null);
+    private int checksInInspection;
+
+    Health(BftClient client) {
+        this.client = client;
+    }
+
+    /** Only a restart can help. The first reason stays. */
+    void fail(String why) {
+        failure.compareAndSet(null, why);
+    }
+
+    Optional<String> failure() {
+        return Optional.ofNullable(failure.get());
+    }
+
+    Optional<String> whyNotReady() {
+        return failure().or(() -> notReady);
+    }
+
+    /** Asks the replicas for their status, unless the last question is still open. Returns at once. */
+    void check() {
+        if (!inspection.isDone()) {
+            if (++checksInInspection > PATIENCE_CHECKS) {
+                fail("the thread of its client is blocked");
+            }
+            return;
+        }
+        checksInInspection = 0;
+        if (notReady.isPresent() && keyCheck.isDone()) {
+            keyCheck = keyRefusal(client).thenAccept(refusal -> refusal.ifPresent(this::fail));
+        }
+        Map<ReplicaId, ReplicaStatus> answers = new ConcurrentHashMap<>();
+        CompletableFuture<?>[] asked = client.inspect().entrySet().stream()
+                .map(each -> each.getValue().handle((status, thrown) -> {
+                    closure(thrown).ifPresent(this::fail);
+                    return status == null ? null : answers.put(each.getKey(), status);
+                }))
+                .toArray(CompletableFuture<?>[]::new);
+        inspection = CompletableFuture.allOf(asked).thenRun(() -> judge(ClusterHealth.of(client.cluster(), answers)));
+    }
+
+    private void judge(ClusterHealth cluster) {
+        Optional<String> next = cluster.isAvailable()
+                ? Optional.empty()
+                : Optional.of("the gateway reaches too few replicas that work: run the command status");
+        if (!next.equals(notReady) && failure().isEmpty()) {
+            next.ifPresentOrElse(why -> LOG.warn("Not ready: {}", why), () -> LOG.info("Ready"));
+        }
+        notReady = next;
+    }
+
+    /**
+     * Why the cluster does not admit a client's key; empty if it does, or does not answer. A client whose key was revoked while it
+     * was away never closes, and only its timeouts tell of that. A watch asks without having anything ordered.
+     */
+    static CompletableFuture<Optional<String>> keyRefusal(BftClient client) {
+        return client.watch(KeyRange.withPrefix(Bytes.EMPTY)).handle((position, thrown) -> {
+            if (!(Futures.unwrap(thrown) instanceof InvocationException e
+                    && e.getCause() instanceof ConfigException why)) {
+                return closure(thrown);
+            }
+            int refusing = KEY_REFUSAL
+                    .matcher(why.getMessage())
+                    .results()
+                    .mapToInt(group -> group.group(1).split(",", -1).length)
+                    .sum();
+            return refusing < client.cluster().n() - client.cluster().f()
+                    ? Optional.empty()
+                    : Optional.of(
+                            "the replicas do not admit this client's key: give the gateway the current cluster.yaml, and a key from it");
+        });
+    }
+
+    private static Optional<String> closure(Throwable thrown) {
+        return Futures.unwrap(thrown) instanceof InvocationException e
+                        && e.reason() == InvocationException.Reason.CLOSED
+                ? Optional.of(e.getMessage())
+                : Optional.empty();
+    }
+}

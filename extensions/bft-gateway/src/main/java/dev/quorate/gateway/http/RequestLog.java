@@ -1,0 +1,83 @@
+package dev.quorate.gateway.http;
+
+import dev.quorate.core.service.LogText;
+import dev.quorate.gateway.api.Problem;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One line for each request. Every line is escaped here, and no exception is passed on, so a caller's text stays text under any
+ * logging back end. For the event loop only.
+ */
+final class RequestLog {
+    private static final Logger LOG = LoggerFactory.getLogger(RequestLog.class);
+
+    /** Of each topic. A caller needs no token to cause warnings, and must neither fill the disk nor hide other topics. */
+    static final int WARNINGS_PER_MINUTE = 100;
+
+    private static final int MAX_FRAMES = 8;
+    private static final Pattern ID = Pattern.compile("[\\w.:-]{1,64}");
+
+    private final Map<String, Integer> warnings = new HashMap<>();
+    private long minuteStartNanos = System.nanoTime();
+
+    /** The id that a caller or its proxy has given, if that is plain; otherwise a new one. */
+    static String id(String given) {
+        return given != null && ID.matcher(given).matches()
+                ? given
+                : HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
+    }
+
+    void info(Supplier<String> line) {
+        if (LOG.isInfoEnabled()) {
+            LOG.info("{}", LogText.of(line.get()));
+        }
+    }
+
+    /** A declared exception and a missing outcome are ordinary answers. */
+    void problem(Supplier<String> request, Problem problem) {
+        Supplier<String> line = () -> request.get() + " " + problem.kind().title() + ": " + problem.getMessage()
+                + (problem.getCause() == null ? "" : where(problem.getCause().getStackTrace()));
+        if (problem.kind() == Problem.Kind.EXCEPTION || problem.kind() == Problem.Kind.NO_OUTCOME) {
+            info(line);
+        } else {
+            warn(problem.kind().title(), line);
+        }
+    }
+
+    void warn(String topic, Supplier<String> line) {
+        if (System.nanoTime() - minuteStartNanos > TimeUnit.MINUTES.toNanos(1)) {
+            minuteStartNanos = System.nanoTime();
+            warnings.clear();
+        }
+        int count = warnings.merge(topic, 1, Integer::sum);
+        if (count > WARNINGS_PER_MINUTE) {
+            info(line);
+        } else {
+            LOG.warn(
+                    "{}{}",
+                    LogText.of(line.get()),
+                    count == WARNINGS_PER_MINUTE
+                            ? " (for the rest of this minute, such lines have the level INFO)"
+                            : "");
+        }
+    }
+
+    /** The top of a stack, in one line. It leaves out the JDK's frames, which would hide those of the service. */
+    static String where(StackTraceElement[] stack) {
+        return Stream.of(stack)
+                .filter(frame -> !"java.base".equals(frame.getModuleName()))
+                .limit(MAX_FRAMES)
+                .map(frame -> " at " + frame)
+                .collect(Collectors.joining());
+    }
+}

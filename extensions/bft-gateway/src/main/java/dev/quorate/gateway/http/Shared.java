@@ -1,0 +1,17 @@
+package dev.quorate.gateway.http;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.gateway.api.Api;
+import dev.quorate.gateway.api.Routes;
+import java.util.List;
+
+/** What all connections of a gateway share. */
+record Shared(
+        Routes routes, Guard guard, Capacity capacity, Workers workers, Health health, Meters meters, RequestLog log) {
+    static Shared of(BftClient client, List<Api> apis, Guard guard, Capacity capacity, Workers workers) {
+        Routes routes =
+                new Routes(new WorkerClient(client, workers, capacity.memory().maxBytes() / 2), apis);
+        Health health = new Health(client);
+        return new Shared(routes, guard, capacity, workers, health, new Meters(capacity, health), new RequestLog());
+    }
+}

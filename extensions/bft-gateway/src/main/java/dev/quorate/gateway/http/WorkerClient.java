@@ -1,0 +1,142 @@
+package dev.quorate.gateway.http;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.CallKey;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.InvocationException;
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.MapChanges;
+import dev.quorate.core.ProofQuery;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.StateProof;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.gateway.api.Futures;
+import dev.quorate.gateway.api.Problem;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * The cluster's client as the routes see it. Its futures complete on the {@link Workers}. A result counts from its arrival until a
+ * worker is done with it, and is dropped if too many bytes wait already. Thread-safe.
+ */
+final class WorkerClient implements BftClient {
+    /** What the objects of one change take, beside its key and its value. */
+    private static final int CHANGE_BYTES = 128;
+
+    private final BftClient client;
+    private final Workers workers;
+    private final long maxWaitingBytes;
+    private final AtomicLong waitingBytes = new AtomicLong();
+
+    WorkerClient(BftClient client, Workers workers, long maxWaitingBytes) {
+        this.client = client;
+        this.workers = workers;
+        this.maxWaitingBytes = maxWaitingBytes;
+    }
+
+    @Override
+    public CompletableFuture<byte[]> invoke(byte[] operation) {
+        return CallKey.isKeyed(Bytes.wrap(operation))
+                ? repeatable(() -> client.invoke(operation), result -> result.length)
+                : handOver(client.invoke(operation), result -> result.length, false);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> read(byte[] operation) {
+        return repeatable(() -> client.read(operation), result -> result.length);
+    }
+
+    @Override
+    public CompletableFuture<StateProof> prove(ProofQuery query) {
+        // A proof holds both its encoding and its parts.
+        return repeatable(
+                () -> client.prove(query), proof -> 2L * proof.encode().length());
+    }
+
+    @Override
+    public CompletableFuture<MapChanges> watch(KeyRange range) {
+        return handOver(client.watch(range), WorkerClient::bytesOf, true);
+    }
+
+    @Override
+    public CompletableFuture<MapChanges> watch(KeyRange range, SequenceNumber after, Duration wait) {
+        return handOver(client.watch(range, after, wait), WorkerClient::bytesOf, true);
+    }
+
+    private static long bytesOf(MapChanges told) {
+        return told.changes().stream()
+                .mapToLong(change -> CHANGE_BYTES
+                        + change.key().length()
+                        + change.value().map(Bytes::length).orElse(0))
+                .sum();
+    }
+
+    /** The client repeats no forgotten call that would lose its turn by that. But the gateway's callers are unrelated, and need no order. */
+    private <T> CompletableFuture<T> repeatable(Supplier<CompletableFuture<T>> send, ToLongFunction<T> size) {
+        CompletableFuture<T> first = send.get();
+        return handOver(
+                Futures.then(
+                        first,
+                        (result, failure) -> failure instanceof InvocationException e
+                                        && e.reason().isForgotten()
+                                ? send.get()
+                                : first),
+                size,
+                true);
+    }
+
+    /** A result that its caller cannot ask for again is the last to be dropped. */
+    private <T> CompletableFuture<T> handOver(
+            CompletableFuture<T> answer, ToLongFunction<T> size, boolean isRepeatable) {
+        CompletableFuture<T> handed = new CompletableFuture<>();
+        Futures.onEnd(handed, (result, failure) -> answer.cancel(false));
+        Futures.onEnd(answer, (result, failure) -> {
+            long bytes = failure == null ? size.applyAsLong(result) : 0;
+            if (bytes <= Memory.SMALL_BYTES
+                    || waitingBytes.get() < (isRepeatable ? maxWaitingBytes / 2 : maxWaitingBytes)) {
+                complete(handed, answer, bytes);
+            } else {
+                complete(handed, CompletableFuture.failedFuture(dropped(isRepeatable)), 0);
+            }
+        });
+        return handed;
+    }
+
+    private <T> void complete(CompletableFuture<T> handed, CompletableFuture<T> answer, long bytes) {
+        waitingBytes.addAndGet(bytes);
+        workers.submit(bytes, () -> {
+            Futures.completeWith(handed, () -> answer);
+            waitingBytes.addAndGet(-bytes);
+        });
+    }
+
+    /** The answer was not read, so it may have been a declared exception. */
+    private static Problem dropped(boolean isRepeatable) {
+        return isRepeatable
+                ? Problem.resultDropped()
+                : new Problem(
+                        Problem.Kind.OUTCOME_UNKNOWN,
+                        "The gateway had no room for the cluster's answer. Give such calls an Idempotency-Key");
+    }
+
+    @Override
+    public Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect() {
+        return client.inspect();
+    }
+
+    @Override
+    public ClusterConfig cluster() {
+        return client.cluster();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

@@ -1,0 +1,27 @@
+package dev.quorate.gateway.json;
+
+import com.fasterxml.jackson.core.SerializableString;
+import com.fasterxml.jackson.core.io.CharacterEscapes;
+import com.fasterxml.jackson.core.io.SerializedString;
+import java.util.HexFormat;
+
+/** Escapes Unicode's line breaks, too. Python splits a stream's lines at them, so a value could otherwise forge an event. */
+final class LineBreaks extends CharacterEscapes {
+    static final LineBreaks ESCAPES = new LineBreaks();
+
+    private static final long serialVersionUID = 1;
+
+    private final int[] ascii = standardAsciiEscapesForJSON();
+
+    @Override
+    public int[] getEscapeCodesForAscii() {
+        return ascii;
+    }
+
+    @Override
+    public SerializableString getEscapeSequence(int c) {
+        return c == 0x85 || c == 0x2028 || c == 0x2029
+                ? new SerializedString("\\u" + HexFormat.of().toHexDigits((char) c))
+                : null;
+    }
+}

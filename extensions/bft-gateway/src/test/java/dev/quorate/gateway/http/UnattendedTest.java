@@ -1,0 +1,123 @@
+package dev.quorate.gateway.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import dev.quorate.core.InvocationException;
+import dev.quorate.gateway.ScriptedClient;
+import dev.quorate.objects.LocalClient;
+import dev.quorate.objects.ObjectService;
+import dev.quorate.objects.ReadOnly;
+import dev.quorate.testing.Patience;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+/** What a gateway does about blocked threads, stalled callers and hostile text, and what its log says. */
+class UnattendedTest {
+    private static final Semaphore BLOCK = new Semaphore(0);
+
+    public interface Odd {
+        record Word(String text) {
+            public Word {
+                if (text.equals("block")) {
+                    BLOCK.acquireUninterruptibly();
+                } else if (text.startsWith("refuse")) {
+                    throw new IllegalArgumentException(text);
+                }
+            }
+        }
+
+        default void say(Word word) {}
+
+        /** Each letter takes six bytes in JSON. */
+        @ReadOnly
+        default String large() {
+            return "\1".repeat(4 << 20);
+        }
+    }
+
+    static final class Empty implements Odd {}
+
+    private final LocalClient client = LocalClient.of(ObjectService.of(Odd.class, Empty::new));
+
+    @Test
+    void aBlockedConstructorHoldsUpNobodyElseAndEndsTheGateway() throws IOException {
+        try (Loopback gateway = new Loopback(client, Odd.class)) {
+            gateway.send("POST /Odd/say", Loopback.TOKEN + "Content-Length: 25\r\n", "{\"word\":{\"text\":\"block\"}}");
+            Patience.eventually().until(BLOCK::hasQueuedThreads);
+            assertThat(gateway.post("/Odd/say", "{'word':{'text':'a'}}")).startsWith("HTTP/1.1 200");
+            for (int i = 0; i < Health.PATIENCE_CHECKS; i++) {
+                assertThat(gateway.server.check()).isEmpty();
+            }
+            assertThat(gateway.server.check().orElseThrow()).contains("does not return", "Word.<init>");
+            BLOCK.release();
+        }
+    }
+
+    @Test
+    void aClosedClientEndsTheGatewayButASilentClusterDoesNot() {
+        ScriptedClient scripted = new ScriptedClient();
+        Health health = new Health(scripted);
+        scripted.outage = new InvocationException(InvocationException.Reason.TIMEOUT, "silent");
+        health.check();
+        assertThat(health.failure()).isEmpty();
+        scripted.outage = new InvocationException(InvocationException.Reason.CLOSED, "revoked");
+        health.check();
+        assertThat(health.failure()).contains("revoked");
+    }
+
+    @Test
+    @Tag("long")
+    void anAnswerGetsTheMemoryOfACallerThatDoesNotRead() throws IOException {
+        Memory memory = new Memory(25 << 20, Capacity.PATIENCE.dividedBy(2));
+        try (Loopback gateway = new Loopback(client, Odd.class, new Capacity(3, 1, 1000, 8, memory))) {
+            Socket stalled = gateway.send("POST /Odd/large", Loopback.TOKEN, "");
+            assertThat(Loopback.status(stalled)).isEqualTo(200);
+            assertThat(gateway.post("/Odd/large", "").length()).isGreaterThan(24 << 20);
+            assertThat(stalled.getInputStream().transferTo(OutputStream.nullOutputStream()))
+                    .isLessThan(24 << 20);
+        }
+    }
+
+    @Test
+    void theLogHasOnePlainLineForARefusalAndCannotBeFlooded() throws IOException {
+        List<ILoggingEvent> lines = new CopyOnWriteArrayList<>();
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                if (event.getLevel().toString().equals("WARN")
+                        && event.getFormattedMessage().contains("forged")) {
+                    lines.add(event);
+                }
+            }
+        };
+        appender.start();
+        try (Loopback gateway = new Loopback(client, Odd.class)) {
+            Patience.eventually().until(() -> LoggerFactory.getLogger(RequestLog.class) instanceof Logger);
+            ((Logger) LoggerFactory.getLogger(RequestLog.class)).addAppender(appender);
+            for (int i = 0; i <= RequestLog.WARNINGS_PER_MINUTE; i++) {
+                Loopback.status(gateway.send("GET /%0Aforged", "X-Request-Id: mine\r\n", ""));
+            }
+            String answer = gateway.post("/Odd/say", "{'word':{'text':'refuse\\n\\u001bforged'}}");
+            String id = answer.replaceFirst("(?s).*x-request-id: (\\w+).*", "$1");
+            assertThat(lines)
+                    .hasSize(RequestLog.WARNINGS_PER_MINUTE + 1)
+                    .allMatch(line -> line.getThrowableProxy() == null);
+            assertThat(lines.get(0).getFormattedMessage()).startsWith("mine ").contains("GET /\\u000aforged 401");
+            assertThat(lines.get(lines.size() - 1).getFormattedMessage())
+                    .startsWith(id)
+                    .endsWith("refuse\\u000a\\u001bforged");
+        } finally {
+            ((Logger) LoggerFactory.getLogger(RequestLog.class)).detachAppender(appender);
+        }
+    }
+}
