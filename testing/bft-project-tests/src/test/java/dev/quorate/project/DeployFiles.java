@@ -95,7 +95,7 @@ final class DeployFiles {
         return valuesOf(setting + "=", "seats@.service");
     }
 
-    private static List<String> valuesOf(String start, String file) {
+    static List<String> valuesOf(String start, String file) {
         return read(file)
                 .lines()
                 .filter(line -> line.startsWith(start))
@@ -103,7 +103,7 @@ final class DeployFiles {
                 .toList();
     }
 
-    private static Load yaml() {
+    static Load yaml() {
         return new Load(LoadSettings.builder().build());
     }
 }
