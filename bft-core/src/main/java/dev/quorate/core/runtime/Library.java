@@ -1,6 +1,7 @@
 package dev.quorate.core.runtime;
 
 import dev.quorate.core.ConfigException;
+import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -15,6 +16,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The check looks for code, because a shaded jar has lost the versions in its libraries' manifests.
  */
+@SuppressWarnings("ImmutableEnumChecker") // List.of makes an immutable list.
 public enum Library {
     /** Generated code refuses an older library when it is initialised. */
     PROTOBUF(
@@ -22,15 +24,24 @@ public enum Library {
             "4.31.1",
             "4.36.2",
             "protobuf-java.version",
-            "dev.quorate.core.wire.proto.Wire$Envelope"),
-    BOUNCY_CASTLE("org.bouncycastle:*", "1.84", "1.87", "", "org.bouncycastle.math.ec.rfc7748.X25519Field#decode255"),
-    SLF4J("org.slf4j:*", "2.0", "2.0.20", "slf4j.version", "org.slf4j.Logger#atLevel"),
+            List.of(
+                    "dev.quorate.core.wire.proto.Wire$Envelope",
+                    "com.google.protobuf.Descriptors$FileDescriptor#resolveAllFeaturesImmutable")),
+    BOUNCY_CASTLE(
+            "org.bouncycastle:*",
+            "1.84",
+            "1.87",
+            "",
+            List.of("org.bouncycastle.math.ec.rfc7748.X25519Field#decode255")),
+    SLF4J("org.slf4j:*", "2.0", "2.0.20", "slf4j.version", List.of("org.slf4j.Logger#atLevel")),
     NETTY(
             "io.netty:*",
             "4.2",
             "4.2.22.Final",
             "netty.version",
-            "io.netty.channel.MultiThreadIoEventLoopGroup",
+            List.of(
+                    "io.netty.channel.MultiThreadIoEventLoopGroup",
+                    "io.netty.util.concurrent.EventExecutor#isSuspended"),
             "io.netty.util.ReferenceCounted",
             "io.netty.buffer.ByteBuf",
             "io.netty.channel.Channel",
@@ -43,7 +54,7 @@ public enum Library {
             "2.18",
             "2.23.1",
             "jackson-2-bom.version",
-            "com.fasterxml.jackson.core.StreamReadConstraints#getMaxTokenCount",
+            List.of("com.fasterxml.jackson.core.StreamReadConstraints#getMaxTokenCount"),
             "com.fasterxml.jackson.core.JsonParser",
             "com.fasterxml.jackson.databind.JavaType"),
     MICROMETER(
@@ -51,7 +62,7 @@ public enum Library {
             "1.13",
             "1.18.1",
             "micrometer.version",
-            "io.micrometer.prometheusmetrics.PrometheusMeterRegistry",
+            List.of("io.micrometer.prometheusmetrics.PrometheusMeterRegistry"),
             "io.micrometer.core.instrument.MeterRegistry",
             "io.micrometer.prometheusmetrics.PrometheusConfig");
 
@@ -61,16 +72,15 @@ public enum Library {
     private final String oldest;
     private final String tested;
     private final String springProperty;
-    private final String marker;
-
-    @SuppressWarnings("ImmutableEnumChecker") // List.of makes an immutable list.
+    private final List<String> markers;
     private final List<String> classOfEachJar;
 
     /**
      * Describes a library.
      *
      * @param springProperty sets the version in Spring Boot 4; empty if Spring Boot chooses none
-     * @param marker a {@code Class} or {@code Class#method} that is missing before the oldest version
+     * @param markers each a {@code Class} or {@code Class#method} that older versions lack. Only a method reveals an old copy
+     *     that is on the class path before a new one
      * @param classOfEachJar empty if the library is one jar, or its packages state no version
      */
     Library(
@@ -78,13 +88,13 @@ public enum Library {
             String oldest,
             String tested,
             String springProperty,
-            String marker,
+            List<String> markers,
             String... classOfEachJar) {
         this.artifacts = artifacts;
         this.oldest = oldest;
         this.tested = tested;
         this.springProperty = springProperty;
-        this.marker = marker;
+        this.markers = markers;
         this.classOfEachJar = List.of(classOfEachJar);
     }
 
@@ -105,13 +115,9 @@ public enum Library {
      * @param loader of the code that uses the library
      */
     public void require(ClassLoader loader) {
-        String[] name = marker.split("#", 2);
         try {
-            Class<?> type = Class.forName(name[0], true, loader);
-            if (name.length == 2
-                    && Stream.of(type.getMethods())
-                            .noneMatch(method -> method.getName().equals(name[1]))) {
-                throw new NoSuchMethodException(marker);
+            for (String marker : markers) {
+                find(marker, loader);
             }
         } catch (ReflectiveOperationException | LinkageError e) {
             throw new ConfigException(advice("is too old or incomplete"), e);
@@ -127,6 +133,15 @@ public enum Library {
             } else if (WARNED_OF.add(this)) {
                 LoggerFactory.getLogger(Library.class).warn(mixed);
             }
+        }
+    }
+
+    private static void find(String marker, ClassLoader loader) throws ReflectiveOperationException {
+        String[] name = marker.split("#", 2);
+        Class<?> type = Class.forName(name[0], true, loader);
+        if (name.length == 2
+                && Stream.of(type.getMethods()).map(Method::getName).noneMatch(name[1]::equals)) {
+            throw new NoSuchMethodException(marker);
         }
     }
 

@@ -71,6 +71,16 @@ class LibraryVersionsTest {
                         "refused: Quorate needs " + artifact.substring(0, artifact.indexOf(':')), "set the version to");
     }
 
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"com.google.protobuf:protobuf-java:3.25.5", "io.netty:netty-codec-http:4.1.118.Final"})
+    void anOldCopyBeforeTheRightOneIsNamed(String artifact) throws Exception {
+        List<Path> both = classPathWith(true, artifact);
+        both.addAll(Programs.classPath());
+
+        assertThat(run(both)).contains("refused: Quorate needs " + artifact.substring(0, artifact.indexOf(':')));
+    }
+
     /** Each is the only jar of its library that the application has chosen. */
     @Tag("long")
     @Test
