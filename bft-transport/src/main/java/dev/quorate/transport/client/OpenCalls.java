@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * Hands a client's calls to its event loop, in order, and remembers them until they end. So another thread can fail them if that loop
  * cannot. Thread-safe.
  */
+@SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
 final class OpenCalls implements Executor {
     /** After so many tasks, the event loop looks after its channels and its other clients. */
     private static final int TASKS_IN_A_ROW = 256;
