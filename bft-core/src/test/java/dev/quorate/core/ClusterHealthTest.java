@@ -85,6 +85,8 @@ class ClusterHealthTest {
         assertThat(health().state()).isEqualTo(State.HEALTHY);
         says(3, READY, "", "012");
         assertThat(health().ready()).isEqualTo(ids("0123"));
+        assertThat(health().state()).isEqualTo(State.DEGRADED);
+        assertThat(health().mayStop(id(0))).isFalse();
         assertThat(health().missingLinks())
                 .hasSize(3)
                 .allMatch(link -> link.other().equals(id(3)));

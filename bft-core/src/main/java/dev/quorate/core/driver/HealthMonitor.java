@@ -26,7 +26,7 @@ public final class HealthMonitor {
     private final BooleanSupplier isRunning;
     private final ServiceSteps service;
     private final DiskMonitor disk;
-    private final LongSupplier usigOverdueNanos;
+    private final LongSupplier overdueNanos;
 
     /** Null while the replica recovers, which may take any time. */
     private volatile Verdict verdict;
@@ -35,14 +35,14 @@ public final class HealthMonitor {
     private ReplicaHealth logged = ReplicaHealth.STARTING;
     private boolean hasBeenReady;
 
-    /** @param usigOverdueNanos how long the USIG has been late with a UI */
+    /** @param overdueNanos how long the USIG has been late with a UI, or the tick that logs has lasted */
     HealthMonitor(
             ClusterConfig first,
             LongSupplier clock,
             BooleanSupplier isRunning,
             ServiceSteps service,
             DiskMonitor disk,
-            LongSupplier usigOverdueNanos,
+            LongSupplier overdueNanos,
             Logger log) {
         this.log = log;
         this.judge = new HealthJudge(first, clock.getAsLong());
@@ -50,7 +50,7 @@ public final class HealthMonitor {
         this.isRunning = isRunning;
         this.service = service;
         this.disk = disk;
-        this.usigOverdueNanos = usigOverdueNanos;
+        this.overdueNanos = overdueNanos;
     }
 
     /** For the rounds. */
@@ -72,7 +72,7 @@ public final class HealthMonitor {
             return ReplicaHealth.STARTING;
         }
         // Without its USIG a replica cannot vote, so that counts like a thread that is blocked.
-        long blockedNanos = Math.max(clock.getAsLong() - last.at(), usigOverdueNanos.getAsLong());
+        long blockedNanos = Math.max(clock.getAsLong() - last.at(), overdueNanos.getAsLong());
         return last.healthAt(last.at() + blockedNanos, Math.max(service.busyNanos(), disk.waitingNanos()));
     }
 
@@ -123,7 +123,7 @@ public final class HealthMonitor {
     private String blockage() {
         long now = clock.getAsLong();
         Verdict last = verdict;
-        long overdue = usigOverdueNanos.getAsLong();
+        long overdue = overdueNanos.getAsLong();
         if (last.isStale(last.at() + overdue)) {
             return "its USIG has not answered for " + TimeUnit.NANOSECONDS.toSeconds(overdue)
                     + " s. Check its device or its process, and restart the replica";

@@ -8,6 +8,7 @@ import dev.quorate.core.smr.Effect;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -38,6 +39,9 @@ public final class ReplicaDriver {
     private volatile boolean hasEnded;
     private long ticks;
 
+    /** When the present tick began; empty between ticks. A log that blocks would end all later ones. */
+    private volatile OptionalLong tickBeganNanos = OptionalLong.empty();
+
     /** The host closes the lifecycle, once the driver has ended and its lanes are idle. */
     public ReplicaDriver(ReplicaLifecycle lifecycle, Host host, ReplicaObserver observer) {
         this(
@@ -61,7 +65,7 @@ public final class ReplicaDriver {
                 this::isRunning,
                 service,
                 disk,
-                usig::overdueNanos,
+                this::overdueNanos,
                 host.log(HealthMonitor.class));
     }
 
@@ -141,12 +145,20 @@ public final class ReplicaDriver {
         if (!isRunning()) {
             return;
         }
+        tickBeganNanos = OptionalLong.of(host.nanoTime());
         health.logChange(lifecycle.membership().self());
         crossCheck();
         if (ticks++ % TICKS_PER_INSPECTION == 0) {
             disk.inspect();
         }
         rounds.removal().tick(host.nanoTime()).ifPresent(this::dismiss);
+        tickBeganNanos = OptionalLong.empty();
+    }
+
+    /** How long the USIG has been late, or a tick has lasted. */
+    private long overdueNanos() {
+        OptionalLong began = tickBeganNanos;
+        return Math.max(usig.overdueNanos(), began.isPresent() ? host.nanoTime() - began.getAsLong() : 0);
     }
 
     /** The host hears the reason first, because its thread for the rounds may end as soon as the driver does. */

@@ -4,6 +4,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.CrossCheck;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MinStatus;
@@ -152,6 +153,9 @@ public final class HealthJudge {
 
     /** A peer has said whom it does not hear. That does not show that the peer itself works. */
     public void linksReported(CrossCheck check, long now) {
+        if (!config.versions().has(Versions.Feature.REPORTED_LINKS)) {
+            return;
+        }
         Set<Integer> heard = config.replicas().stream()
                 .filter(replica -> !check.unheard().contains(replica.id().value()))
                 .map(ClusterConfig.ReplicaInfo::number)

@@ -2,13 +2,13 @@ package dev.quorate.core.health;
 
 import dev.quorate.core.ReplicaId;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiPredicate;
 
 /** Which replicas hear each other. A link needs the word of both ends, so a liar can deny only its own links. */
 public final class Links {
-    private static final int MOST_TO_SEARCH = 12;
+    /** Each status runs a search, and liars can make that hard. */
+    private static final int MOST_LOOKUPS = 100_000;
 
     private final BiPredicate<ReplicaId, ReplicaId> hears;
 
@@ -22,30 +22,36 @@ public final class Links {
     }
 
     /**
-     * The size of the largest group of these replicas in which no link is missing. That problem is NP-hard, so among more than {@value
-     * #MOST_TO_SEARCH} replicas this takes the best-linked one without a search. The size may then be too small, but never too large.
+     * The size of the largest group of these replicas in which no link is missing. That problem is NP-hard, so the search is bounded.
+     * Among dozens of replicas with many missing links, the size may be too small, but it is never too large.
      */
     public int largestGroup(List<ReplicaId> replicas) {
-        if (replicas.isEmpty()) {
-            return 0;
-        }
-        ReplicaId best = countMissing(replicas.get(0), replicas) == 0
-                ? replicas.get(0)
-                : Collections.min(replicas, Comparator.comparingLong(each -> countMissing(each, replicas)));
-        // The largest group has that replica, or else one that lacks the link to it.
-        return 1
-                + replicas.stream()
-                        .filter(member ->
-                                member.equals(best) || (replicas.size() <= MOST_TO_SEARCH && isMissing(best, member)))
-                        .mapToInt(member -> largestGroup(linkedTo(member, replicas)))
-                        .max()
-                        .orElseThrow();
+        Search search = new Search();
+        search.among(replicas);
+        return search.largest;
     }
 
-    private List<ReplicaId> linkedTo(ReplicaId replica, List<ReplicaId> others) {
-        return others.stream()
-                .filter(other -> !other.equals(replica) && !isMissing(replica, other))
-                .toList();
+    private final class Search {
+        private int largest;
+        private long lookups;
+
+        /** The group lacks the worst-linked replica, or else all replicas to which that one has no link. */
+        void among(List<ReplicaId> replicas) {
+            if (replicas.size() <= largest || (largest > 0 && lookups > MOST_LOOKUPS)) {
+                return;
+            }
+            lookups += (long) replicas.size() * replicas.size();
+            List<Long> missing =
+                    replicas.stream().map(each -> countMissing(each, replicas)).toList();
+            long most = Collections.max(missing);
+            if (most == 0) {
+                largest = replicas.size();
+                return;
+            }
+            ReplicaId worst = replicas.get(missing.indexOf(most));
+            among(replicas.stream().filter(other -> !other.equals(worst)).toList());
+            among(replicas.stream().filter(other -> !isMissing(worst, other)).toList());
+        }
     }
 
     private long countMissing(ReplicaId replica, List<ReplicaId> others) {

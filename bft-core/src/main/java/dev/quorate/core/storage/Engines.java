@@ -47,7 +47,7 @@ enum Engines {
         return rocksDb.get().open(database);
     }
 
-    /** Opens the store's map without changing a file. A store without a map gives an empty engine. */
+    /** Opens the store's map without changing one of its files. A store without a map gives an empty engine. */
     static StateEngine openToRead(Disk disk) throws IOException {
         if (disk instanceof DirectoryDisk local && hasRocksDb(disk)) {
             return loadRocksDb(local, true)

@@ -17,13 +17,16 @@ import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestCluster;
+import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.health.HealthJudge.Verdict;
+import dev.quorate.core.message.CrossCheck;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Status;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.crypto.Bytes;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -249,5 +252,19 @@ class HealthJudgeTest {
         after(45, 0, 1, 1, 1);
         assertThat(verdictAt(0).healthAt(now, 175 * SECOND)).isEqualTo(HUNG);
         assertThat(verdictAt(0).healthAt(now, 0)).as("a long transfer").isEqualTo(CATCHING_UP);
+    }
+
+    @Test
+    void aCrossCheckOfLevel3SaysNothingOfLinks() {
+        judge.enter(CONFIG.toBuilder().versions(new Versions(3, 0)).build());
+        List<Integer> none = List.of();
+        for (int peer = 1; peer < 4; peer++) {
+            judge.linksReported(
+                    new CrossCheck(id(peer), none, SequenceNumber.ZERO, none, SequenceNumber.ZERO, none, none, none),
+                    now);
+        }
+        ClusterConfig raised = CONFIG.toBuilder().versions(new Versions(4, 0)).build();
+        judge.enter(raised);
+        assertThat(verdictAt(0).linksIn(raised).isMissing(id(1), id(2))).isTrue();
     }
 }

@@ -43,4 +43,13 @@ class LinksTest {
         }
         return links;
     }
+
+    @Test
+    void aWellLinkedLiarDoesNotHideTheCorrectReplicas() {
+        Links links = new Links(
+                (one, other) -> one.value() == 11 ? other.value() > 1 : one.value() < 11 || other.value() >= 11);
+        assertThat(links.largestGroup(
+                        IntStream.range(0, 15).mapToObj(ReplicaId::new).toList()))
+                .isEqualTo(11);
+    }
 }

@@ -144,7 +144,10 @@ class SlowUsigTest {
     void aSlowPrimaryAmongFastReplicasIsReplacedOnce() {
         open(0);
         brake(0).addDelay(DELAY_MILLIS);
-        add(100);
+        while (viewChanges.isEmpty()) {
+            add(1);
+        }
+        add(40);
         assertThat(viewChanges).containsOnly(new View(1));
     }
 
@@ -152,7 +155,8 @@ class SlowUsigTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
     void oneSlowReplicaAndOneFastGoOnWhenTheOtherDies(int slow) {
-        open(slowCluster(0).limit(Limit.PRIMARY_TRIAL_SECONDS, 0)); // A trial would rightly replace a slow primary.
+        // A trial would rightly replace a slow primary.
+        open(slow == 0 ? slowCluster(0).limit(Limit.PRIMARY_TRIAL_SECONDS, 0) : slowCluster(0));
         brake(slow).addDelay(DELAY_MILLIS);
         add(40);
         assertThat(viewChanges).isEmpty();

@@ -322,7 +322,7 @@ public final class ClientRuntime implements BftClient {
     }
 
     private void release() {
-        calls.failAll(Failures.of(Reason.CLOSED)); // None are left, unless the event loop is blocked.
+        calls.failAll(Failures.of(Reason.CLOSED), Runnable::run); // None are left, unless the event loop is blocked.
         threads.watchdog().remove(watched);
         threads.release();
     }

@@ -89,7 +89,7 @@ final class OpenCalls implements Executor {
     }
 
     boolean isEmpty() {
-        return open.isEmpty();
+        return open.stream().allMatch(CompletableFuture::isDone);
     }
 
     boolean hasEnded() {
@@ -101,10 +101,12 @@ final class OpenCalls implements Executor {
         end.compareAndSet(null, why);
     }
 
-    /** Fails the calls that are open now, and runs their callbacks. Those that the event loop has not taken are never sent. */
-    void failAll(InvocationException why) {
+    /** Fails the calls that are open now, each in a task that also runs its callbacks. Those that the event loop has not taken are never sent. */
+    void failAll(InvocationException why, Executor callbacks) {
         Set<CompletableFuture<?>> results = Set.copyOf(open);
         tasks.removeIf(task -> task instanceof Call call && results.contains(call.result()));
-        results.forEach(result -> result.completeExceptionally(why));
+        results.stream()
+                .filter(result -> !result.isDone())
+                .forEach(result -> callbacks.execute(() -> result.completeExceptionally(why)));
     }
 }

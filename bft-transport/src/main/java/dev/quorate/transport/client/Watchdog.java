@@ -35,7 +35,7 @@ final class Watchdog {
     /** On a busy machine, a loop may wait a few seconds for a core. */
     private static final int FEWEST_TICKS = 10;
 
-    private static final int MOST_RESCUERS = 16;
+    private static final int MOST_RESCUERS = 256;
 
     record Client(EventLoop loop, NettySession session, OpenCalls calls, Duration timeout) {}
 
@@ -45,7 +45,7 @@ final class Watchdog {
     private final Ticker ticker = new Ticker("quorate-client-watchdog", PERIOD, this::tick);
     private final LogThrottle warnings = new LogThrottle();
 
-    /** Failing a call runs its callbacks, which may block as well. Then the next tick takes another thread. */
+    /** Failing a call runs its callbacks, which may block as well. So may the log. What finds no thread waits for the next tick. */
     private final ThreadPoolExecutor rescuers = new ThreadPoolExecutor(
             0,
             MOST_RESCUERS,
@@ -81,9 +81,7 @@ final class Watchdog {
 
     void tick() {
         heartbeats.values().forEach(Heartbeat::ask);
-        if (clients.stream().anyMatch(this::needsRescue)) {
-            rescuers.execute(() -> clients.stream().filter(this::needsRescue).forEach(this::rescue));
-        }
+        clients.stream().filter(this::needsRescue).forEach(this::rescue);
     }
 
     private Optional<Throwable> failureOf(Client client) {
@@ -99,7 +97,6 @@ final class Watchdog {
                 && !client.calls().isEmpty();
     }
 
-    /** Logs last, because the log may be what blocks. */
     private void rescue(Client client) {
         Optional<InvocationException> broken = failureOf(client).map(Failures::broken);
         broken.ifPresent(why -> {
@@ -107,8 +104,9 @@ final class Watchdog {
             client.calls().end(why);
         });
         InvocationException why = broken.orElseGet(heartbeats.get(client.loop())::blockage);
-        client.calls().failAll(why);
-        warnings.log(note -> LOG.error("Calls fail{}: {}", note, why.getMessage(), why.getCause()));
+        warnings.log(
+                note -> rescuers.execute(() -> LOG.error("Calls fail{}: {}", note, why.getMessage(), why.getCause())));
+        client.calls().failAll(why, rescuers);
     }
 
     void stop() {

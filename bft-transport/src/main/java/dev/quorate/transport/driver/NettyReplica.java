@@ -155,8 +155,13 @@ public final class NettyReplica implements ControlledReplica {
         lanes.start();
         reports.start();
         tick();
-        ticker.start();
-        thread.start();
+        try {
+            ticker.start();
+            thread.start();
+        } catch (Error e) {
+            windUp(); // Otherwise the thread of the listener would stay.
+            throw e;
+        }
     }
 
     /** Not on an event loop, which may be what waits for a disk that hangs. */

@@ -105,4 +105,14 @@ class WatchdogTest {
         client.close();
         assertThat(open).isCompletedExceptionally();
     }
+
+    @Test
+    void callsWhoseCallbacksBlockDoNotHoldUpTheOthers() throws InterruptedException {
+        blockLoops();
+        for (int i = 0; i < 20; i++) {
+            CompletableFuture<?> call = client.invoke(Counter.add(1));
+            var unused = call.whenComplete((result, failure) -> gate.join());
+            assertThat(failureOf(call).reason()).isEqualTo(Reason.TIMEOUT);
+        }
+    }
 }

@@ -188,6 +188,7 @@ public final class Lease implements AutoCloseable {
                 }
             }
         }
+        dropTimers();
     }
 
     /** Removes an item for good; false if the replicas no longer had the lease, so that somebody else may get the item. */

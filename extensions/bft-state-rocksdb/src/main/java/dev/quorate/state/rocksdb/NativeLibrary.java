@@ -50,7 +50,7 @@ final class NativeLibrary {
             try {
                 NativeLibraryLoader.getInstance().loadLibrary(unpacked.toString());
                 if (RocksDB.class.getClassLoader() != ClassLoader.getSystemClassLoader()) {
-                    Directories.list(unpacked, "").forEach(NativeLibrary::keepLoaded);
+                    keepLoaded(Directories.list(unpacked, "").stream().findFirst());
                 }
             } finally {
                 deleteIfPossible(unpacked);
@@ -69,8 +69,12 @@ final class NativeLibrary {
      * would crash. A library belongs to the class that calls {@code System.load}. So a class of Java itself loads the same file by a second
      * name, which only counts a reference. Where that fails, a shutdown hook holds on to the application's class loader.
      */
-    private static void keepLoaded(Path library) {
+    private static void keepLoaded(Optional<Path> unpacked) {
+        if (unpacked.isEmpty() && RocksDB.class.getClassLoader() != NativeLibrary.class.getClassLoader()) {
+            return; // The library belongs to the server, and an earlier deployment has loaded it.
+        }
         try {
+            Path library = unpacked.orElseThrow(() -> new IOException("the application has loaded the library itself"));
             Path link = Files.createLink(library.resolveSibling("kept-" + library.getFileName()), library);
             new Statement(System.class, "load", new Object[] {
                         link.toAbsolutePath().toString()
