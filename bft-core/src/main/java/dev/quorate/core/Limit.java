@@ -110,7 +110,14 @@ public enum Limit {
             0,
             1 << 20,
             "s",
-            "in this time, up to f other primaries are tried for speed; 0 compares no primaries");
+            "in this time, up to f other primaries are tried for speed; 0 compares no primaries"),
+    MAX_PAGE_ENTRIES(
+            "maxPageEntries",
+            0,
+            0,
+            1 << 20,
+            "entries",
+            "entries that a client may read in one call from a collection that it may watch; 0 refuses such reads");
 
     private final String configName;
     private final int defaultValue;

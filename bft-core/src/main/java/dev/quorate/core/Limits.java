@@ -37,10 +37,12 @@ public final class Limits {
             Limit.MAX_CALL_READS, 250_000, Limit.MAX_CALL_READ_BYTES, 32 << 20, Limit.MAX_CALL_NODE_BYTES, 64 << 20));
 
     private static final int KEYED_CALL_MIB_OF_NEW_CLUSTER = 256;
+    private static final int PAGE_ENTRIES_OF_NEW_CLUSTER = 10_000;
     private static final int SMALL_CLUSTER = 4;
     private static final int INTERVAL_OF_SMALL_CLUSTER = 128;
 
     private static final Set<Limit> FROM_LEVEL_3 = EnumSet.range(Limit.MAX_CALL_READS, Limit.KEYED_CALL_SECONDS);
+    private static final Set<Limit> FROM_LEVEL_4 = EnumSet.of(Limit.PRIMARY_TRIAL_SECONDS, Limit.MAX_PAGE_ENTRIES);
 
     private static final Limits DEFAULTS = new Limits(new EnumMap<>(Limit.class));
 
@@ -77,10 +79,11 @@ public final class Limits {
         return new Limits(copy);
     }
 
-    /** These limits for a cluster that is founded at these versions: with a budget for calls and room for their keys, if the level has those. */
+    /** These limits for a cluster that is founded at these versions: with a budget for calls, room for their keys, and reads of entries, if the level has those. */
     Limits forNewCluster(Versions versions) {
         Map<Limit, Integer> usual = new EnumMap<>(BUDGET);
         usual.put(Limit.KEYED_CALL_MIB, KEYED_CALL_MIB_OF_NEW_CLUSTER);
+        usual.put(Limit.MAX_PAGE_ENTRIES, PAGE_ENTRIES_OF_NEW_CLUSTER);
         Limits limits = this;
         for (Limit limit : usual.keySet()) {
             if (!existsAt(limit, versions)) {
@@ -113,7 +116,7 @@ public final class Limits {
     }
 
     static int firstLevel(Limit limit) {
-        return limit == Limit.PRIMARY_TRIAL_SECONDS ? 4 : FROM_LEVEL_3.contains(limit) ? 3 : 1;
+        return FROM_LEVEL_4.contains(limit) ? 4 : FROM_LEVEL_3.contains(limit) ? 3 : 1;
     }
 
     @SuppressWarnings("EnumOrdinal") // Only an index in memory.

@@ -51,9 +51,7 @@ public record Versions(int level, int service) {
         /** Level 4: the primary of PBFT leaves the replies to its backups. */
         SPARED_REPLIES(4),
         /** Level 4: a replica tells its peers whom it does not hear. */
-        REPORTED_LINKS(4),
-        /** Level 4: a client may read the entries of a stored collection that it may watch. */
-        ENTRY_READS(4);
+        REPORTED_LINKS(4);
 
         private final int level;
 

@@ -27,6 +27,8 @@ final class ExtraFaultsTest {
     private static final Map<Limit, String> CONSTANT = Map.of(
             Limit.MAX_FRAME_BYTES,
             "only the transport cuts messages into pieces, and it is not simulated",
+            Limit.MAX_PAGE_ENTRIES,
+            "only a service reads it",
             Limit.QUOTA_MIB,
             "only a service reads it",
             Limit.KEYED_CALL_SECONDS,

@@ -44,7 +44,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +60,7 @@ public final class NettyReplica implements ControlledReplica {
     private static final long STATUS_TIMEOUT_MILLIS = 1000;
     private static final int MOST_SECONDS_FOR_MEMORY = 60;
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final BooleanSupplier NO_WORK = () -> false;
+
     /** How long a replica that stops waits for a checkpoint without a quorum: the last votes may be in its queues. */
     private static final long WITHOUT_QUORUM_MILLIS = 200;
 
@@ -97,7 +96,7 @@ public final class NettyReplica implements ControlledReplica {
     private final Ticker ticker;
     private final ResultFlow results = new ResultFlow();
     private final ReplicaDriver driver;
-    private final Waiter waiter = new Waiter();
+
     private final ReplicaLoop loop;
     private final Thread thread;
 
@@ -127,7 +126,7 @@ public final class NettyReplica implements ControlledReplica {
         workers = new WorkerPool(name + "-worker", Runtime.getRuntime().availableProcessors(), this::onThreadFailed);
         lanes = new Lanes(name, this::onFailed);
         driver = new ReplicaDriver(lifecycle, new Machine(), reports.observer());
-        loop = new ReplicaLoop(driver, waiter);
+        loop = new ReplicaLoop(driver, new Waiter());
         ticker = new Ticker(name + "-ticker", ReplicaDriver.TICK_PERIOD, this::tick);
         thread = new Thread(this::run, name);
         thread.setDaemon(false); // The replica keeps the process alive, so a program only has to start it.
@@ -306,7 +305,7 @@ public final class NettyReplica implements ControlledReplica {
                 reports.observer().stopped(id());
                 return;
             } catch (OutOfMemoryError e) {
-                waiter.await(SECOND_NANOS, NO_WORK);
+                Waiter.pause(SECOND_NANOS);
             }
         }
     }

@@ -47,6 +47,7 @@ public final class IoThreads {
     }
 
     /** Binds, and waits for the outcome. On the application's thread, Netty would leave a thread-local value that keeps the class loader. */
+    @SuppressWarnings("FutureReturnValueIgnored") // Both futures are awaited.
     public static ChannelFuture bind(ServerBootstrap server, InetSocketAddress address) {
         return server.config()
                 .group()

@@ -34,4 +34,9 @@ public class Waiter {
         }
         sleeper = null;
     }
+
+    /** Waits for about so long. Java has linked this class to what it calls, so that needs no memory. */
+    public static void pause(long nanos) {
+        LockSupport.parkNanos(nanos);
+    }
 }

@@ -119,7 +119,7 @@ public final class Entries<K, V> {
     public record Page<K, V>(List<Map.Entry<K, V>> entries, Optional<Bytes> next) {}
 
     /**
-     * Reads one page of the entries that a watch of the same keys follows. It needs level 4, and the right to that watch. Each page is
+     * Reads one page of the entries that a watch of the same keys follows. It needs the limit {@code maxPageEntries}, and the right to that watch. Each page is
      * a call of its own. The future fails as that of {@link BftClient#read} does.
      *
      * @param cursor {@link Bytes#EMPTY} for the first page, and then {@link Page#next}

@@ -78,7 +78,11 @@ public final class LocalClient implements BftClient {
                 service,
                 new CallRules(
                         Versions.newestLevel(),
-                        Limits.defaults().with(Limit.MAX_RESULT_BYTES, Limit.MAX_RESULT_BYTES.max())));
+                        Limits.defaults()
+                                .with(Limit.MAX_RESULT_BYTES, Limit.MAX_RESULT_BYTES.max())
+                                .with(
+                                        Limit.MAX_PAGE_ENTRIES,
+                                        CallRules.newest().limits().get(Limit.MAX_PAGE_ENTRIES))));
     }
 
     /**

@@ -10,7 +10,6 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
 import dev.quorate.core.StateMap;
-import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Codec;
 import java.io.IOException;
@@ -22,7 +21,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The call behind {@link Entries#read}, from level 4 on.
+ * The call behind {@link Entries#read}. It makes a {@link WatchRule} part of a result, which older rules may not be fit for. So raising
+ * the level leaves {@link Limit#MAX_PAGE_ENTRIES} at 0.
  *
  * <pre>
  * call    ID, from, to, cursor, limit
@@ -39,7 +39,6 @@ record PageRead(KeyRange range, Bytes cursor, int limit) {
     /** Stands where a {@link Call} has its id. */
     private static final long ID = 0x4547415054524f51L;
 
-    private static final int MAX_ENTRIES = 10_000;
     private static final int MAX_BYTES = 256 << 10;
 
     /** The lengths of a key and its value take no more. */
@@ -104,7 +103,7 @@ record PageRead(KeyRange range, Bytes cursor, int limit) {
         byte[] given = operation.bytes().unsafeArray();
         CodedInputStream in = CodedInputStream.newInstance(given);
         try {
-            if (!operation.rules().has(Versions.Feature.ENTRY_READS) || in.readFixed64() != ID) {
+            if (operation.rules().limits().get(Limit.MAX_PAGE_ENTRIES) == 0 || in.readFixed64() != ID) {
                 return Optional.empty();
             }
             return Optional.of(
@@ -117,7 +116,7 @@ record PageRead(KeyRange range, Bytes cursor, int limit) {
 
     /** A page has at least one entry. Beyond that, it stays well within the limits on a call and its result. */
     Reply answer(StateMap state, Limits limits) {
-        int most = share(limits, Limit.MAX_CALL_READS, Math.min(limit, MAX_ENTRIES));
+        int most = share(limits, Limit.MAX_CALL_READS, Math.min(limit, limits.get(Limit.MAX_PAGE_ENTRIES)));
         long bytesLeft = share(limits, Limit.MAX_CALL_READ_BYTES, share(limits, Limit.MAX_RESULT_BYTES, MAX_BYTES));
         List<StateMap.Entry> page = new ArrayList<>();
         for (StateMap.Entry entry : state.range(cursor.isEmpty() ? range.from() : cursor, range.to())) {
@@ -151,7 +150,8 @@ record PageRead(KeyRange range, Bytes cursor, int limit) {
         return CompletableFuture.failedFuture(
                 isUnknown
                         ? InvocationException.refused(
-                                "Reading entries needs level 4: raise the cluster's level".getBytes(UTF_8))
+                                "Reading entries needs level 4, and the limit maxPageEntries: have the administrators set both"
+                                        .getBytes(UTF_8))
                         : failure);
     }
 }

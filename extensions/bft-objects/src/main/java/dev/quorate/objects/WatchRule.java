@@ -9,7 +9,7 @@ import java.util.function.Predicate;
  * no check in a method applies to it. A rule may read the object's state. What it changes in plain fields is undone before the next
  * call. It cannot write to stored collections, and {@link Agreed} is not available.
  *
- * <p>From level 4 on, the rule also decides who may {@linkplain Entries#read read} the keys. That is a call, so the rule must be
+ * <p>Unless the limit {@code maxPageEntries} is 0, the rule also decides who may {@linkplain Entries#read read} the keys. That is a call, so the rule must be
  * deterministic, like a method.
  */
 @FunctionalInterface

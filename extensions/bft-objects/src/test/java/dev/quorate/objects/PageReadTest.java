@@ -48,8 +48,10 @@ class PageReadTest {
         public void put(String key, String text) {}
     }
 
-    private static LocalClient filled(int level, Limits limits) {
-        LocalClient client = LocalClient.of(ObjectService.of(Notes.class, Book::new), new CallRules(level, limits));
+    private static LocalClient filled(int pageEntries, Limits limits) {
+        LocalClient client = LocalClient.of(
+                ObjectService.of(Notes.class, Book::new),
+                new CallRules(4, limits.with(Limit.MAX_PAGE_ENTRIES, pageEntries)));
         Stream.of("a1", "a2", "a3", "b")
                 .forEach(key -> ObjectClient.of(Notes.class, client).put(key, "x".repeat(1000)));
         return client;
@@ -72,20 +74,20 @@ class PageReadTest {
 
     @Test
     void everyPageNeedsOnlyTheRightToTheWatch() {
-        assertThat(pages(filled(4, Limits.defaults()), 2)).hasToString("[[a1, a2], [a3]]");
+        assertThat(pages(filled(100, Limits.defaults()), 2)).hasToString("[[a1, a2], [a3]]");
     }
 
     @Test
     void pagesFitTheLimitsOfTheCluster() {
         Map.of(Limit.MAX_RESULT_BYTES, 2000, Limit.MAX_CALL_READ_BYTES, 3000, Limit.MAX_CALL_READS, 7)
                 .forEach((limit, value) -> assertThat(
-                                pages(filled(4, Limits.defaults().with(limit, value)), 9))
+                                pages(filled(100, Limits.defaults().with(limit, value)), 9))
                         .hasToString("[[a1], [a2], [a3]]"));
     }
 
     @Test
     void aClientWithoutTheRightLearnsNothing() {
-        LocalClient client = filled(4, Limits.defaults());
+        LocalClient client = filled(100, Limits.defaults());
         assertThatThrownBy(() -> pages(client.as(1), 2)).hasMessageContaining("WatchRule");
         assertThat(client.as(1).read(call(OWN)).join()).containsExactly(0);
         assertThat(client.read(call(Span.all())).join()).containsExactly(0);
@@ -97,28 +99,28 @@ class PageReadTest {
     @Test
     void codeWithAndWithoutANewCollectionAgrees() {
 
-        assertThat(LocalClient.of(ObjectService.of(Notes.class, Book::new))
+        assertThat(LocalClient.of(ObjectService.of(Notes.class, Book::new), CallRules.newest())
                         .read(call(OWN))
                         .join())
-                .isEqualTo(LocalClient.of(ObjectService.of(Notes.class, Blank::new))
+                .isEqualTo(LocalClient.of(ObjectService.of(Notes.class, Blank::new), CallRules.newest())
                         .read(call(OWN))
                         .join());
     }
 
     @Test
     void aWatchAtOneReplicaDoesNotChangeTheResult() {
-        assertThat(NOTES.read(filled(4, Limits.defaults()).as(2), OWN, Bytes.EMPTY, 9)
+        assertThat(NOTES.read(filled(100, Limits.defaults()).as(2), OWN, Bytes.EMPTY, 9)
                         .join()
                         .entries())
                 .hasSize(3);
     }
 
     @Test
-    void belowLevel4TheCallIsAnUnknownMethod() {
-        LocalClient client = filled(3, Limits.defaults());
+    void withoutItsLimitTheCallIsAnUnknownMethod() {
+        LocalClient client = filled(0, Limits.defaults());
         assertThatThrownBy(() -> client.read(call(OWN)).join())
                 .hasMessageContaining("The replicas have no such method. They have");
-        assertThatThrownBy(() -> pages(client, 2)).hasMessageContaining("level 4");
+        assertThatThrownBy(() -> pages(client, 2)).hasMessageContaining("maxPageEntries");
     }
 
     @Test
@@ -131,7 +133,7 @@ class PageReadTest {
         assertThat(new PageRead.Reply(List.of(new StateMap.Entry(a, Bytes.EMPTY)), b).encode())
                 .asHexString()
                 .isEqualTo("010B010A00");
-        LocalClient client = filled(4, Limits.defaults());
+        LocalClient client = filled(100, Limits.defaults());
         byte[] whole = call(OWN);
         for (int length = 0; length < whole.length + 2; length++) {
             assertThat(client.read(Arrays.copyOf(whole, length)).isCompletedExceptionally())

@@ -1,11 +1,15 @@
 package dev.quorate.simulatedapp;
 
+import dev.quorate.objects.Entries;
 import dev.quorate.objects.ReadOnly;
 import dev.quorate.objects.StoredMap;
+import dev.quorate.objects.WatchRule;
 import java.util.concurrent.CompletableFuture;
 
 /** A replicated object that shows how often a call has run. */
 public interface Ledger {
+    Entries<Long, Integer> BOOKINGS = Entries.ofMap(Ledger.class, "bookings", Long.class, Integer.class);
+
     /** Books an order. Its result, and whether it is denied, depend on all earlier calls. */
     long book(long order) throws DeniedException;
 
@@ -26,7 +30,7 @@ public interface Ledger {
 
     /** The object at the replicas. */
     final class Book implements Ledger {
-        private final StoredMap<Long, Integer> bookings = new StoredMap<>();
+        private final StoredMap<Long, Integer> bookings = new StoredMap<>(WatchRule.anyone());
         private long calls;
 
         @Override

@@ -3,7 +3,10 @@ package dev.quorate.simulatedapp;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.Limit;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.ObjectClient;
+import dev.quorate.objects.Span;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.situation.Situation;
 import java.util.ArrayList;
@@ -12,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
 
 /** Books orders with keys, and checks {@code keys-run-once}. Any process of a client may repeat any of its orders. */
 final class Orders {
@@ -57,12 +61,26 @@ final class Orders {
                     Invariant.KEYS_RUN_ONCE,
                     "is told that order " + order + " was " + outcome + ", but at first it was " + first);
         }
-        Ledger ledger = ObjectClient.of(Ledger.class, process.client);
-        process.attempt(() -> repeatedByClient(process, true, () -> ledger.bookings(order)))
+
+        process.attempt(() -> repeatedByClient(process, true, () -> bookings(process, order)))
                 .filter(bookings -> bookings != (first.startsWith(BOOKED) ? 1 : 0))
                 .ifPresent(bookings -> process.violated(
                         Invariant.KEYS_RUN_ONCE,
                         "finds " + bookings + " bookings of order " + order + ", which was " + first));
+    }
+
+    /** Asks the ledger's method, or reads the entry. */
+    private static int bookings(AppProcess process, long order) {
+        if (order % 3 != 0 || process.client.cluster().limits().get(Limit.MAX_PAGE_ENTRIES) == 0) {
+            return ObjectClient.of(Ledger.class, process.client).bookings(order);
+        }
+        try {
+            return Ledger.BOOKINGS.read(process.client, Span.key(order), Bytes.EMPTY, 1).join().entries().stream()
+                    .mapToInt(Map.Entry::getValue)
+                    .sum();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof InvocationException failure ? failure : e;
+        }
     }
 
     /** A read is not repeated if a write has followed it. */

@@ -93,6 +93,7 @@ public final class Shop implements Application {
             draft.faults = faults;
             draft.faultPhaseNanos = Math.max(plan.faultPhaseNanos(), FAULT_PHASE_NANOS);
             draft.limits = plan.limits()
+                    .with(Limit.MAX_PAGE_ENTRIES, 1)
                     .with(
                             Limit.SESSIONS_PER_CLIENT,
                             plan.limits().get(Limit.SESSIONS_PER_CLIENT) + random.between(0, 2));
