@@ -103,7 +103,11 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
 
     /** Runs a step on the event loop, if the connection is still open then. On any thread. */
     void later(Runnable step) {
-        channel.eventLoop().execute(() -> {
+        channel.eventLoop().execute(guarded(step));
+    }
+
+    private Runnable guarded(Runnable step) {
+        return () -> {
             try {
                 if (channel.isOpen()) {
                     step.run();
@@ -111,7 +115,7 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
             } catch (RuntimeException | Error e) {
                 onFailure(e);
             }
-        });
+        };
     }
 
     Memory.Account account() {
@@ -169,7 +173,8 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
             } else if (!written.isSuccess()) {
                 onFailure(written.cause());
             } else if (body.length() > 0) {
-                later(() -> sendPiece(body, isEnd, then));
+                // Netty runs a chain of plain tasks for up to a second before it serves other sockets.
+                ignore(channel.eventLoop().schedule(guarded(() -> sendPiece(body, isEnd, then)), 0, TimeUnit.SECONDS));
             } else {
                 then.run();
             }

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,13 +30,15 @@ final class Health {
     private static final Pattern KEY_REFUSAL = Pattern.compile("(replica \\d+(?:, replica \\d+)*): [^;]*this key");
 
     private final BftClient client;
+    private final LongSupplier largeResults;
     private final AtomicReference<String> failure = new AtomicReference<>();
     private volatile Optional<String> notReady = Optional.of("the gateway is starting");
     private CompletableFuture<?> inspection = CompletableFuture.completedFuture(null);
     private CompletableFuture<?> keyCheck = CompletableFuture.completedFuture(null);
     private int checksInInspection;
 
-    Health(BftClient client) {
+    Health(BftClient client, LongSupplier largeResults) {
+        this.largeResults = largeResults;
         this.client = client;
     }
 
@@ -71,11 +74,15 @@ final class Health {
                     return status == null ? null : answers.put(each.getKey(), status);
                 }))
                 .toArray(CompletableFuture<?>[]::new);
-        inspection = CompletableFuture.allOf(asked).thenRun(() -> judge(ClusterHealth.of(client.cluster(), answers)));
+        // A status may be late because it waits behind large results, which show that the cluster works.
+        long before = largeResults.getAsLong();
+        inspection = CompletableFuture.allOf(asked)
+                .thenRun(() -> setReady(largeResults.getAsLong() > before
+                        || ClusterHealth.of(client.cluster(), answers).isAvailable()));
     }
 
-    private void judge(ClusterHealth cluster) {
-        Optional<String> next = cluster.isAvailable()
+    private void setReady(boolean isReady) {
+        Optional<String> next = isReady
                 ? Optional.empty()
                 : Optional.of("the gateway reaches too few replicas that work: run the command status");
         if (!next.equals(notReady) && failure().isEmpty()) {

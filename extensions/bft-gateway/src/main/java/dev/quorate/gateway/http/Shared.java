@@ -9,9 +9,10 @@ import java.util.List;
 record Shared(
         Routes routes, Guard guard, Capacity capacity, Workers workers, Health health, Meters meters, RequestLog log) {
     static Shared of(BftClient client, List<Api> apis, Guard guard, Capacity capacity, Workers workers) {
-        Routes routes =
-                new Routes(new WorkerClient(client, workers, capacity.memory().maxBytes() / 2), apis);
-        Health health = new Health(client);
+        WorkerClient served =
+                new WorkerClient(client, workers, capacity.memory().maxBytes() / 2);
+        Routes routes = new Routes(served, apis);
+        Health health = new Health(client, served::largeResults);
         return new Shared(routes, guard, capacity, workers, health, new Meters(capacity, health), new RequestLog());
     }
 }

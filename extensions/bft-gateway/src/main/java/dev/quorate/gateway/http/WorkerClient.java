@@ -33,6 +33,7 @@ final class WorkerClient implements BftClient {
     private final Workers workers;
     private final long maxWaitingBytes;
     private final AtomicLong waitingBytes = new AtomicLong();
+    private final AtomicLong largeResults = new AtomicLong();
 
     WorkerClient(BftClient client, Workers workers, long maxWaitingBytes) {
         this.client = client;
@@ -69,6 +70,11 @@ final class WorkerClient implements BftClient {
         return handOver(client.watch(range, after, wait), WorkerClient::bytesOf, true);
     }
 
+    /** How many large results have arrived. */
+    long largeResults() {
+        return largeResults.get();
+    }
+
     private static long bytesOf(MapChanges told) {
         return told.changes().stream()
                 .mapToLong(change -> CHANGE_BYTES
@@ -98,6 +104,9 @@ final class WorkerClient implements BftClient {
         Futures.onEnd(handed, (result, failure) -> answer.cancel(false));
         Futures.onEnd(answer, (result, failure) -> {
             long bytes = failure == null ? size.applyAsLong(result) : 0;
+            if (bytes > Memory.SMALL_BYTES) {
+                largeResults.incrementAndGet();
+            }
             if (bytes <= Memory.SMALL_BYTES
                     || waitingBytes.get() < (isRepeatable ? maxWaitingBytes / 2 : maxWaitingBytes)) {
                 complete(handed, answer, bytes);

@@ -17,6 +17,7 @@ import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -64,12 +65,12 @@ class UnattendedTest {
     }
 
     @Test
-    void aClosedClientEndsTheGatewayButASilentClusterDoesNot() {
+    void aClosedClientEndsTheGatewayButALateStatusDoesNot() {
         ScriptedClient scripted = new ScriptedClient();
-        Health health = new Health(scripted);
+        Health health = new Health(scripted, new AtomicLong()::incrementAndGet);
         scripted.outage = new InvocationException(InvocationException.Reason.TIMEOUT, "silent");
         health.check();
-        assertThat(health.failure()).isEmpty();
+        assertThat(health.whyNotReady()).as("while large results arrive").isEmpty();
         scripted.outage = new InvocationException(InvocationException.Reason.CLOSED, "revoked");
         health.check();
         assertThat(health.failure()).contains("revoked");
