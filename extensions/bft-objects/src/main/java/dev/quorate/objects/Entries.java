@@ -145,7 +145,7 @@ public final class Entries<K, V> {
                                     .map(entry ->
                                             Map.entry(layout.decodeKey(entry.key()), values.decode(entry.value())))
                                     .toList(),
-                            Optional.of(reply.next()).filter(next -> !next.isEmpty())));
+                            reply.next()));
         });
     }
 

@@ -345,7 +345,9 @@ final class HostedObjects {
         objects.values().forEach(HostedObject::undoStrayChanges); // All replicas must decide from the same state.
         try {
             return mayWatch(client, range, state);
-        } catch (OperationRefusedException | RuntimeException e) {
+        } catch (UncontainedError e) {
+            throw e;
+        } catch (OperationRefusedException | RuntimeException | AssertionError e) {
             return false;
         }
     }

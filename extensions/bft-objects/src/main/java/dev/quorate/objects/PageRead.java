@@ -26,14 +26,14 @@ import java.util.concurrent.CompletableFuture;
  *
  * <pre>
  * call    ID, from, to, cursor, limit
- * reply   the next cursor, which is empty after the last page; then a key and a value for each entry, as they are stored
+ * reply   whether more entries follow; then a key and a value for each entry, as they are stored
  * </pre>
  *
  * <p>A client that may not watch the range gets an empty page, as for a collection that is empty or does not exist. So replicas agree
  * while only some of them have the code for a new collection. The client learns the reason from a watch, which is not ordered.
  *
  * @param range what the {@link WatchRule} judges, on every page
- * @param cursor the first key of this page in the map; empty for the first page
+ * @param cursor the last key of the page before, as it is in the map; empty for the first page
  */
 record PageRead(KeyRange range, Bytes cursor, int limit) {
     /** Stands where a {@link Call} has its id. */
@@ -45,12 +45,17 @@ record PageRead(KeyRange range, Bytes cursor, int limit) {
     private static final int FRAMING_BYTES = 8;
 
     /** The stored entries of a page. */
-    record Reply(List<StateMap.Entry> entries, Bytes next) {
-        static final Reply EMPTY = new Reply(List.of(), Bytes.EMPTY);
+    record Reply(List<StateMap.Entry> entries, boolean hasMore) {
+        static final Reply EMPTY = new Reply(List.of(), false);
+
+        /** The cursor for the next page; empty after the last one. */
+        Optional<Bytes> next() {
+            return hasMore ? Optional.of(entries.get(entries.size() - 1).key()) : Optional.empty();
+        }
 
         byte[] encode() {
             return Codec.bytesOf(out -> {
-                out.writeByteArrayNoTag(next.unsafeArray());
+                out.writeBoolNoTag(hasMore);
                 for (StateMap.Entry entry : entries) {
                     out.writeByteArrayNoTag(entry.key().unsafeArray());
                     out.writeByteArrayNoTag(entry.value().unsafeArray());
@@ -61,12 +66,12 @@ record PageRead(KeyRange range, Bytes cursor, int limit) {
         static Reply decode(byte[] answer) {
             CodedInputStream in = CodedInputStream.newInstance(answer);
             try {
-                Bytes next = bytes(in);
+                boolean hasMore = in.readBool();
                 List<StateMap.Entry> entries = new ArrayList<>();
                 while (!in.isAtEnd()) {
                     entries.add(new StateMap.Entry(bytes(in), bytes(in)));
                 }
-                return new Reply(entries, next);
+                return new Reply(entries, hasMore);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -119,14 +124,17 @@ record PageRead(KeyRange range, Bytes cursor, int limit) {
         int most = share(limits, Limit.MAX_CALL_READS, Math.min(limit, limits.get(Limit.MAX_PAGE_ENTRIES)));
         long bytesLeft = share(limits, Limit.MAX_CALL_READ_BYTES, share(limits, Limit.MAX_RESULT_BYTES, MAX_BYTES));
         List<StateMap.Entry> page = new ArrayList<>();
-        for (StateMap.Entry entry : state.range(cursor.isEmpty() ? range.from() : cursor, range.to())) {
+        Bytes from =
+                cursor.isEmpty() ? range.from() : Bytes.wrap(Arrays.copyOf(cursor.unsafeArray(), cursor.length() + 1));
+        for (StateMap.Entry entry : state.range(from, range.to())) {
+
             bytesLeft -= entry.key().length() + entry.value().length() + FRAMING_BYTES;
             if (!page.isEmpty() && (page.size() >= most || bytesLeft < 0)) {
-                return new Reply(page, entry.key());
+                return new Reply(page, true);
             }
             page.add(entry);
         }
-        return new Reply(page, Bytes.EMPTY);
+        return new Reply(page, false);
     }
 
     private static int share(Limits limits, Limit limit, int wanted) {

@@ -130,14 +130,21 @@ class PageReadTest {
         assertThat(new PageRead(new KeyRange(a, Optional.of(b)), a, 5).encode())
                 .asHexString()
                 .isEqualTo("514F525450414745010A010B010A05");
-        assertThat(new PageRead.Reply(List.of(new StateMap.Entry(a, Bytes.EMPTY)), b).encode())
+        assertThat(new PageRead.Reply(List.of(new StateMap.Entry(a, Bytes.EMPTY)), true).encode())
                 .asHexString()
-                .isEqualTo("010B010A00");
+                .isEqualTo("01010A00");
         LocalClient client = filled(100, Limits.defaults());
         byte[] whole = call(OWN);
         for (int length = 0; length < whole.length + 2; length++) {
             assertThat(client.read(Arrays.copyOf(whole, length)).isCompletedExceptionally())
                     .isEqualTo(length != whole.length);
         }
+    }
+
+    @Test
+    void aLongKeyAfterALargeValueDoesNotMakeItsPageTooLarge() {
+        LocalClient client = filled(100, Limits.defaults().with(Limit.MAX_RESULT_BYTES, 1200));
+        ObjectClient.of(Notes.class, client).put("a4" + "4".repeat(500), "");
+        assertThat(pages(client, 2)).hasSize(4);
     }
 }
