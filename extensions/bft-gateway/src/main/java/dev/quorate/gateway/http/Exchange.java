@@ -138,7 +138,13 @@ final class Exchange {
             start();
         } else if (route != null) {
             shared.capacity().queue(route).add(this);
-        } else if (target.path().equals(METRICS)) {
+        } else {
+            connection.later(this::report); // By then, pipelined requests have been seen and dropped.
+        }
+    }
+
+    private void report() {
+        if (target.path().equals(METRICS)) {
             sendWhole(200, Meters.MEDIA_TYPE, Body.of(shared.meters().scrape()));
         } else {
             boolean isLive = target.path().equals(LIVE);

@@ -141,7 +141,7 @@ public final class GatewayOptions {
                 + Routes.DESCRIPTION);
         while (failure.isEmpty()) {
             TimeUnit.SECONDS.sleep(1);
-            reload("tokens", () -> guard.accept(Guard.read(tokenFile())));
+            reload("tokens only if their lines are unchanged", () -> guard.reload(tokenFile()));
             tls.ifPresent(files -> reload("certificate", files::load));
             failure = server.check();
         }

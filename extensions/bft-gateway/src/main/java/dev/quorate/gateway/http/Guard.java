@@ -35,6 +35,9 @@ public final class Guard {
     /** Whether each token may write, by its digest. So the time of a look-up tells nothing about a token. */
     private volatile Map<Digest, Boolean> tokens;
 
+    private List<String> accepted;
+    private boolean wasInvalid;
+
     private final Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
 
     /** @param names the host names that callers use, besides {@code localhost} and IP addresses */
@@ -44,8 +47,9 @@ public final class Guard {
         this.names.addAll(names);
     }
 
-    /** Replaces the tokens by those of these {@linkplain #read lines}. On any thread. */
+    /** Replaces the tokens by those of these {@linkplain #read lines}. */
     void accept(List<String> lines) {
+        accepted = lines;
         tokens = lines.stream()
                 .map(line -> line.split("\\s+", 2))
                 .collect(Collectors.toMap(words -> digest(words[0]), words -> words.length == 1, Boolean::logicalAnd));
@@ -62,16 +66,44 @@ public final class Guard {
         }
     }
 
+    /**
+     * Reads the tokens again. An invalid or missing file throws and grants nothing, but still withdraws the lines that it lacks. That
+     * waits for a second call, because an editor may be writing the file. For one thread, which need not be the event loop.
+     */
+    void reload(Path file) throws IOException {
+        try {
+            accept(read(file));
+            wasInvalid = false;
+        } catch (IOException | ConfigException e) {
+            if (wasInvalid) {
+
+                List<String> left = List.of();
+                try {
+                    left = linesOf(file);
+                } catch (IOException unreadable) {
+                    e.addSuppressed(unreadable);
+                }
+                accept(accepted.stream().filter(left::contains).toList());
+            }
+            wasInvalid = true;
+            throw e;
+        }
+    }
+
+    private static List<String> linesOf(Path file) throws IOException {
+        return TextFiles.readPasted(file, MAX_FILE_BYTES)
+                .lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty())
+                .toList();
+    }
+
     /** The lines of a file of tokens. */
     static List<String> read(Path file) throws IOException {
         if (KeyFiles.isExposed(file)) {
             throw new ConfigException(file + " is readable by other users. Run: chmod 600 " + file);
         }
-        List<String> lines = TextFiles.readPasted(file, MAX_FILE_BYTES)
-                .lines()
-                .map(String::strip)
-                .filter(line -> !line.isEmpty())
-                .toList();
+        List<String> lines = linesOf(file);
         if (lines.isEmpty() || !lines.stream().allMatch(TOKEN.asMatchPredicate())) {
             throw new ConfigException(
                     file

@@ -1,5 +1,7 @@
 package dev.quorate.gateway.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Timer;
@@ -22,6 +24,9 @@ final class Meters {
                     .mapToObj(Duration::ofMillis)
                     .toArray(Duration[]::new))
             .register(registry);
+
+    private byte[] scraped;
+    private long staleAtNanos = System.nanoTime();
 
     Meters(Capacity capacity, Health health) {
         new JvmMemoryMetrics().bindTo(registry);
@@ -56,7 +61,13 @@ final class Meters {
                 .increment();
     }
 
-    String scrape() {
-        return registry.scrape();
+    /** Anybody may ask, so a text is used again for four times as long as it took to make. */
+    byte[] scrape() {
+        long start = System.nanoTime();
+        if (start - staleAtNanos >= 0) {
+            scraped = registry.scrape().getBytes(UTF_8);
+            staleAtNanos = start + 5 * (System.nanoTime() - start);
+        }
+        return scraped;
     }
 }

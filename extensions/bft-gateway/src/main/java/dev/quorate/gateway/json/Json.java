@@ -68,7 +68,7 @@ public final class Json {
     /** Parses a JSON text. */
     public static JsonNode read(String text) {
         try (JsonParser parser = MAPPER.createParser(text)) {
-            JsonNode json = MAPPER.readTree(parser);
+            JsonNode json = MAPPER.reader(new Exponents()).readTree(parser);
             if (json == null || parser.nextToken() != null) {
                 throw new Mistake("Send exactly one JSON value");
             }

@@ -223,6 +223,7 @@ final class Scalars {
                                 throw new Mistake("expected " + expected);
                             }
                             ArgumentLimits.requireSmall(value);
+                            Exponents.charge(json, value);
                             return value;
                         },
                         (value, out) -> out.writeString(print.apply(type.cast(value)))));

@@ -2,6 +2,7 @@ package dev.quorate.gateway.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.MapChanges;
@@ -14,12 +15,16 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -369,5 +374,26 @@ class ConnectionTest {
                 .doesNotContain("invented");
         connect().pipeline().fireExceptionCaught(new OutOfMemoryError("direct"));
         assertThat(send(connect(), "GET /live HTTP/1.0\r\n\r\n")).contains(" 503 ", "OutOfMemoryError");
+    }
+
+    @Test
+    void pipelinedProbesAreNotRunEither() {
+        assertThat(send(connect(), "GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(3)))
+                .containsOnlyOnce("HTTP/1.1 200");
+    }
+
+    @Test
+    void aFileWithAMistakeStillWithdrawsTokens(@TempDir Path dir) throws IOException {
+        Path file = dir.resolve("tokens");
+        Guard.createIfMissing(file);
+        Files.writeString(file, "# secret\nreader read-only\n");
+        for (String status : List.of(" 200 ", " 401 ")) {
+            assertThatThrownBy(() -> guard.reload(file)).hasMessageContaining("in each line");
+            assertThat(send(connect(), BALANCE)).contains(status);
+        }
+        assertThat(send(connect(), BALANCE.replace("secret", "reader"))).contains(" 200 ");
+        Files.delete(file);
+        assertThatThrownBy(() -> guard.reload(file)).isInstanceOf(IOException.class);
+        assertThat(send(connect(), BALANCE.replace("secret", "reader"))).contains(" 401 ");
     }
 }

@@ -20,6 +20,7 @@ import java.time.OffsetDateTime;
 import java.time.Period;
 import java.time.YearMonth;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -294,5 +295,17 @@ class MappingsTest {
         assertThat(((Map<?, ?>) Mappings.open(all).get(null)).keySet())
                 .isNotEmpty()
                 .allMatch(type -> Scalars.of((Class<?>) type).isPresent());
+    }
+
+    @Test
+    void theExponentsOfOneBodyShareALimit() {
+        Mapping decimals = mappings.of(Mappings.generic(List.class, BigDecimal.class));
+        String many = Collections.nCopies(1100, "\"1e1000\"").toString();
+        assertThatThrownBy(() -> decimals.read(Json.read(many))).hasMessageContaining("in all numbers together");
+        assertThat((List<?>) decimals.read(Json.read(many.replace("1000", "900"))))
+                .hasSize(1100);
+        assertThat((List<?>)
+                        mappings.of(Mappings.generic(List.class, String.class)).read(Json.read(many)))
+                .hasSize(1100);
     }
 }

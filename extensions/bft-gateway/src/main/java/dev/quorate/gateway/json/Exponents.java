@@ -1,0 +1,42 @@
+package dev.quorate.gateway.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.math.BigDecimal;
+
+/**
+ * Bounds the digits for which the exponents in one JSON text stand. A constructor that rounds {@code "1e1000"} writes all its zeros, so
+ * many such numbers would fill the heap. This makes the text's nodes, so that each string knows the budget that it shares.
+ */
+final class Exponents extends JsonNodeFactory {
+    private static final long serialVersionUID = 1;
+    private static final int MAX_DIGITS = 1_000_000;
+
+    private long digits;
+
+    private final class Member extends TextNode {
+        private static final long serialVersionUID = 1;
+
+        Member(String text) {
+            super(text);
+        }
+
+        void charge(BigDecimal value) {
+            digits += Math.max(0, Math.abs((long) value.scale()) - textValue().length());
+            Mapping.require(digits <= MAX_DIGITS, "exponents of at most " + MAX_DIGITS + " in all numbers together");
+        }
+    }
+
+    @Override
+    public TextNode textNode(String text) {
+        return new Member(text);
+    }
+
+    /** Counts a value that was read from this node, if it is a decimal. */
+    static void charge(JsonNode json, Object value) {
+        if (json instanceof Member member && value instanceof BigDecimal decimal) {
+            member.charge(decimal);
+        }
+    }
+}
