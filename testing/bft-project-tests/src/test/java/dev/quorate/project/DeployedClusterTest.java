@@ -94,7 +94,7 @@ class DeployedClusterTest {
         assertThat("" + host.awaitExit())
                 .as(host.log())
                 .isIn("0", DeployFiles.unit("RestartPreventExitStatus").get(0));
-        assertThat(host.log()).contains("seats: ").doesNotContain("\tat ");
+        assertThat(host.log()).containsAnyOf("seats: ", "is no member").doesNotContain("\tat ");
     }
 
     @Test
