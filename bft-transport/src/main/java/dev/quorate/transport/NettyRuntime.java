@@ -30,6 +30,7 @@ public final class NettyRuntime implements RuntimeProvider {
     @Override
     public Replica start(ReplicaSetup setup) throws IOException {
         requireNetty();
+        Library.requireModules("java.management", "jdk.management");
         return NettyReplica.start(setup, Platform.PRODUCTION, TransportLimits::of);
     }
 

@@ -30,7 +30,7 @@ public interface RuntimeProvider {
      * @throws ConfigException if there is none, or a library that the core needs is too old, or Java lacks a module
      */
     static RuntimeProvider find() {
-        Library.requireModules("java.logging", "java.management", "jdk.management");
+        Library.requireModules("java.logging");
         Library.SLF4J.require(RuntimeProvider.class.getClassLoader());
         Library.PROTOBUF.require(RuntimeProvider.class.getClassLoader());
         return Plugins.of(RuntimeProvider.class)
