@@ -104,6 +104,11 @@ final class CheckProofCommand implements Callable<Integer> {
         try {
             return Optional.of(Json.read(text.toString())).filter(json -> json.has("proof"));
         } catch (IllegalArgumentException notJson) {
+            // A binary proof may hold an answer as one of its values.
+            if (text.toString().contains("\"BEGIN-QUORATE-PROOF\\n")
+                    && !text.toString().startsWith("quorate-proof")) {
+                throw CliException.mistake("save the gateway's answer unchanged. " + notJson.getMessage(), notJson);
+            }
             return Optional.empty();
         }
     }
