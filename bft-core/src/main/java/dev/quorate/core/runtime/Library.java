@@ -115,6 +115,11 @@ public enum Library {
      * @param loader of the code that uses the library
      */
     public void require(ClassLoader loader) {
+        // Before the markers: a package that is in two jars takes the version of the class that is loaded first.
+        List<String> versions = classOfEachJar.stream()
+                .flatMap(each -> versionOf(each, loader))
+                .distinct()
+                .toList();
         try {
             for (String marker : markers) {
                 find(marker, loader);
@@ -122,10 +127,7 @@ public enum Library {
         } catch (ReflectiveOperationException | LinkageError e) {
             throw new ConfigException(advice("is too old or incomplete"), e);
         }
-        List<String> versions = classOfEachJar.stream()
-                .flatMap(each -> versionOf(each, loader))
-                .distinct()
-                .toList();
+
         if (versions.size() > 1) {
             String mixed = advice("mixes the versions " + String.join(" and ", versions));
             if (versions.stream().anyMatch(version -> Arrays.compare(numbers(version), numbers(oldest)) < 0)) {

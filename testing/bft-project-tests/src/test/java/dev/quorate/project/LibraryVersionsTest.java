@@ -150,6 +150,7 @@ class LibraryVersionsTest {
                         "-DexcludeTransitive=" + !isTransitive)
                 .directory(dir.toFile()));
         List<Path> jars = new ArrayList<>(Programs.classPath());
+        jars.removeIf(jar -> jar.endsWith("kv.jar")); // Its manifest would bring back the libraries of the build.
         for (Path chosen : Programs.filesIn(dir.resolve("target/dependency"))) {
             jars.removeIf(jar -> artifactOf(jar).equals(artifactOf(chosen)));
             jars.add(0, chosen);
