@@ -93,7 +93,12 @@ public record ClusterConfig(
      *
      * @param mayBackUp whether it may fetch the whole state, whatever the service allows it. Needs level 2
      */
-    public record ClientInfo(ClientId id, PublicKey key, boolean mayBackUp) {
+    public record ClientInfo(ClientId id, PublicKey key, boolean mayBackUp, Optional<String> name) {
+        /** A client without a name. */
+        public ClientInfo(ClientId id, PublicKey key, boolean mayBackUp) {
+            this(id, key, mayBackUp, Optional.empty());
+        }
+
         /** A client that may not back up. */
         public ClientInfo(ClientId id, PublicKey key) {
             this(id, key, false);

@@ -1,7 +1,9 @@
 package dev.quorate.core;
 
+import dev.quorate.core.message.Origin;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Objects;
@@ -28,8 +30,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class KeyedCalls {
     static final String CONFLICT = "This key was used for another call. Give each call a key of its own";
+    static final String NO_RECEIPT =
+            "The first call with this key has run without a receipt, so there is none. Repeat the call without a receipt to get its outcome";
     static final String OVER_QUOTA =
             "No more outcomes of calls with a key can be kept for this client, so the call has not run. Wait until old ones expire, or raise keyedCallMib";
+
+    /** Precedes the {@link Origin} of a call with a receipt, between its digest and its outcome. No outcome begins with it: times are positive. */
+    private static final byte HAS_ORIGIN = -1;
 
     /** More than a call adds, so that old outcomes go. */
     private static final int EXPIRED_FOR_EACH_CALL = 4;
@@ -137,6 +144,7 @@ public final class KeyedCalls {
         if (kept.isPresent()) {
             return repeat(call, kept.get());
         } else if (isFull(id, room)) {
+            call.redirectReceipt(Optional.empty()); // The call may still run under this key.
             throw new OperationRefusedException(OVER_QUOTA);
         }
         return executeFirst(call, id, execution);
@@ -198,10 +206,14 @@ public final class KeyedCalls {
 
     private void keep(Operation call, Bytes id, CallKey.Outcome.Kind kind, byte[] value) throws Exception {
         byte[] outcome = KeyedFormat.encode(outcomeOf(call, kind, value));
-        byte[] content = ByteBuffer.allocate(Digest.LENGTH + outcome.length)
-                .put(Digest.sha256(call.bytes()).toArray())
-                .put(outcome)
-                .array();
+        ByteArrayOutputStream kept = new ByteArrayOutputStream();
+        kept.writeBytes(Digest.sha256(call.bytes()).toArray());
+        if (call.needsReceipt()) {
+            kept.write(HAS_ORIGIN);
+            kept.writeBytes(Origin.of(call).encode());
+        }
+        kept.writeBytes(outcome);
+        byte[] content = kept.toByteArray();
         service.serviceMap()
                 .keepBooks(call.sequenceNumber(), map -> outcomes(map).add(id, call.time(), content));
     }
@@ -227,7 +239,13 @@ public final class KeyedCalls {
     private static byte[] repeat(Operation call, Bytes kept) throws OperationRefusedException {
         if (!Bytes.wrap(kept.unsafeArray(), 0, Digest.LENGTH)
                 .equals(Digest.sha256(call.bytes()).toBytes())) {
+            call.redirectReceipt(Optional.empty());
             throw new OperationRefusedException(CONFLICT);
+        }
+        Optional<Origin> origin = readOrigin(afterDigest(kept));
+        call.redirectReceipt(origin);
+        if (call.needsReceipt() && origin.isEmpty()) {
+            throw new OperationRefusedException(NO_RECEIPT);
         }
         CallKey.Outcome first = KeyedFormat.answer(outcomeIn(kept)).orElseThrow();
         return switch (first.kind()) {
@@ -240,7 +258,19 @@ public final class KeyedCalls {
     }
 
     private static byte[] outcomeIn(Bytes kept) {
-        return kept.last(kept.length() - Digest.LENGTH).toArray();
+        ByteBuffer in = afterDigest(kept);
+        var unused = readOrigin(in);
+        return kept.last(in.remaining()).toArray();
+    }
+
+    private static ByteBuffer afterDigest(Bytes kept) {
+        return kept.last(kept.length() - Digest.LENGTH).unsafeBuffer();
+    }
+
+    private static Optional<Origin> readOrigin(ByteBuffer in) {
+        return in.get(in.position()) == HAS_ORIGIN
+                ? Optional.of(Origin.read(in.position(in.position() + 1)))
+                : Optional.empty();
     }
 
     private KeptOutcomes outcomes(StateMap map) {

@@ -11,7 +11,6 @@ import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.service.ServiceRunner;
-import dev.quorate.core.smr.Effect;
 import dev.quorate.simulator.check.AcknowledgedSurvivesChecker;
 import dev.quorate.simulator.check.AgreementChecker;
 import dev.quorate.simulator.check.Checker;
@@ -30,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -206,7 +204,8 @@ public final class RevisedHistory implements Checker {
                         batch.requests(),
                         batch.operations(),
                         batch.given(),
-                        batch.results())));
+                        batch.results(),
+                        batch.timers())));
         calls.stream().filter(call -> !isRequest(call)).forEach(again::add);
         again.add(new Observation.Restarted(
                 0, Workstation.EXECUTOR, true)); // Only the replicas count as having got that far.
@@ -244,8 +243,7 @@ public final class RevisedHistory implements Checker {
     private ReplicatedService afterAllBatches() {
         ReplicatedService service = code.reference(Revision.NONE::refuses);
         ServiceRunner runner = new ServiceRunner(service, config);
-        batches.forEach(
-                (at, batch) -> runner.execute(new Effect.Execute(at, batch.given(), OptionalInt.empty()), early -> {}));
+        batches.forEach((at, batch) -> runner.execute(batch.work(), early -> {}));
         return service;
     }
 
