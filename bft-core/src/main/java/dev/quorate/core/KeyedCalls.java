@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -31,11 +32,11 @@ import org.slf4j.LoggerFactory;
 public final class KeyedCalls {
     static final String CONFLICT = "This key was used for another call. Give each call a key of its own";
     static final String NO_RECEIPT =
-            "The first call with this key has run without a receipt, so there is none. Repeat the call without a receipt to get its outcome";
+            "The first call with this key has run without a receipt, or had its collections in another form, so there is no receipt. Repeat the call without a receipt to get its outcome";
     static final String OVER_QUOTA =
             "No more outcomes of calls with a key can be kept for this client, so the call has not run. Wait until old ones expire, or raise keyedCallMib";
 
-    /** Precedes the {@link Origin} of a call with a receipt, between its digest and its outcome. No outcome begins with it: times are positive. */
+    /** Precedes the digest of the exact bytes and the {@link Origin} of a call with a receipt, before its outcome. No outcome begins with it: times are positive. */
     private static final byte HAS_ORIGIN = -1;
 
     /** More than a call adds, so that old outcomes go. */
@@ -59,6 +60,7 @@ public final class KeyedCalls {
     private final MapService service;
     private final Bytes prefix;
     private final Predicate<Operation> hasRights;
+    private final UnaryOperator<Bytes> normalForm;
 
     /** @param prefix no key of the service begins with it, and it never changes */
     public KeyedCalls(MapService service, Bytes prefix) {
@@ -71,6 +73,17 @@ public final class KeyedCalls {
      * @param hasRights whether an operation's client may make any call at all. It must be deterministic, and change nothing
      */
     public KeyedCalls(MapService service, Bytes prefix, Predicate<Operation> hasRights) {
+        this(service, prefix, hasRights, call -> call);
+    }
+
+    /**
+     * For a service whose clients can write one call in several ways. From level 4 on, each of them repeats the call.
+     *
+     * @param normalForm gives equal calls equal bytes. It must take any bytes, depend on nothing else, and never change
+     */
+    public KeyedCalls(
+            MapService service, Bytes prefix, Predicate<Operation> hasRights, UnaryOperator<Bytes> normalForm) {
+        this.normalForm = normalForm;
         this.service = service;
         this.prefix = prefix;
         this.hasRights = hasRights;
@@ -207,9 +220,10 @@ public final class KeyedCalls {
     private void keep(Operation call, Bytes id, CallKey.Outcome.Kind kind, byte[] value) throws Exception {
         byte[] outcome = KeyedFormat.encode(outcomeOf(call, kind, value));
         ByteArrayOutputStream kept = new ByteArrayOutputStream();
-        kept.writeBytes(Digest.sha256(call.bytes()).toArray());
+        kept.writeBytes(normalDigest(call).toArray());
         if (call.needsReceipt()) {
             kept.write(HAS_ORIGIN);
+            kept.writeBytes(Digest.sha256(call.bytes()).toArray());
             kept.writeBytes(Origin.of(call).encode());
         }
         kept.writeBytes(outcome);
@@ -236,13 +250,25 @@ public final class KeyedCalls {
         }
     }
 
-    private static byte[] repeat(Operation call, Bytes kept) throws OperationRefusedException {
-        if (!Bytes.wrap(kept.unsafeArray(), 0, Digest.LENGTH)
-                .equals(Digest.sha256(call.bytes()).toBytes())) {
+    private Bytes normalDigest(Operation call) {
+        return Digest.sha256(
+                        call.rules().has(Versions.Feature.LASTING_OUTCOMES)
+                                ? normalForm.apply(call.bytes())
+                                : call.bytes())
+                .toBytes();
+    }
+
+    private byte[] repeat(Operation call, Bytes kept) throws OperationRefusedException {
+        Bytes exact = Digest.sha256(call.bytes()).toBytes();
+        Bytes known = Bytes.wrap(kept.unsafeArray(), 0, Digest.LENGTH);
+        if (!known.equals(exact) && !known.equals(normalDigest(call))) {
             call.redirectReceipt(Optional.empty());
             throw new OperationRefusedException(CONFLICT);
         }
-        Optional<Origin> origin = readOrigin(afterDigest(kept));
+        // A receipt shows the repetition's bytes, so they must be those that the service has seen.
+        Optional<Origin> origin = readOrigin(afterDigest(kept))
+                .filter(any -> Bytes.wrap(kept.unsafeArray(), Digest.LENGTH + 1, Digest.LENGTH)
+                        .equals(exact));
         call.redirectReceipt(origin);
         if (call.needsReceipt() && origin.isEmpty()) {
             throw new OperationRefusedException(NO_RECEIPT);
@@ -269,7 +295,7 @@ public final class KeyedCalls {
 
     private static Optional<Origin> readOrigin(ByteBuffer in) {
         return in.get(in.position()) == HAS_ORIGIN
-                ? Optional.of(Origin.read(in.position(in.position() + 1)))
+                ? Optional.of(Origin.read(in.position(in.position() + 1 + Digest.LENGTH)))
                 : Optional.empty();
     }
 
