@@ -18,6 +18,7 @@ import dev.quorate.simulator.check.ExactlyOnceChecker;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Invariants;
 import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.check.ReceiptsChecker;
 import dev.quorate.simulator.check.ReplayChecker;
 import dev.quorate.simulator.check.ServiceWords;
 import dev.quorate.simulator.check.ValidityChecker;
@@ -56,6 +57,9 @@ public final class RevisedHistory implements Checker {
     /** The replicas that have carried out the decision, and have not left its epoch. */
     private final Set<ReplicaId> vouching = new TreeSet<>();
 
+    /** A receipt says what has happened, even if that was revised afterwards. */
+    private final ReceiptsChecker receipts = new ReceiptsChecker();
+
     private final UnsyncedResults unsynced = new UnsyncedResults();
 
     private List<Checker> ofHistory;
@@ -87,7 +91,7 @@ public final class RevisedHistory implements Checker {
         bookings = new BookingsChecker();
         ofHistory = Stream.concat(
                         Invariants.of(config, clients).stream().filter(RevisedHistory::judgesHistory),
-                        Stream.of(bookings, replay))
+                        Stream.of(bookings, replay, receipts))
                 .toList();
     }
 
@@ -236,6 +240,7 @@ public final class RevisedHistory implements Checker {
     public List<Checker> checkersOf(ClusterConfig restored) {
         List<Checker> checkers = new ArrayList<>(Invariants.of(restored, clients));
         checkers.add(bookings);
+        checkers.add(receipts);
         checkers.add(new ReplayChecker(this::afterAllBatches, restored.limits(), ServiceWords.BYTES));
         return checkers;
     }

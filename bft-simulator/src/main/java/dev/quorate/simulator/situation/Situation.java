@@ -128,6 +128,8 @@ public enum Situation {
     // --- timers and receipts
     TIMER_BEFORE_CALL("timer fires in a batch with calls"),
     TIMER_IN_PULSE("timer fires in a pulse"),
+    RECEIPT("client gets a receipt"),
+    RECEIPT_FOLLOWS_KEYS("receipt leads from the first configuration to other keys"),
 
     // --- applications
     PROCESS_CRASHES("application's process crashes"),
