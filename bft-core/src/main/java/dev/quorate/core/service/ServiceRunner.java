@@ -579,7 +579,11 @@ public final class ServiceRunner {
         calls.clear();
         version = effect.serviceVersion();
         executed = effect.sequenceNumber();
-        return new Event.StateInstalled(
-                executed, map.isPresent() && map.get().store().hasTrees(), deadlineMillis());
+        try {
+            return new Event.StateInstalled(
+                    executed, map.isPresent() && map.get().store().hasTrees(), deadlineMillis());
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
     }
 }
