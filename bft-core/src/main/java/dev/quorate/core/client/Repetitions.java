@@ -5,6 +5,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Versions;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Result;
 
 /**
@@ -37,7 +38,7 @@ final class Repetitions {
     /** Only if outcomes outlast the client's timeout, whatever a primary does to the agreed time. */
     private static boolean hasKey(ClientEvent.Invoke invoke, ClusterConfig config) {
         Limits limits = config.limits();
-        return invoke.kind().isForService()
+        return invoke.kind() == Request.Kind.OPERATION
                 && CallKey.isKeyed(invoke.operation())
                 && config.versions().has(Versions.Feature.KEYED_CALLS)
                 && 1000L * limits.get(Limit.KEYED_CALL_SECONDS)

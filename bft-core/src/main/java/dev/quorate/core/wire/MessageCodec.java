@@ -211,8 +211,7 @@ final class MessageCodec {
                 new ReplicaId(sender),
                 new View(number(wire.getView())),
                 new RequestId(new ClientId(wire.getClient()), number(wire.getSession()), number(wire.getNumber())),
-                answer(wire.getOutcome(), wire.getValue(), wire.getDigest()),
-                own(wire.getSignature()));
+                answer(wire.getOutcome(), wire.getValue(), wire.getDigest()));
     }
 
     private static Read read(int sender, Wire.Read wire) {

@@ -56,8 +56,7 @@ public final class AgreementChecker implements Checker {
         Observation.Executed earlier = first.putIfAbsent(later.sequenceNumber(), later);
         if (earlier == null
                 || (earlier.requests().equals(later.requests())
-                        && earlier.operations().equals(later.operations())
-                        && earlier.timers().equals(later.timers()))) {
+                        && earlier.operations().equals(later.operations()))) {
             return Optional.empty();
         }
         SequenceNumber s = later.sequenceNumber();

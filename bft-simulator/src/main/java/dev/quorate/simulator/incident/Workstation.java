@@ -160,8 +160,7 @@ public final class Workstation implements Machine, Closeable {
                     scheduled,
                     OperationsDigest.of(batch.operations()),
                     batch.operations(),
-                    List.of(),
-                    batch.timers()));
+                    List.of()));
         }
     }
 

@@ -170,8 +170,7 @@ public final class ReplicaWatch {
                         batch.requests(),
                         OperationsDigest.of(batch.given()),
                         batch.given(),
-                        batch.results(),
-                        batch.timers())));
+                        batch.results())));
     }
 
     private void sampleStatus() {

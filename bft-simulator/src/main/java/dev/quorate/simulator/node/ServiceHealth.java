@@ -141,8 +141,7 @@ public final class ServiceHealth {
                     done.requests(),
                     done.operations(),
                     done.given(),
-                    List.of(),
-                    done.timers()));
+                    List.of()));
         }
     }
 

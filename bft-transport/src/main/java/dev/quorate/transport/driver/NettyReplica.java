@@ -20,7 +20,6 @@ import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.runtime.ReplicaSetup;
 import dev.quorate.core.runtime.UsigMeter;
 import dev.quorate.core.service.LogText;
-import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.storage.Durability;
@@ -495,11 +494,6 @@ public final class NettyReplica implements ControlledReplica {
     @Override
     public CompletionStage<Throwable> failure() {
         return failure.minimalCompletionStage();
-    }
-
-    @Override
-    public ServiceRunner runner() {
-        return lifecycle.current().core().service();
     }
 
     @Override

@@ -2,7 +2,6 @@ package dev.quorate.objects;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Operation;
-import dev.quorate.core.SequenceNumber;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Codecs;
 import java.time.Instant;
@@ -42,21 +41,6 @@ final class CurrentCall implements Agreed {
     @Override
     public ClientId client() {
         return present().client();
-    }
-
-    @Override
-    public Optional<String> clientName() {
-        return present().clientName();
-    }
-
-    @Override
-    public SequenceNumber position() {
-        return ordered().sequenceNumber();
-    }
-
-    /** Empty in a migration. */
-    Optional<Operation> operation() {
-        return Optional.ofNullable(operation);
     }
 
     @Override

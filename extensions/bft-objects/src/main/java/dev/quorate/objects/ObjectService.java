@@ -12,10 +12,7 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
-import dev.quorate.core.timer.TimerSource;
-import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.UnfitException;
-import dev.quorate.objects.journal.JournalRules;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -60,14 +57,12 @@ import java.util.function.Supplier;
  */
 public sealed class ObjectService extends MapService permits PredictingObjects {
     private final HostedObjects objects;
-    private final KeyedCalls keyed = new KeyedCalls(this, Layout.OUTCOMES, this::hasRights, Call::normalForm);
-    private final ObjectTimers timers;
+    private final KeyedCalls keyed = new KeyedCalls(this, Layout.OUTCOMES, this::hasRights);
     /** Null outside of simulations. */
-    private SimulatedCalls simulated;
+    private RestoredTwin twin;
 
     ObjectService(HostedObjects objects) {
         this.objects = objects;
-        this.timers = new ObjectTimers(this, objects);
         serviceMap().checkRestoredWith(objects::requireReadable);
         serviceMap().watchEarlierCallsWith(objects::firstChangedIn);
     }
@@ -114,15 +109,6 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
      */
     public ObjectService provingTo(Predicate<ClientId> clients) {
         objects.proveTo(clients);
-        return this;
-    }
-
-    /**
-     * Records each call that is not {@link ReadOnly}, and each timer, in a {@link dev.quorate.objects.journal.Journal}. To change the rules
-     * of a running service, call this again with a new service version. Call only before the service starts.
-     */
-    public ObjectService withJournal(JournalRules rules) {
-        objects.recorder().add(rules);
         return this;
     }
 
@@ -199,13 +185,12 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
 
     @Override
     public final byte[] execute(Operation operation) throws Exception {
-        return simulated == null ? transact(operation) : simulated.execute(operation);
+        return twin == null ? transact(operation) : twin.execute(operation);
     }
 
     final byte[] transact(Operation operation) throws Exception {
         try {
-            // A timer does not show that clients can repeat their calls, so it must not age their outcomes.
-            return operation.isTimer() ? recorded(operation) : keyed.execute(operation, this::recorded);
+            return keyed.execute(operation, this::transactWithoutKey);
         } finally {
             objects.noteUseOf(state());
         }
@@ -215,11 +200,6 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     public final byte[] answerRefused(Operation operation, OperationRefusedException refusal) throws Exception {
         try {
             return super.answerRefused(operation, refusal);
-        } catch (OperationRefusedException e) {
-            if (e.equals(refusal)) { // Otherwise a key has repeated its outcome.
-                objects.recorder().onRefused(KeyedCalls.withoutKey(operation), serviceMap(), refusal);
-            }
-            throw e;
         } finally {
             objects.noteUseOf(state());
         }
@@ -227,10 +207,6 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
 
     private boolean hasRights(Operation operation) {
         return objects.admitsAnyCall(operation, serviceMap());
-    }
-
-    private byte[] recorded(Operation operation) throws Exception {
-        return objects.recorder().execute(operation, serviceMap(), this::transactWithoutKey);
     }
 
     private byte[] transactWithoutKey(Operation operation) throws Exception {
@@ -253,30 +229,13 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
 
     @Override
     public final ReadResult read(Operation operation) throws Exception {
-        return readFast(simulated == null ? operation : simulated.fastRead(operation));
-    }
-
-    private ReadResult readFast(Operation operation) throws Exception {
-        Optional<byte[]> page = objects.recorder().answer(operation, serviceMap());
-        return page.isPresent()
-                ? ReadResult.of(page.get())
-                : serviceMap().read(operation, () -> objects.read(operation, state()));
-    }
-
-    @Override
-    public final Optional<String> describeKey(Bytes key) {
-        return objects.tables().describe(key);
-    }
-
-    @Override
-    public final Optional<TimerSource> timerSource() {
-        return objects.all().anyMatch(HostedObject::hasTimers) ? Optional.of(timers) : Optional.empty();
+        return serviceMap().read(operation, () -> objects.read(operation, state()));
     }
 
     @Override
     protected final boolean mayProve(ClientId client, ProofQuery query, StateMap state)
             throws OperationRefusedException {
-        return objects.mayProve(client, query, state);
+        return objects.mayProve(client, query);
     }
 
     @Override
@@ -320,9 +279,9 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     }
 
     /** From now on this service checks what a simulation has to find. */
-    final void simulate(SimulatedCalls calls, Set<String> succeeded) {
+    final void simulate(RestoredTwin restored, Set<String> succeeded) {
         objects.simulate(succeeded);
-        simulated = calls;
+        twin = restored;
     }
 
     final HostedObjects objects() {

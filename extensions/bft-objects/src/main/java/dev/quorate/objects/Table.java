@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -32,10 +31,6 @@ final class Table<K, V> {
 
     Layout<K, V> layout() {
         return layout;
-    }
-
-    Tables tables() {
-        return tables;
     }
 
     // --- reads
@@ -101,15 +96,9 @@ final class Table<K, V> {
     // --- writes
 
     void put(K key, V value) {
-        put(key, value, at -> {});
-    }
-
-    /** @param first gets the key of the map once the entry is known to be valid, and may refuse it */
-    void put(K key, V value, Consumer<Bytes> first) {
         StateMap state = named(tables::writableState);
         Bytes at = named(() -> layout.encodeKey(key));
         Bytes stored = named(() -> layout.encodeValue(at, value));
-        first.accept(at);
         Census census = tables.census(this);
         if (!census.versions().contains(layout.version())) {
             tables.declare(layout);
@@ -128,15 +117,8 @@ final class Table<K, V> {
     }
 
     boolean remove(K key) {
-        return removeAt(named(() -> {
-            tables.writableState();
-            return layout.encodeKey(key);
-        }));
-    }
-
-    /** Removes the entry with this key of the map. */
-    boolean removeAt(Bytes at) {
-        StateMap state = tables.writableState();
+        StateMap state = named(tables::writableState);
+        Bytes at = named(() -> layout.encodeKey(key));
         Optional<Bytes> before = state.get(at).map(Layout::versionOf);
         if (before.isPresent()) {
             state.delete(at);

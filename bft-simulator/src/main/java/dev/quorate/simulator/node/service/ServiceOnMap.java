@@ -17,7 +17,6 @@ import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
 import dev.quorate.core.map.ServiceMap;
 import dev.quorate.core.message.Result;
-import dev.quorate.core.timer.TimerSource;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.kernel.Randomness;
 import java.io.ByteArrayInputStream;
@@ -143,11 +142,6 @@ public class ServiceOnMap extends MapService {
     @Override
     public Map<String, String> declarations(int serviceVersion) {
         return wrapped.declarations(serviceVersion);
-    }
-
-    @Override
-    public Optional<TimerSource> timerSource() {
-        return wrapped.timerSource();
     }
 
     @Override

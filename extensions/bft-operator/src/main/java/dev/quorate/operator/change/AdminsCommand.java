@@ -3,6 +3,7 @@ package dev.quorate.operator.change;
 import dev.quorate.core.Administrators;
 import dev.quorate.core.Card;
 import dev.quorate.core.Card.Role;
+import dev.quorate.core.ClientId;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.operator.cli.CliException;
@@ -94,7 +95,8 @@ public final class AdminsCommand implements Callable<Integer> {
                 Card card = Admission.load(file, pending, Role.ADMIN);
                 keys.add(Admission.administrator(pending, card));
                 if (card.key(Role.CLIENT).isPresent()) {
-                    Admission.addClient(pending, card, client++);
+                    pending.change()
+                            .addClient(new ClientId(client++), card.keys().get(Role.CLIENT));
                 }
             }
             CliException.requireRange("--threshold", threshold, 1, keys.size());

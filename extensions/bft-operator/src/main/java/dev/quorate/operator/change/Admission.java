@@ -5,14 +5,12 @@ import dev.quorate.core.Card.Role;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.UsigConfig;
-import dev.quorate.core.Versions;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.operator.cli.CliException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** Admits a party to a running cluster. A card is admitted as a whole, because its owner only joins if all of it is listed. */
@@ -50,7 +48,10 @@ final class Admission {
                                     + " have to sign then. Otherwise ask for a card that was made with other --roles");
         }
         if (card.key(Role.CLIENT).isPresent()) {
-            addClient(pending, card, pending.newClientNumber(true));
+            pending.change()
+                    .addClient(
+                            new ClientId(pending.newClientNumber(true)),
+                            card.keys().get(Role.CLIENT));
         }
         if (threshold != null) {
             List<PublicKey> keys =
@@ -59,17 +60,6 @@ final class Admission {
             pending.change().administrators(threshold, keys);
         }
         return card;
-    }
-
-    /** Adds the card's client. It gets the card's name if that is free: a party that replaces its replica keeps its earlier client. */
-    static void addClient(PendingChange pending, Card card, int number) {
-        ClientId id = new ClientId(number);
-        ClusterConfig inForce = pending.inForce();
-        pending.change().addClient(id, card.keys().get(Role.CLIENT));
-        if (inForce.versions().has(Versions.Feature.CLIENT_NAMES)
-                && inForce.clientNamed(card.name()).isEmpty()) {
-            pending.change().clientName(id, Optional.of(card.name()));
-        }
     }
 
     /** Reads a card that has a key for the wanted role, and that fits the cluster. */

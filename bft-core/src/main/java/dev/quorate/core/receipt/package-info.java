@@ -1,6 +1,0 @@
-/**
- * Files in which replicas sign the result of one call. Begin with {@link dev.quorate.core.receipt.Receipt}.
- *
- * <p>API level: stable.
- */
-package dev.quorate.core.receipt;
