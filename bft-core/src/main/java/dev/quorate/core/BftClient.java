@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import dev.quorate.core.receipt.Receipt;
 import dev.quorate.core.runtime.RuntimeProvider;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
@@ -40,6 +41,17 @@ public interface BftClient extends AutoCloseable {
      * @throws IllegalArgumentException if it is too long
      */
     CompletableFuture<byte[]> invoke(byte[] operation);
+
+    /**
+     * Has the cluster execute an operation as {@link #invoke} does, and sign its result. The receipt has been verified. A call that the
+     * service refuses or fails has a receipt, too: see {@link Receipt#result}.
+     *
+     * <p>The future fails as that of {@link #invoke} does. {@link InvocationException.Reason#REFUSED} means that the cluster is below
+     * level 4, or that the operation's {@link CallKey} allows no receipt.
+     */
+    default CompletableFuture<Receipt> invokeWithReceipt(byte[] operation) {
+        throw new UnsupportedOperationException("this runtime cannot get receipts");
+    }
 
     /**
      * Has the cluster answer an operation that only reads. In a cluster with {@code fastReads} the replicas answer at once,

@@ -1,11 +1,11 @@
 package dev.quorate.core;
 
+import dev.quorate.core.receipt.Receipt;
+import dev.quorate.core.runtime.ClientView;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -72,7 +72,17 @@ public record CallKey(String text) {
 
     /** A view of the client that gives this key to what it {@linkplain BftClient#invoke invokes}. Reads need none. Closing it does nothing. */
     public BftClient on(BftClient client) {
-        return new Keyed(this, client);
+        return new ClientView(client) {
+            @Override
+            public CompletableFuture<byte[]> invoke(byte[] operation) {
+                return send(client, KeyedFormat.call(digest(), operation));
+            }
+
+            @Override
+            public CompletableFuture<Receipt> invokeWithReceipt(byte[] operation) {
+                return client.invokeWithReceipt(KeyedFormat.call(digest(), operation));
+            }
+        };
     }
 
     /**
@@ -96,6 +106,17 @@ public record CallKey(String text) {
     /** Whether a call was refused because no more outcomes can be kept for its client. The key is still unused. */
     public static boolean isOverQuota(InvocationException failure) {
         return KeyedCalls.OVER_QUOTA.equals(failure.getMessage());
+    }
+
+    /** Whether a repeated call was refused its receipt, because the first call with its key did not ask for one. That call has run. */
+    public static boolean hasNoReceipt(InvocationException failure) {
+        return KeyedCalls.NO_RECEIPT.equals(failure.getMessage());
+    }
+
+    /** The SHA-256 of the text of an operation's key; empty unless the operation {@link #isKeyed}. */
+    public static Optional<Digest> digestIn(Bytes operation) {
+        return KeyedFormat.request(operation)
+                .map(request -> Digest.of(request.key().toArray()));
     }
 
     private Digest digest() {
@@ -137,53 +158,6 @@ public record CallKey(String text) {
             return !client.cluster().versions().has(Versions.Feature.KEYED_CALLS);
         } catch (UnsupportedOperationException e) {
             return false; // Its service refuses what it does not know.
-        }
-    }
-
-    private record Keyed(CallKey key, BftClient client) implements BftClient {
-        @Override
-        public CompletableFuture<byte[]> invoke(byte[] operation) {
-            return key.send(client, KeyedFormat.call(key.digest(), operation));
-        }
-
-        @Override
-        public CompletableFuture<byte[]> read(byte[] operation) {
-            return client.read(operation);
-        }
-
-        @Override
-        public CompletableFuture<MapChanges> watch(KeyRange range) {
-            return client.watch(range);
-        }
-
-        @Override
-        public CompletableFuture<MapChanges> watch(KeyRange range, SequenceNumber after, Duration wait) {
-            return client.watch(range, after, wait);
-        }
-
-        @Override
-        public CompletableFuture<StateProof> prove(ProofQuery query) {
-            return client.prove(query);
-        }
-
-        @Override
-        public CompletableFuture<StateProof> prove(ProofQuery query, ClusterConfig checker) {
-            return client.prove(query, checker);
-        }
-
-        @Override
-        public Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect() {
-            return client.inspect();
-        }
-
-        @Override
-        public ClusterConfig cluster() {
-            return client.cluster();
-        }
-
-        @Override
-        public void close() {
-            // The client stays open for other calls.
         }
     }
 }

@@ -183,6 +183,29 @@ public final class ChangeText {
                 "allowed to back up, and so to read everything",
                 lines);
         named(willBe, id -> !mayBackUp(willBe, id) && mayBackUp(was, id), "no longer allowed to back up", lines);
+        names(before, was, next, lines);
+    }
+
+    /** A service may grant rights by name, so each name gets its own line. */
+    private static void names(
+            ClusterConfig before, Map<Integer, ClientInfo> was, ClusterConfig next, List<String> lines) {
+        boolean hadNames = hasNames(before);
+        for (ClientInfo client : next.clients()) {
+            int id = client.id().value();
+            Optional<String> earlier = Optional.ofNullable(was.get(id)).flatMap(ClientInfo::name);
+            if (!client.name().equals(earlier) || (hadNames && !was.containsKey(id))) {
+                lines.add("client " + id + " has "
+                        + client.name().map("the name "::concat).orElse("no name")
+                        + earlier.map(" instead of "::concat).orElse(""));
+            }
+        }
+        if (!hadNames && hasNames(next)) {
+            lines.add("with names, backups need a release that speaks level 4");
+        }
+    }
+
+    private static boolean hasNames(ClusterConfig config) {
+        return config.clients().stream().anyMatch(client -> client.name().isPresent());
     }
 
     private static boolean mayBackUp(Map<Integer, ClientInfo> clients, int id) {

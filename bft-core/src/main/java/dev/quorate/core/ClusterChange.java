@@ -220,13 +220,19 @@ public final class ClusterChange {
 
     /** The client gets another key: requests that use the old key are refused from now on. */
     public ClusterChange clientKey(ClientId id, PublicKey key) {
-        clients.put(id, new ClientInfo(id, key, find(id).mayBackUp()));
+        clients.put(id, find(id).withKey(key));
         return this;
     }
 
     /** Gives a client the right to fetch the whole state, or takes it away. Needs level 2. */
     public ClusterChange mayBackUp(ClientId id, boolean allowed) {
-        clients.put(id, new ClientInfo(id, find(id).key(), allowed));
+        clients.put(id, find(id).withBackupRight(allowed));
+        return this;
+    }
+
+    /** Gives a client a name that no other client has, or removes its name. A service may grant rights by name. Needs level 4. */
+    public ClusterChange clientName(ClientId id, Optional<String> name) {
+        clients.put(id, find(id).withName(name));
         return this;
     }
 

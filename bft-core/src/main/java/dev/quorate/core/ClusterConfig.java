@@ -3,7 +3,6 @@ package dev.quorate.core;
 import dev.quorate.core.runtime.Library;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.usig.UsigIdentity;
@@ -11,10 +10,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -92,11 +89,34 @@ public record ClusterConfig(
      * A client that is admitted.
      *
      * @param mayBackUp whether it may fetch the whole state, whatever the service allows it. Needs level 2
+     * @param name what the service and receipts call the client: 1 to 64 of a-z, 0-9 and hyphens, unique in the cluster. Needs level 4
      */
-    public record ClientInfo(ClientId id, PublicKey key, boolean mayBackUp) {
+    public record ClientInfo(ClientId id, PublicKey key, boolean mayBackUp, Optional<String> name) {
+        public ClientInfo {
+            name.ifPresent(MemberRules::requireName);
+        }
+
+        /** A client without a name. */
+        public ClientInfo(ClientId id, PublicKey key, boolean mayBackUp) {
+            this(id, key, mayBackUp, Optional.empty());
+        }
+
         /** A client that may not back up. */
         public ClientInfo(ClientId id, PublicKey key) {
             this(id, key, false);
+        }
+
+        /** This client with another name, or with none. */
+        public ClientInfo withName(Optional<String> other) {
+            return new ClientInfo(id, key, mayBackUp, other);
+        }
+
+        ClientInfo withKey(PublicKey other) {
+            return new ClientInfo(id, other, mayBackUp, name);
+        }
+
+        ClientInfo withBackupRight(boolean allowed) {
+            return new ClientInfo(id, key, allowed, name);
         }
     }
 
@@ -220,7 +240,8 @@ public record ClusterConfig(
             throw new IllegalArgumentException("signatures of " + signatureScheme + " have " + scheme.signatureLength()
                     + " bytes; there is room for " + MAX_SIGNATURE_BYTES);
         }
-        requireDistinctMembers(scheme, replicas, clients);
+        MemberRules.requireDistinct(scheme, replicas, clients);
+        MemberRules.requireDistinctNames(clients, versions);
         if (!versions.has(Versions.Feature.BACKUPS) && clients.stream().anyMatch(ClientInfo::mayBackUp)) {
             throw new IllegalArgumentException(
                     "a client's right to back up needs level 2: raise the level first. A program that copies a configuration must keep its versions, as toBuilder() does");
@@ -274,41 +295,6 @@ public record ClusterConfig(
         if (usig.identities().size() != n) {
             throw new IllegalArgumentException(
                     "there are " + n + " replicas, and " + usig.identities().size() + " USIGs");
-        }
-    }
-
-    private static void requireDistinctMembers(
-            SignatureScheme scheme, List<ReplicaInfo> replicas, List<ClientInfo> clients) {
-        Set<PublicKey> keys = new HashSet<>();
-        Set<Integer> numbers = new HashSet<>();
-        for (int i = 0; i < replicas.size(); i++) {
-            ReplicaInfo replica = replicas.get(i);
-            if (replica.id().value() != i) {
-                throw new IllegalArgumentException(
-                        "replica ids have to be 0, 1, 2, … in this order; found " + replica.id() + " at place " + i);
-            }
-            if (!numbers.add(replica.number())) {
-                throw new IllegalArgumentException("two replicas have the number " + replica.number());
-            }
-            requireUsable(scheme, replica.key(), replica.id().toString(), keys);
-        }
-        Set<ClientId> ids = new HashSet<>();
-        for (ClientInfo client : clients) {
-            if (!ids.add(client.id())) {
-                throw new IllegalArgumentException(client.id() + " appears twice");
-            }
-            requireUsable(scheme, client.key(), client.id().toString(), keys);
-        }
-    }
-
-    private static void requireUsable(SignatureScheme scheme, PublicKey key, String owner, Set<PublicKey> keys) {
-        if (!keys.add(key)) {
-            throw new IllegalArgumentException(owner + " has the same key as another member");
-        }
-        try {
-            scheme.verifier(key);
-        } catch (InvalidKeyException e) {
-            throw new IllegalArgumentException(owner + ": " + e.getMessage(), e);
         }
     }
 
@@ -442,6 +428,13 @@ public record ClusterConfig(
     /** The client with that number; empty if it is not admitted. */
     public Optional<ClientInfo> clientNumbered(int number) {
         return clients.stream().filter(client -> client.id().value() == number).findFirst();
+    }
+
+    /** The client with that name; empty if none has it. */
+    public Optional<ClientInfo> clientNamed(String name) {
+        return clients.stream()
+                .filter(client -> client.name().equals(Optional.of(name)))
+                .findFirst();
     }
 
     /**

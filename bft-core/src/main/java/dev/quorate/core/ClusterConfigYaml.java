@@ -233,14 +233,20 @@ final class ClusterConfigYaml {
 
     private List<ClientInfo> clients(Map<?, ?> root, String scheme) {
         List<ClientInfo> clients = new ArrayList<>();
+        Set<String> keys = known(List.of("id", "key"), "backup");
+        if (versions.has(Versions.Feature.CLIENT_NAMES)) {
+            keys.add("name");
+        }
         for (Object entry : list(root, "clients")) {
             String what = "clients[" + clients.size() + "]";
             Map<?, ?> client = map(entry, what);
-            requireKeys(client, what, known(List.of("id", "key"), "backup"));
+            requireKeys(client, what, keys);
             int id = integer(client, "id", what);
             PublicKey key = new PublicKey(scheme, hex(client, "key", what));
             boolean mayBackUp = flag(client, "backup");
-            clients.add(checked(what, () -> new ClientInfo(new ClientId(id), key, mayBackUp)));
+            Optional<String> name =
+                    client.containsKey("name") ? Optional.of(string(client, "name", what)) : Optional.empty();
+            clients.add(checked(what, () -> new ClientInfo(new ClientId(id), key, mayBackUp, name)));
         }
         return clients;
     }
@@ -374,6 +380,9 @@ final class ClusterConfigYaml {
         for (ClientInfo client : config.clients()) {
             out.append("  - id: ")
                     .append(client.id().value())
+                    .append(client.name()
+                            .map(name -> "\n    name: \"" + name + '"')
+                            .orElse(""))
                     .append("\n    key: \"")
                     .append(client.key().encoded().toHex())
                     .append(client.mayBackUp() ? "\"\n    backup: true\n" : "\"\n");

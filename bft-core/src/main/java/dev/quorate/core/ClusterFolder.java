@@ -21,7 +21,6 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -121,8 +120,7 @@ public record ClusterFolder(Path path) {
 
     private static ClusterConfig withVersions(ClusterConfig config, Versions versions) {
         List<ClientInfo> clients = config.clients().stream()
-                .map(client -> new ClientInfo(
-                        client.id(), client.key(), client.id().value() == 0 && Founding.hasBackups(versions)))
+                .map(client -> client.withBackupRight(client.id().value() == 0 && Founding.hasBackups(versions)))
                 .toList();
         return config.toBuilder()
                 .clients(clients)
@@ -181,28 +179,34 @@ public record ClusterFolder(Path path) {
             keys.add(key);
             replicas.add(replica(new ReplicaId(id), addresses.get(id), publicKey(scheme, key)));
         }
-        Files.createDirectories(path); // Not before it is known that the addresses make sense.
-        for (int id = 0; id < keys.size(); id++) {
-            KeyFiles.writeForFolder(folder.replicaKey(id), keys.get(id));
-            folder.neverStarted(id);
-        }
+        List<PrivateKey> clientKeys = new ArrayList<>();
         List<ClientInfo> admitted = new ArrayList<>();
         for (int id = 0; id < clients; id++) {
-            admitted.add(new ClientInfo(new ClientId(id), newKey(folder.clientKey(id), scheme.name())));
+            clientKeys.add(scheme.generate(random));
+            admitted.add(new ClientInfo(new ClientId(id), publicKey(scheme, clientKeys.get(id))));
         }
-        ClusterConfig config = new ClusterConfig(
+        ClusterConfig config = finish.apply(new ClusterConfig(
                 ClusterConfig.newClusterId(random),
                 choices.protocol(),
                 scheme.name(),
                 replicas,
                 admitted,
                 choices.limits(),
-                choices.fastReads(),
-                choices.protocol() == Protocol.MINBFT
-                        ? Optional.of(folder.newUsigs(choices, replicas.size()))
-                        : Optional.empty());
-        DurableWrite.FOLDER_FILE.replace(
-                folder.configFile(), finish.apply(config).toYaml());
+                choices.fastReads()));
+
+        // Only the USIGs can still refuse a choice. So they come first, and a mistake leaves no file behind.
+        Files.createDirectories(path);
+        if (choices.protocol() == Protocol.MINBFT) {
+            config = config.withUsigs(folder.newUsigs(choices.usig(), choices.usigSettings(), replicas));
+        }
+        for (int id = 0; id < keys.size(); id++) {
+            KeyFiles.writeForFolder(folder.replicaKey(id), keys.get(id));
+            folder.neverStarted(id);
+        }
+        for (int id = 0; id < clients; id++) {
+            KeyFiles.writeForFolder(folder.clientKey(id), clientKeys.get(id));
+        }
+        DurableWrite.FOLDER_FILE.replace(folder.configFile(), config.toYaml());
         return folder;
     }
 
@@ -223,16 +227,22 @@ public record ClusterFolder(Path path) {
         }
     }
 
-    private UsigConfig newUsigs(Choices choices, int replicas) throws IOException {
-        List<UsigContext> contexts = new ArrayList<>();
-        for (int id = 0; id < replicas; id++) {
-            contexts.add(new UsigContext(usigDirectory(id), choices.usigSettings()));
-        }
+    /** Makes a USIG for each of these replicas. If one fails, the new ones are removed again. */
+    UsigConfig newUsigs(String name, Map<String, String> settings, List<ReplicaInfo> replicas) throws IOException {
+        List<UsigContext> contexts = replicas.stream()
+                .map(replica -> new UsigContext(usigDirectory(replica.number()), settings))
+                .toList();
+        List<UsigContext> fresh = contexts.stream()
+                .filter(context -> Files.notExists(context.directory()))
+                .toList();
         try {
-            return new UsigConfig(
-                    choices.usig(),
-                    choices.usigSettings(),
-                    UsigProvider.named(choices.usig()).initAll(contexts));
+            UsigProvider provider = UsigProvider.named(name);
+            try {
+                return new UsigConfig(name, settings, provider.initAll(contexts));
+            } catch (IOException | RuntimeException e) {
+                fresh.forEach(context -> NewCard.discardUsigAfter(e, provider, context));
+                throw e;
+            }
         } catch (IllegalArgumentException e) {
             throw new ConfigException("usig: " + e.getMessage(), e);
         }

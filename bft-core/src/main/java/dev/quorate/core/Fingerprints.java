@@ -49,6 +49,7 @@ final class Fingerprints {
             if (client.mayBackUp()) {
                 add("backup", client.id().value());
             }
+            client.name().ifPresent(name -> add("name." + client.id().value(), hex(name)));
         });
         if (!config.revokedClients().isEmpty()) {
             add("revokedClients", config.revokedClients());

@@ -25,7 +25,7 @@ import java.util.OptionalInt;
  * each option returns this object.
  *
  * <p>Replicas are numbered in the order of their parties' names. The protocol is MinBFT if they have USIGs, and PBFT
- * otherwise. Every client may back up, if the level allows it.
+ * otherwise. Every client may back up and has its party's name, if the level allows it.
  */
 public final class Founding {
     private final List<Card> cards;
@@ -127,8 +127,12 @@ public final class Founding {
                     card.keys().get(Role.REPLICA)));
         }
         List<ClientInfo> clients = new ArrayList<>();
-        for (PublicKey key : keys(Role.CLIENT)) {
-            clients.add(new ClientInfo(new ClientId(clients.size()), key, hasBackups(versions)));
+        for (Card card : cards(Role.CLIENT)) {
+            clients.add(new ClientInfo(
+                    new ClientId(clients.size()),
+                    card.keys().get(Role.CLIENT),
+                    hasBackups(versions),
+                    versions.has(Versions.Feature.CLIENT_NAMES) ? Optional.of(card.name()) : Optional.empty()));
         }
         return new ClusterConfig(
                 clusterId,

@@ -1,6 +1,6 @@
 package dev.quorate.core;
 
-/** A {@link StateProof} was refused. The message says why, and holds no text from the proof. */
+/** A {@link StateProof} or a receipt was refused. The message says why, and holds no text from the proof. */
 public final class InvalidProofException extends Exception {
 
     private static final long serialVersionUID = 1;

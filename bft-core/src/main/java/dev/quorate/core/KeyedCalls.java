@@ -1,13 +1,16 @@
 package dev.quorate.core;
 
+import dev.quorate.core.message.Origin;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -28,8 +31,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class KeyedCalls {
     static final String CONFLICT = "This key was used for another call. Give each call a key of its own";
+    static final String NO_RECEIPT =
+            "The first call with this key has run without a receipt, or had its collections in another form, so there is no receipt. Repeat the call without a receipt to get its outcome";
     static final String OVER_QUOTA =
             "No more outcomes of calls with a key can be kept for this client, so the call has not run. Wait until old ones expire, or raise keyedCallMib";
+
+    /** Precedes the digest of the exact bytes and the {@link Origin} of a call with a receipt, before its outcome. No outcome begins with it: times are positive. */
+    private static final byte HAS_ORIGIN = -1;
 
     /** More than a call adds, so that old outcomes go. */
     private static final int EXPIRED_FOR_EACH_CALL = 4;
@@ -52,6 +60,7 @@ public final class KeyedCalls {
     private final MapService service;
     private final Bytes prefix;
     private final Predicate<Operation> hasRights;
+    private final UnaryOperator<Bytes> normalForm;
 
     /** @param prefix no key of the service begins with it, and it never changes */
     public KeyedCalls(MapService service, Bytes prefix) {
@@ -64,6 +73,17 @@ public final class KeyedCalls {
      * @param hasRights whether an operation's client may make any call at all. It must be deterministic, and change nothing
      */
     public KeyedCalls(MapService service, Bytes prefix, Predicate<Operation> hasRights) {
+        this(service, prefix, hasRights, call -> call);
+    }
+
+    /**
+     * For a service whose clients can write one call in several ways. From level 4 on, each of them repeats the call.
+     *
+     * @param normalForm gives equal calls equal bytes. It must take any bytes, depend on nothing else, and never change
+     */
+    public KeyedCalls(
+            MapService service, Bytes prefix, Predicate<Operation> hasRights, UnaryOperator<Bytes> normalForm) {
+        this.normalForm = normalForm;
         this.service = service;
         this.prefix = prefix;
         this.hasRights = hasRights;
@@ -137,6 +157,7 @@ public final class KeyedCalls {
         if (kept.isPresent()) {
             return repeat(call, kept.get());
         } else if (isFull(id, room)) {
+            call.redirectReceipt(Optional.empty()); // The call may still run under this key.
             throw new OperationRefusedException(OVER_QUOTA);
         }
         return executeFirst(call, id, execution);
@@ -198,10 +219,15 @@ public final class KeyedCalls {
 
     private void keep(Operation call, Bytes id, CallKey.Outcome.Kind kind, byte[] value) throws Exception {
         byte[] outcome = KeyedFormat.encode(outcomeOf(call, kind, value));
-        byte[] content = ByteBuffer.allocate(Digest.LENGTH + outcome.length)
-                .put(Digest.sha256(call.bytes()).toArray())
-                .put(outcome)
-                .array();
+        ByteArrayOutputStream kept = new ByteArrayOutputStream();
+        kept.writeBytes(normalDigest(call).toArray());
+        if (call.needsReceipt()) {
+            kept.write(HAS_ORIGIN);
+            kept.writeBytes(Digest.sha256(call.bytes()).toArray());
+            kept.writeBytes(Origin.of(call).encode());
+        }
+        kept.writeBytes(outcome);
+        byte[] content = kept.toByteArray();
         service.serviceMap()
                 .keepBooks(call.sequenceNumber(), map -> outcomes(map).add(id, call.time(), content));
     }
@@ -224,10 +250,28 @@ public final class KeyedCalls {
         }
     }
 
-    private static byte[] repeat(Operation call, Bytes kept) throws OperationRefusedException {
-        if (!Bytes.wrap(kept.unsafeArray(), 0, Digest.LENGTH)
-                .equals(Digest.sha256(call.bytes()).toBytes())) {
+    private Bytes normalDigest(Operation call) {
+        return Digest.sha256(
+                        call.rules().has(Versions.Feature.LASTING_OUTCOMES)
+                                ? normalForm.apply(call.bytes())
+                                : call.bytes())
+                .toBytes();
+    }
+
+    private byte[] repeat(Operation call, Bytes kept) throws OperationRefusedException {
+        Bytes exact = Digest.sha256(call.bytes()).toBytes();
+        Bytes known = Bytes.wrap(kept.unsafeArray(), 0, Digest.LENGTH);
+        if (!known.equals(exact) && !known.equals(normalDigest(call))) {
+            call.redirectReceipt(Optional.empty());
             throw new OperationRefusedException(CONFLICT);
+        }
+        // A receipt shows the repetition's bytes, so they must be those that the service has seen.
+        Optional<Origin> origin = readOrigin(afterDigest(kept))
+                .filter(any -> Bytes.wrap(kept.unsafeArray(), Digest.LENGTH + 1, Digest.LENGTH)
+                        .equals(exact));
+        call.redirectReceipt(origin);
+        if (call.needsReceipt() && origin.isEmpty()) {
+            throw new OperationRefusedException(NO_RECEIPT);
         }
         CallKey.Outcome first = KeyedFormat.answer(outcomeIn(kept)).orElseThrow();
         return switch (first.kind()) {
@@ -240,7 +284,19 @@ public final class KeyedCalls {
     }
 
     private static byte[] outcomeIn(Bytes kept) {
-        return kept.last(kept.length() - Digest.LENGTH).toArray();
+        ByteBuffer in = afterDigest(kept);
+        var unused = readOrigin(in);
+        return kept.last(in.remaining()).toArray();
+    }
+
+    private static ByteBuffer afterDigest(Bytes kept) {
+        return kept.last(kept.length() - Digest.LENGTH).unsafeBuffer();
+    }
+
+    private static Optional<Origin> readOrigin(ByteBuffer in) {
+        return in.get(in.position()) == HAS_ORIGIN
+                ? Optional.of(Origin.read(in.position(in.position() + 1 + Digest.LENGTH)))
+                : Optional.empty();
     }
 
     private KeptOutcomes outcomes(StateMap map) {

@@ -1,6 +1,7 @@
 package dev.quorate.core;
 
 import dev.quorate.core.map.ServiceMap;
+import dev.quorate.core.timer.TimerSource;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -106,6 +107,12 @@ public abstract class MapService implements ReplicatedService {
         return keyed == null
                 ? ReplicatedService.super.answerRefused(operation, refusal)
                 : keyed.refuse(operation, refusal);
+    }
+
+    /** The {@link dev.quorate.core.timer.MapTimers} that were made for this service, if any. */
+    @Override
+    public Optional<TimerSource> timerSource() {
+        return map.timers();
     }
 
     /** Runs {@link #read(Operation, StateMap)}. */

@@ -116,16 +116,20 @@ public final class NewCard {
             Bytes evidence = enrolment.isPresent() ? enrolment.get().evidence(context) : Bytes.EMPTY;
             return new Card.Usig(made, context.settings(), evidence);
         } catch (IOException | RuntimeException e) {
-            try {
-                discardUsig(provider, context);
-            } catch (IOException | RuntimeException alsoFailed) {
-                e.addSuppressed(alsoFailed);
-            }
+            discardUsigAfter(e, provider, context);
             throw e;
         }
     }
 
     /** Frees the device, and leaves the folder empty for the next attempt. */
+    static void discardUsigAfter(Exception failure, UsigProvider provider, UsigContext context) {
+        try {
+            discardUsig(provider, context);
+        } catch (IOException | RuntimeException alsoFailed) {
+            failure.addSuppressed(alsoFailed);
+        }
+    }
+
     private static void discardUsig(UsigProvider provider, UsigContext context) throws IOException {
         if (!PrivateFiles.exists(context.directory())) {
             return;

@@ -1,12 +1,15 @@
 package dev.quorate.core;
 
+import dev.quorate.core.message.Origin;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** An operation that a client asked for, at its agreed position. Immutable. */
@@ -20,6 +23,10 @@ public final class Operation {
     private final int index;
     private final int serviceVersion;
     private final CallRules rules;
+    private final Optional<String> clientName;
+
+    /** Null unless the client has asked for a receipt. */
+    private final Consumer<Optional<Origin>> receipt;
 
     /** An operation at the beginning of 1970, for tests of a service. */
     public Operation(ClientId client, SequenceNumber sequenceNumber, Bytes bytes) {
@@ -28,10 +35,19 @@ public final class Operation {
 
     /**
      * @param agreed what was agreed on for the batch that it is part of
-     * @param index its place in that batch
+     * @param index see {@link #index}
      */
     public Operation(ClientId client, SequenceNumber sequenceNumber, Bytes bytes, AgreedValues agreed, int index) {
-        this(client, sequenceNumber, bytes, Objects.requireNonNull(agreed, "agreed"), index, 0, CallRules.FIRST);
+        this(
+                client,
+                sequenceNumber,
+                bytes,
+                Objects.requireNonNull(agreed, "agreed"),
+                index,
+                0,
+                CallRules.FIRST,
+                Optional.empty(),
+                null);
     }
 
     private Operation(
@@ -41,7 +57,11 @@ public final class Operation {
             AgreedValues agreed,
             int index,
             int serviceVersion,
-            CallRules rules) {
+            CallRules rules,
+            Optional<String> clientName,
+            Consumer<Optional<Origin>> receipt) {
+        this.clientName = clientName;
+        this.receipt = receipt;
         this.rules = rules;
         this.client = client;
         this.sequenceNumber = sequenceNumber;
@@ -58,7 +78,7 @@ public final class Operation {
      * @param executed the last position that the replica has executed
      */
     public static Operation ofFastRead(ClientId client, SequenceNumber executed, Bytes bytes) {
-        return new Operation(client, executed, bytes, null, 0, 0, CallRules.FIRST);
+        return new Operation(client, executed, bytes, null, 0, 0, CallRules.FIRST, Optional.empty(), null);
     }
 
     private AgreedValues agreed() {
@@ -72,18 +92,69 @@ public final class Operation {
     public Operation withServiceVersion(int version) {
         return version == serviceVersion
                 ? this
-                : new Operation(client, sequenceNumber, bytes, agreed, index, version, rules);
+                : new Operation(client, sequenceNumber, bytes, agreed, index, version, rules, clientName, receipt);
     }
 
     /** A copy of this operation under other rules, for tests. The constructors give {@link CallRules#FIRST}. */
     public Operation withRules(CallRules others) {
         return new Operation(
-                client, sequenceNumber, bytes, agreed, index, serviceVersion, Objects.requireNonNull(others));
+                client,
+                sequenceNumber,
+                bytes,
+                agreed,
+                index,
+                serviceVersion,
+                Objects.requireNonNull(others),
+                clientName,
+                receipt);
+    }
+
+    /** A copy of this operation whose client has another name, for tests. */
+    public Operation withClientName(Optional<String> name) {
+        return name.equals(clientName)
+                ? this
+                : new Operation(client, sequenceNumber, bytes, agreed, index, serviceVersion, rules, name, receipt);
+    }
+
+    /**
+     * How a replica marks an operation whose client has asked for a receipt. Not for programs.
+     *
+     * @param origins is told if the operation does not run now because of its call key: gets the execution that it repeats, or nothing
+     */
+    public Operation withReceipt(Consumer<Optional<Origin>> origins) {
+        return new Operation(client, sequenceNumber, bytes, agreed, index, serviceVersion, rules, clientName, origins);
+    }
+
+    /** Says that a receipt must name another execution than this one, or that there must be no receipt. */
+    void redirectReceipt(Optional<Origin> origin) {
+        if (needsReceipt()) {
+            receipt.accept(origin);
+        }
+    }
+
+    /** Whether the replicas will sign this operation and its result. */
+    public boolean needsReceipt() {
+        return receipt != null;
+    }
+
+    /** The operation's place in its batch. Calls count up from 0, and timers, which run first, count down from -1. */
+    public int index() {
+        return index;
+    }
+
+    /** Whether this is a {@linkplain ReplicatedService#timerSource timer} that fires, and not a client's call. */
+    public boolean isTimer() {
+        return index < 0;
+    }
+
+    /** The name that the configuration gives to the {@link #client}; empty if it gives none. */
+    public Optional<String> clientName() {
+        return clientName;
     }
 
     /** The operation that this one wraps. */
     Operation withBytes(Bytes inner) {
-        return new Operation(client, sequenceNumber, inner, agreed, index, serviceVersion, rules);
+        return new Operation(client, sequenceNumber, inner, agreed, index, serviceVersion, rules, clientName, receipt);
     }
 
     /** The level and the limits that are in force at its position. */

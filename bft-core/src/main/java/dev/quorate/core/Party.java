@@ -124,7 +124,7 @@ public record Party(Path path) {
     /**
      * The number that a configuration gives to each key on the party's card.
      *
-     * @throws ConfigException if a key is missing there, or the replica's address or USIG differs from the card
+     * @throws ConfigException if a key is missing there, or the client's name or the replica's address or USIG differs from the card
      */
     public Map<Role, Integer> numbers(ClusterConfig config) throws IOException {
         Card card = card();
@@ -133,6 +133,9 @@ public record Party(Path path) {
                 .forEach((role, key) -> numbers.put(
                         role,
                         number(config, role, key).orElseThrow(() -> differs("does not list your " + role + " key"))));
+        if (config.epoch().isFirst()) {
+            requireOwnName(config, card);
+        }
         if (card.address().isPresent()) {
             ReplicaInfo replica = ClusterFolder.replica(config, numbers.get(Role.REPLICA));
             if (!Address.of(replica).isSameAs(card.address().get())) {
@@ -148,6 +151,19 @@ public record Party(Path path) {
             }
         }
         return numbers;
+    }
+
+    /** The assembler must not swap the founders' names. Later, the administrators decide on names. */
+    private void requireOwnName(ClusterConfig config, Card card) {
+        for (ClusterConfig.ClientInfo client : config.clients()) {
+            boolean isOwn = card.key(Role.CLIENT).equals(Optional.of(client.key()));
+            if (client.name().filter(name -> name.equals(card.name()) != isOwn).isPresent()) {
+                throw differs(
+                        isOwn
+                                ? "gives your client the name " + client.name().orElseThrow()
+                                : "gives your name to another client");
+            }
+        }
     }
 
     private static Optional<Integer> number(ClusterConfig config, Role role, PublicKey key) {

@@ -1,5 +1,7 @@
 package dev.quorate.core;
 
+import dev.quorate.core.timer.TimerSource;
+import dev.quorate.crypto.Bytes;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +33,16 @@ public interface ReplicatedService {
      * whose result differs. Empty by default. This runs for each operation, and on any thread: look only at its first bytes, and not at the state.
      */
     default Optional<String> methodOf(Operation operation) {
+        return Optional.empty();
+    }
+
+    /** What a key of the service's map stands for, for the log of a replica whose writes differ. Empty by default. This runs on any thread, so it must not read the state. */
+    default Optional<String> describeKey(Bytes key) {
+        return Optional.empty();
+    }
+
+    /** The service's timers; none by default. A replica asks once, when it starts. A service that wraps another one has to pass this method on. */
+    default Optional<TimerSource> timerSource() {
         return Optional.empty();
     }
 

@@ -58,14 +58,17 @@ final class RestoredConfig {
             } else if (founded.clientWithKey(key).isEmpty()) {
                 throw new ConfigException("no card has the key that is to replace client " + id.value());
             }
-            all.put(id, new ClientInfo(id, key, all.get(id).mayBackUp()));
+            all.put(id, all.get(id).withKey(key));
         });
         for (ClientInfo client : founded.clients()) {
             if (all.values().stream().noneMatch(known -> known.key().equals(client.key()))) {
                 ClientId id = new ClientId(Math.max(
                         old.nextClientId().value(),
                         all.isEmpty() ? 0 : all.lastKey().value() + 1));
-                all.put(id, new ClientInfo(id, client.key(), client.mayBackUp()));
+                // An old client keeps its name, and so the rights that the service grants to that name.
+                Optional<String> name =
+                        client.name().filter(wanted -> old.clientNamed(wanted).isEmpty());
+                all.put(id, new ClientInfo(id, client.key(), client.mayBackUp(), name));
             }
         }
         return List.copyOf(all.values());
@@ -89,11 +92,13 @@ final class RestoredConfig {
             ClusterConfig old,
             Epoch first) {
         boolean hasRights = old.versions().has(Versions.Feature.BACKUPS);
+        boolean hasNames = old.versions().has(Versions.Feature.CLIENT_NAMES);
         try {
             return members.toBuilder()
                     .clusterId(clusterId)
                     .clients(clients.stream()
-                            .map(client -> hasRights ? client : new ClientInfo(client.id(), client.key()))
+                            .map(client -> hasRights ? client : client.withBackupRight(false))
+                            .map(client -> hasNames ? client : client.withName(Optional.empty()))
                             .toList())
                     .limits(old.limits())
                     .fastReads(old.fastReads())

@@ -8,8 +8,6 @@ import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
-import dev.quorate.usig.UsigContext;
-import dev.quorate.usig.UsigProvider;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -79,17 +77,7 @@ final class RestoredFolder {
             return Optional.empty();
         }
         UsigConfig old = members.usig().get();
-        List<UsigContext> contexts = members.replicas().stream()
-                .map(replica -> new UsigContext(folder.usigDirectory(replica.number()), old.settings()))
-                .toList();
-        try {
-            return Optional.of(new UsigConfig(
-                    old.provider(),
-                    old.settings(),
-                    UsigProvider.named(old.provider()).initAll(contexts)));
-        } catch (IllegalArgumentException e) {
-            throw new ConfigException("usig: " + e.getMessage(), e);
-        }
+        return Optional.of(folder.newUsigs(old.provider(), old.settings(), members.replicas()));
     }
 
     /**

@@ -51,7 +51,13 @@ public record Versions(int level, int service) {
         /** Level 4: the primary of PBFT leaves the replies to its backups. */
         SPARED_REPLIES(4),
         /** Level 4: a replica tells its peers whom it does not hear. */
-        REPORTED_LINKS(4);
+        REPORTED_LINKS(4),
+        /** Level 4: replicas sign the result of a call whose client asks for a receipt. */
+        RECEIPTS(4),
+        /** Level 4: a service's timers fire, if need be in a batch that has a time and no requests. */
+        TIMERS(4),
+        /** Level 4: the configuration may give clients names, which the service sees. */
+        CLIENT_NAMES(4);
 
         private final int level;
 

@@ -4,6 +4,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Objects;
 
 /**
  * An immutable byte string with value equality. Safe for use by several threads.
@@ -82,6 +83,11 @@ public final class Bytes implements Comparable<Bytes> {
 
     public byte at(int index) {
         return array[offset + index];
+    }
+
+    /** The first {@code count} bytes, which share this value's memory. */
+    public Bytes first(int count) {
+        return wrap(array, offset + Objects.checkFromIndexSize(0, count, length), count);
     }
 
     /** The last {@code count} bytes, which share this value's memory. */

@@ -25,6 +25,9 @@ final class Quiet {
     /** Nothing is repeated more rarely than once in an idle status interval, and a clock may run at half speed. */
     private static final int SILENT_INTERVALS = 3;
 
+    /** A service whose timers fire in so many batches of this phase is not idle. */
+    private static final int BUSY_BATCHES = 20;
+
     private static final Set<MessageType> PERMITTED = EnumSet.of(
             MessageType.STATUS,
             MessageType.MIN_STATUS,
@@ -48,19 +51,23 @@ final class Quiet {
      * Runs the phase.
      *
      * @param runUntil runs the world up to a time
+     * @param timers each batch in which they fire renews the patience
      * @return what went wrong, if anything
      */
-    Optional<Violation> run(LongConsumer runUntil) {
+    Optional<Violation> run(LongConsumer runUntil, TimerWatch timers) {
         world.note("idle cluster", "the cluster", "is left alone");
         List<Peer> correct =
                 cluster.correctReplicas().stream().map(SimReplica::peer).toList();
         world.journal().listen(event -> watch(event, correct));
         long silence = SILENT_INTERVALS
                 * cluster.config().limits().period(Limit.IDLE_STATUS_INTERVAL).toNanos();
-        long deadline = world.now() + PATIENCE_NANOS;
+        long began = world.now();
+        int firedBefore = timers.batches();
         lastNanos = world.now();
-        while (world.violation().isEmpty() && world.now() < lastNanos + silence) {
-            if (lastNanos > deadline) {
+        while (world.violation().isEmpty()
+                && world.now() < lastNanos + silence
+                && timers.batches() < firedBefore + BUSY_BATCHES) {
+            if (lastNanos > Math.max(began, timers.firedNanos()) + PATIENCE_NANOS) {
                 return Optional.of(Invariant.QUIET.violated(
                         "after " + PATIENCE_NANOS / SECOND + " s without calls or faulty members, correct replicas"
                                 + " still send messages: " + last.orElseThrow().words()));

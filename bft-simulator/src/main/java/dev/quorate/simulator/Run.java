@@ -53,6 +53,7 @@ final class Run {
     private final FaultInjector injector;
     private final Optional<Backups> backups;
     private final Tenures tenures;
+    private final TimerWatch timers;
 
     /** How many results correct clients have accepted since the last round began. */
     private int results;
@@ -71,6 +72,7 @@ final class Run {
         this.tenures = new Tenures(world, plan, cluster, injector::calmSinceNanos, this::complain);
         world.observe(tenures::observe);
         world.observe(this::observe);
+        this.timers = new TimerWatch(world);
     }
 
     private void observe(Observation observation) {
@@ -109,6 +111,10 @@ final class Run {
             complain(this::unfinished);
         } else if (plan.hasStrategies() && !withstandsStrategies(patience)) {
             complain(this::unfinished);
+        } else if (!timers.allFire(
+                this::runUntil,
+                patience + 2 * plan.limits().period(Limit.MAX_CLOCK_SKEW).toNanos())) {
+            complain(() -> "a timer is due on a timely network, and does not fire: " + standings());
         } else if (!replicasCatchUp() && !(cluster.restartStranded() && replicasCatchUp())) {
             complain(this::uneven);
         } else if (!convalescentsRecover()) {
@@ -122,7 +128,7 @@ final class Run {
                 || world.seed().stream("idle cluster").chance(SHARE_LEFT_IDLE)) {
             cluster.stopLiars();
             injector.mendLinks(); // A replica that keeps losing its primary rightly keeps asking for another one.
-            new Quiet(world, cluster).run(this::runUntil).ifPresent(this::complain);
+            new Quiet(world, cluster).run(this::runUntil, timers).ifPresent(this::complain);
             if (SpentBudgets.isIn(plan) && !outlastsSpentBudgets(patience)) {
                 complain(this::unfinished);
             }

@@ -6,6 +6,7 @@ import dev.quorate.core.PredictingService;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.simulator.fault.MapPlan;
 import dev.quorate.simulator.fault.RunPlan;
+import dev.quorate.simulator.node.service.AlarmClock;
 import dev.quorate.simulator.node.service.ErraticPredictor;
 import dev.quorate.simulator.node.service.ErraticService;
 import dev.quorate.simulator.node.service.LargeState;
@@ -69,7 +70,8 @@ record RunServices(Supplier<? extends ReplicatedService> services, RunPlan plan)
     }
 
     /** A wrapper would hide from the replica that a user's service predicts or has a map. */
-    private ReplicatedService withFaults(ReplicatedService inner) {
+    private ReplicatedService withFaults(ReplicatedService plain) {
+        ReplicatedService inner = plan.service().servesFirms() ? new AlarmClock(plain) : plain;
         boolean grows = plan.stateParts() > 0 && !(inner instanceof PredictingService || inner instanceof MapService);
         ReplicatedService service = grows ? new LargeState(inner, plan.stateParts()) : inner;
         if (plan.service().predicts()) {

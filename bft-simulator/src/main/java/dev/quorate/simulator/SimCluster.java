@@ -386,6 +386,9 @@ final class SimCluster implements Operator.Machines {
                     .filter(MapPlan::watches)
                     .flatMap(MapPlan::shape)
                     .ifPresent(client::watch);
+            if (plan.service().servesFirms()) {
+                client.askForReceipts();
+            }
             clients.add(client);
             world.network().attach(client.peer(), client);
             return;

@@ -14,6 +14,7 @@ import dev.quorate.simulator.check.Checker;
 import dev.quorate.simulator.check.Invariants;
 import dev.quorate.simulator.check.LinearizabilityChecker;
 import dev.quorate.simulator.check.ProofsChecker;
+import dev.quorate.simulator.check.ReceiptsChecker;
 import dev.quorate.simulator.check.ReplayChecker;
 import dev.quorate.simulator.check.ServiceModel;
 import dev.quorate.simulator.check.ServiceWords;
@@ -23,6 +24,7 @@ import dev.quorate.simulator.crypto.SimulatedSignatures;
 import dev.quorate.simulator.fault.Absences;
 import dev.quorate.simulator.fault.Budgets;
 import dev.quorate.simulator.fault.ExtraFaults;
+import dev.quorate.simulator.fault.FirmRuns;
 import dev.quorate.simulator.fault.MapRuns;
 import dev.quorate.simulator.fault.Mismatches;
 import dev.quorate.simulator.fault.RunPlan;
@@ -282,7 +284,12 @@ public final class Simulation {
 
     private RunPlan planWith(Incident incident, Seed seed) {
         RunPlan plan = incident.adapt(Swarm.plan(seed, protocol, signatureScheme, replicas, false));
-        return MapRuns.add(seed, mild ? plan : ExtraFaults.add(seed, plan, false), false, mild, false);
+        return MapRuns.add(
+                seed,
+                mild ? plan : FirmRuns.add(seed, ExtraFaults.add(seed, plan, false), firstVersions(seed)),
+                false,
+                mild,
+                false);
     }
 
     private RunPlan usualPlan(long seed) {
@@ -308,6 +315,7 @@ public final class Simulation {
             Versions first = firstVersions(new Seed(seed));
             plan = Budgets.addForCalls(new Seed(seed), Mismatches.add(new Seed(seed), plan, first), first);
             plan = ExtraFaults.varyTrials(new Seed(seed), plan, first);
+            plan = FirmRuns.add(new Seed(seed), plan, first);
         }
         if (!mild && (isCommand || application.isPresent())) {
             plan = Absences.add(new Seed(seed), Budgets.addForUsigs(new Seed(seed), plan));
@@ -321,7 +329,7 @@ public final class Simulation {
         Keyring keyring = new Keyring(cores, new Seed(seed), SignatureScheme.named(signatureScheme));
         Optional<Incident> incident = incident(seed);
         if (incident.isPresent()) {
-            FlawedCode code = new FlawedCode(incident.get());
+            FlawedCode code = new FlawedCode(incident.get(), plan.service().servesFirms());
             World world = world(new Seed(seed), plan, keyring, code::deployed);
             observer.accept(world);
             new IncidentRun(world, keyring, plan, incident.get(), code).execute(!mild);
@@ -436,6 +444,7 @@ public final class Simulation {
         Predicate<Bytes> isFastRead = operation -> plan.fastReads() && reads.test(operation);
         List<Checker> checkers = new ArrayList<>(Invariants.of(world.members().config(), correct));
         checkers.add(new CallOrderChecker(isFastRead));
+        checkers.add(new ReceiptsChecker());
         wrapped.proven().ifPresent(proven -> checkers.add(new ProofsChecker(proven, plan.limits(), isFastRead)));
         wrapped.watched().ifPresent(watched -> checkers.add(new WatchesChecker(watched, plan.limits())));
         checkers.add(new ReplayChecker(faultless, plan.limits(), words));

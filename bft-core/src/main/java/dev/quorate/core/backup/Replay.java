@@ -17,6 +17,7 @@ import dev.quorate.core.message.ProposedValues;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.message.Statement;
 import dev.quorate.core.runtime.OfflineParts;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
@@ -105,6 +106,7 @@ final class Replay {
     void refuse(BiPredicate<ClientId, SequenceNumber> requests, boolean keepsOutcomes) {
         refusals = requests;
         service.refuse(requests, keepsOutcomes);
+        service.whenTimerIsRefused(refused::add);
         parts.execution().refuse((request, at) -> {
             // A session that stayed open could evict another one, whose calls were acknowledged.
             boolean isRefused = request.kind() != Request.Kind.CLOSE && requests.test(request.client(), at);
@@ -115,7 +117,7 @@ final class Replay {
         });
     }
 
-    /** The requests that were refused so far, in their order. */
+    /** The requests and timers that were refused so far, in their order. */
     List<NamedCall> refused() {
         return List.copyOf(refused);
     }
@@ -127,7 +129,8 @@ final class Replay {
 
     private void noteIfRepeated(Operation call, Result result) {
         if (refusals.test(call.client(), call.sequenceNumber())
-                && !result.equals(Result.refusedByDecision(call.rules().maxResultBytes()))) {
+                && !Statement.plain(result)
+                        .equals(Result.refusedByDecision(call.rules().maxResultBytes()))) {
             repeated.add(service.named(call, false));
         }
     }

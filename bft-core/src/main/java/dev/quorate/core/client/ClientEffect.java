@@ -4,7 +4,9 @@ import dev.quorate.core.InvocationException;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.ClientMessage;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.proof.ReceiptContent;
 import dev.quorate.core.wire.Verified;
 import java.time.Duration;
 
@@ -21,6 +23,9 @@ public sealed interface ClientEffect {
 
     /** An invocation ended with the result that {@code f+1} replicas sent. */
     record Complete(long ticket, Result result) implements ClientEffect {}
+
+    /** An invocation that asked for a receipt has ended with one. Any other result is a {@link Complete}. */
+    record Receipted(long ticket, RequestId request, ReceiptContent receipt) implements ClientEffect {}
 
     /** A watch ended with what enough replicas reported. */
     record Watched(long ticket, MapChanges changes) implements ClientEffect {}

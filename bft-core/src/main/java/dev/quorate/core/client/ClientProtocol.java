@@ -8,6 +8,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Answer;
+import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
@@ -76,6 +77,7 @@ public final class ClientProtocol {
     private Duration timeout;
     private boolean fastReads;
     private PendingReads reads;
+    private PendingReceipts receipts;
 
     /** What this event has started: its requests have the last numbers, and are sealed together. */
     private final List<Started> started = new ArrayList<>();
@@ -148,6 +150,7 @@ public final class ClientProtocol {
         wholes.configure(n);
         reads = new PendingReads(config, self, session, by, parts, times, disconnected);
         proofs.configure(config, by);
+        receipts = new PendingReceipts(config, by);
         watches.configure(config, by, parts.watchQuorum(quorums), replyQuorum);
         sealer = by;
         maxOutstanding = config.limits().get(Limit.REQUESTS_PER_SESSION);
@@ -216,7 +219,7 @@ public final class ClientProtocol {
         } else if (event instanceof ClientEvent.Prove prove) {
             prove(prove, effects);
         } else if (event instanceof ClientEvent.ProofReplyReceived received) {
-            proofs.receive(received.reply().message(), effects);
+            receive(received.reply().message(), effects);
         } else if (event instanceof ClientEvent.Watch watch) {
             watches.start(watch, effects);
         } else if (event instanceof ClientEvent.CancelWatch cancel) {
@@ -231,6 +234,7 @@ public final class ClientProtocol {
             disconnected.remove(connected.replica());
             proofs.onChannelChanged(connected.replica(), effects);
             watches.onConnected(connected.replica(), effects);
+            receipts.onConnected(connected.replica(), new RequestId(self, session, RequestId.QUESTION), effects);
         } else if (event instanceof ClientEvent.Disconnected lost) {
             disconnect(lost.replica(), effects);
         } else if (event instanceof ClientEvent.EpochBegan next) {
@@ -330,8 +334,18 @@ public final class ClientProtocol {
                 effects.add(new ClientEffect.StopTimer(deadline(next)));
                 giveUp(next, InvocationException.Reason.OVERLOADED, effects);
             } else {
-                start(next, waiting.startFirst(times.now()));
+                startOrRefuse(next, waiting.startFirst(times.now()), effects);
             }
+        }
+    }
+
+    /** Not before the session is open, because the client's file may be older than the cluster. */
+    private void startOrRefuse(long invocation, ClientEvent.Invoke invoke, List<ClientEffect> effects) {
+        if (invoke.kind() == Request.Kind.RECEIPT && !config.versions().has(Versions.Feature.RECEIPTS)) {
+            effects.add(new ClientEffect.StopTimer(deadline(invocation)));
+            effects.add(new ClientEffect.Complete(invoke.ticket(), PendingReceipts.LEVEL_TOO_LOW));
+        } else {
+            start(invocation, invoke);
         }
     }
 
@@ -383,6 +397,14 @@ public final class ClientProtocol {
                                 .ifPresent(failed -> order(failed, effects)));
     }
 
+    private void receive(ProofReply reply, List<ClientEffect> effects) {
+        if (reply.fetch().isQuestion()) {
+            receipts.onOffer(reply, outstanding.all()).forEach(signed -> receive(signed, effects));
+        } else {
+            proofs.receive(reply, effects);
+        }
+    }
+
     private boolean isOwn(RequestId id) {
         return id.client().equals(self) && id.session() == session;
     }
@@ -429,6 +451,9 @@ public final class ClientProtocol {
     }
 
     private void send(Started invocation, Verified<Request> request, List<ClientEffect> effects) {
+        if (request.message().kind() == Request.Kind.RECEIPT) {
+            receipts.beforeSending(request.message().id(), effects);
+        }
         // Without a channel to the primary, waiting for the timer would only lose time.
         effects.add(
                 disconnected.contains(view.primary(n))
@@ -485,6 +510,9 @@ public final class ClientProtocol {
             nameIfWrong(reply.replica(), id.number(), reply.answer(), effects);
             return;
         }
+        if (request.invoke.kind() == Request.Kind.RECEIPT && !receipts.admits(request, reply, effects)) {
+            return;
+        }
         boolean retracts = request.keep(reply);
         Answer agreed = request.agreed(replyQuorum);
         if (retracts && (agreed == null || agreed.whole().isEmpty())) {
@@ -500,7 +528,7 @@ public final class ClientProtocol {
         if (agreed.whole().isPresent()) {
             wholes.onComplete(request, reply.replica(), effects);
             judge(id.number(), agreed.digest(), request, effects);
-            complete(id.number(), request, agreed.whole().get(), effects);
+            complete(id.number(), request, agreed, effects);
         } else {
             wholes.onMissing(request, effects);
         }
@@ -538,14 +566,15 @@ public final class ClientProtocol {
         }
     }
 
-    private void complete(long number, Outstanding request, Result result, List<ClientEffect> effects) {
+    private void complete(long number, Outstanding request, Answer agreed, List<ClientEffect> effects) {
+        Result result = agreed.whole().orElseThrow();
         outstanding.remove(request, effects);
         boolean isAwaited = numberOf.remove(request.invocation) != null;
         if (isAwaited && repetitions.isDue(request, result, config)) {
             waiting.add(request.invocation, request.invoke, times.now(), true); // It keeps its turn and its deadline.
         } else if (isAwaited && !proofs.onResult(request, result, effects)) {
             effects.add(new ClientEffect.StopTimer(deadline(request.invocation)));
-            effects.add(new ClientEffect.Complete(request.invoke.ticket(), result));
+            effects.add(receipts.forCaller(request, agreed));
         }
         if (number == RequestId.QUESTION) {
             session = ByteBuffer.wrap(result.value().unsafeArray()).getLong();

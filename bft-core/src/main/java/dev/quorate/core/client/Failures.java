@@ -71,7 +71,7 @@ public final class Failures {
             case RESULT_TOO_LARGE -> Reason.RESULT_TOO_LARGE;
             case SESSION_EVICTED -> Reason.SESSION_EVICTED;
             case NUMBER_TOO_OLD -> Reason.NUMBER_TOO_OLD;
-            case OK, REFUSED -> throw new IllegalArgumentException(outcome + " comes with a value");
+            case OK, REFUSED, STATED -> throw new IllegalArgumentException(outcome + " comes with a value");
         };
     }
 

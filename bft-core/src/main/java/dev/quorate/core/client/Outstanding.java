@@ -26,6 +26,9 @@ final class Outstanding {
     /** At most one of each replica: bounded by n. */
     final Map<ReplicaId, Answer> replies = new TreeMap<>();
 
+    /** For a receipt: each replica's latest reply with a valid signature. */
+    final Map<ReplicaId, Reply> signed = new TreeMap<>();
+
     /** From which replicas the whole result is awaited, and since when. */
     final Map<ReplicaId, Long> wholeAwaited = new TreeMap<>();
     // When it was sent first and last, and how long the replicas may work on it; in nanoseconds.
@@ -56,6 +59,7 @@ final class Outstanding {
         request = again;
         state = State.IN_FLIGHT;
         replies.clear();
+        signed.clear();
         wholeAwaited.clear();
     }
 

@@ -9,6 +9,7 @@ import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.NavigableMap;
@@ -80,6 +81,10 @@ final class OutstandingRequests {
 
     boolean isEmpty() {
         return byNumber.isEmpty();
+    }
+
+    Collection<Outstanding> all() {
+        return byNumber.values();
     }
 
     /** The lowest number. There must be a request. */

@@ -5,7 +5,6 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Versions;
-import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Result;
 
 /**
@@ -38,7 +37,7 @@ final class Repetitions {
     /** Only if outcomes outlast the client's timeout, whatever a primary does to the agreed time. */
     private static boolean hasKey(ClientEvent.Invoke invoke, ClusterConfig config) {
         Limits limits = config.limits();
-        return invoke.kind() == Request.Kind.OPERATION
+        return invoke.kind().isForService()
                 && CallKey.isKeyed(invoke.operation())
                 && config.versions().has(Versions.Feature.KEYED_CALLS)
                 && 1000L * limits.get(Limit.KEYED_CALL_SECONDS)

@@ -233,7 +233,7 @@ public final class Rounds {
     /** The first round. No variable keeps its first event, which may hold whole states. */
     void begin() {
         give(driver.lifecycle().takeFirstEvent());
-        give(new Event.Started(host.secret()));
+        give(new Event.Started(host.secret(), epoch.core().service().hasTimers()));
         applyEffects();
     }
 

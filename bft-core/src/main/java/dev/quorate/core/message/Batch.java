@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is ordered at one sequence number. A batch with nothing in it is a <em>null batch</em>.
+ * What is ordered at one sequence number. A batch with nothing in it is a <em>null batch</em>. From level 4 on, a <em>pulse</em> has proposed values and
+ * no requests: it lets timers fire.
  *
  * @param ofReplica what replicas, and not clients, have to order: a verified message of a type that the protocol lists. Where there is one, there
  *     are no requests and no proposed values
@@ -33,6 +34,11 @@ public record Batch(
      */
     public static final Batch MARKER =
             new Batch(Optional.empty(), List.of(), ProposedValues.NONE, MARKER_BYTES, Digest.sha256(MARKER_BYTES));
+
+    /** Whether this is a pulse, or has requests. */
+    public boolean hasTime() {
+        return !values.equals(ProposedValues.NONE);
+    }
 
     public boolean isMarker() {
         return equals(MARKER);

@@ -4,6 +4,8 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateProof;
+import dev.quorate.crypto.Bytes;
+import java.util.Optional;
 
 /**
  * FETCH-PROOF: a client asks one replica for a {@link StateProof} at its stable checkpoint.
@@ -14,6 +16,14 @@ import dev.quorate.core.StateProof;
  */
 public record FetchProof(RequestId id, ProofQuery query, SequenceNumber notBefore, long sinceEpoch)
         implements ClientMessage {
+    /** Asks for the changes of keys that receipts bring, and not for a proof. No request for a checkpoint has this number. */
+    public static FetchProof ofKeyChanges(ClientId client, long session) {
+        return new FetchProof(
+                new RequestId(client, session, RequestId.QUESTION),
+                new ProofQuery(Bytes.EMPTY, Optional.empty(), 1),
+                SequenceNumber.ZERO,
+                0);
+    }
 
     @Override
     public ClientId client() {

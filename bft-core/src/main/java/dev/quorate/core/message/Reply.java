@@ -2,9 +2,19 @@ package dev.quorate.core.message;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.View;
+import dev.quorate.crypto.Bytes;
 
-/** REPLY: a replica's answer to a client, which believes it when enough replicas say the same. */
-public record Reply(ReplicaId replica, View view, RequestId request, Answer answer) implements ReplicaMessage {
+/**
+ * REPLY: a replica's answer to a client, which believes it when enough replicas say the same.
+ *
+ * @param signature for a receipt, if the result is a {@link Statement}; otherwise empty
+ */
+public record Reply(ReplicaId replica, View view, RequestId request, Answer answer, Bytes signature)
+        implements ReplicaMessage {
+    public Reply(ReplicaId replica, View view, RequestId request, Answer answer) {
+        this(replica, view, request, answer, Bytes.EMPTY);
+    }
+
     /** A reply with the whole result. */
     public Reply(ReplicaId replica, View view, RequestId request, Result result) {
         this(replica, view, request, Answer.whole(result));

@@ -15,7 +15,9 @@ public record Request(RequestId id, Bytes operation, Kind kind) implements Clien
         /** The replicas themselves: they name a checkpoint that covers all earlier operations, and get there. For a backup, they also hold it. */
         CHECKPOINT(2),
         /** The replicas themselves, from level 4 on: this is the last request of its session, whose place becomes free. */
-        CLOSE(3);
+        CLOSE(3),
+        /** The service, from level 4 on. The result is a {@link Statement}, which each replica signs in its reply. */
+        RECEIPT(4);
 
         private final int code;
 
@@ -25,6 +27,10 @@ public record Request(RequestId id, Bytes operation, Kind kind) implements Clien
 
         public int code() {
             return code;
+        }
+
+        public boolean isForService() {
+            return this == OPERATION || this == RECEIPT;
         }
 
         /** Throws {@link IllegalArgumentException} if no kind has that code. */
@@ -47,7 +53,7 @@ public record Request(RequestId id, Bytes operation, Kind kind) implements Clien
     }
 
     public boolean isForService() {
-        return kind == Kind.OPERATION;
+        return kind.isForService();
     }
 
     /** Whether the primary may have to reach a checkpoint for this request. */

@@ -8,7 +8,7 @@ import java.util.Arrays;
  * How a request ended: the same at every correct replica.
  *
  * @param outcome what kind of end
- * @param value what the service returned, or its reason to refuse the operation; empty for every other outcome
+ * @param value what the service returned, its reason to refuse the operation, or a statement; empty for every other outcome
  */
 public record Result(Outcome outcome, Bytes value) {
     /** The kinds of ends that a request may have, with their codes on the wire. */
@@ -23,7 +23,9 @@ public record Result(Outcome outcome, Bytes value) {
         /** Executed so long ago that the reply is not kept any more: the outcome of the request is unknown. */
         NUMBER_TOO_OLD(5),
         /** The service refused the operation. */
-        REFUSED(6);
+        REFUSED(6),
+        /** The value is a {@link Statement}, which holds the result. No service can produce this outcome. */
+        STATED(7);
 
         private final int code;
 
@@ -47,7 +49,7 @@ public record Result(Outcome outcome, Bytes value) {
     }
 
     public Result {
-        if (outcome != Outcome.OK && outcome != Outcome.REFUSED && !value.isEmpty()) {
+        if (outcome != Outcome.OK && outcome != Outcome.REFUSED && outcome != Outcome.STATED && !value.isEmpty()) {
             throw new IllegalArgumentException(outcome + " has no value");
         }
     }

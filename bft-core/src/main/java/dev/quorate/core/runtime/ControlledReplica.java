@@ -1,6 +1,7 @@
 package dev.quorate.core.runtime;
 
 import dev.quorate.core.Replica;
+import dev.quorate.core.service.ServiceRunner;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -21,6 +22,9 @@ public interface ControlledReplica extends Replica {
 
     /** Completes with the cause if the replica stops because of a failure, before {@link #isRunning} turns false. */
     CompletionStage<Throwable> failure();
+
+    /** What runs the service. Use only the methods that allow any thread. */
+    ServiceRunner runner();
 
     /** Whether the replica has stopped with operations that its next start will execute again. */
     boolean hasLeftReplay();

@@ -1,6 +1,5 @@
 package dev.quorate.core.runtime;
 
-import dev.quorate.core.CallRules;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.MapService;
@@ -294,7 +293,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
                 platform.core(config(), identity, setup.service(), usigs.map(all -> new ReplicaUsig(usig.get(), all)));
         if (current != null) {
             core = core.with(current.core().service()); // The service stays, with the state that it has.
-            core.service().use(CallRules.of(config()));
+            core.service().use(config());
         }
         Optional<DecisionCell> decided = DecisionCell.in(store.found().cells())
                 .filter(cell -> !store.hasLostStore() && cell.bindsIn(config().epoch()));

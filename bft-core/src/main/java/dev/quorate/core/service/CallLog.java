@@ -28,9 +28,9 @@ public final class CallLog {
     /** What one batch has done. It does not change once it is in the log. */
     public static final class Entry {
 
-        private final int[] checksums;
-        private final int[] clients;
-        private final String[] methods;
+        private int[] checksums;
+        private int[] clients;
+        private String[] methods;
         private final List<Bytes> keys = new ArrayList<>();
         private final List<Integer> writes = new ArrayList<>();
         private int count;
@@ -48,6 +48,11 @@ public final class CallLog {
                 call = mix(call, add(change));
             }
             whole = mix(whole, call);
+            if (count == checksums.length && count < MOST) { // Nobody knows beforehand how many timers will fire.
+                checksums = Arrays.copyOf(checksums, Math.min(2 * count + 1, MOST));
+                clients = Arrays.copyOf(clients, checksums.length);
+                methods = Arrays.copyOf(methods, checksums.length);
+            }
             if (count < checksums.length) {
                 checksums[count] = call;
                 clients[count] = client.value();

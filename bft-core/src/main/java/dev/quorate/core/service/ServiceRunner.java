@@ -21,14 +21,18 @@ import dev.quorate.core.map.FailedAssertionException;
 import dev.quorate.core.map.MapDamagedException;
 import dev.quorate.core.map.ServiceMap;
 import dev.quorate.core.map.UncontainedError;
+import dev.quorate.core.message.Origin;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.message.Statement;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.execution.ReplayCheck;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.StoreException;
+import dev.quorate.core.timer.TimerSource;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -36,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -58,12 +63,15 @@ public final class ServiceRunner {
     /** Empty unless the service is a {@link MapService}. */
     private final Optional<ServiceMap> map;
 
+    private final Optional<TimerSource> timers;
     private final MapRunner maps;
     private final ServiceStates states;
     private final CallLog calls = new CallLog();
 
     /** Those of the present epoch. An ordered operation brings its own. */
     private volatile CallRules rules;
+
+    private volatile Map<ClientId, String> clientNames = Map.of();
 
     /** How many exceptions of each type the service has thrown, by kind of call. */
     private final Map<String, Long> failures = new TreeMap<>();
@@ -80,6 +88,7 @@ public final class ServiceRunner {
     private BiPredicate<ClientId, SequenceNumber> isRefused = (client, at) -> false;
 
     private boolean tellsOfRefusals;
+    private Consumer<NamedCall> onRefusedTimer = timer -> {};
 
     /** For a service in version 0. */
     public ServiceRunner(ReplicatedService service, Limits limits) {
@@ -94,6 +103,7 @@ public final class ServiceRunner {
     /** For a service that is in its initial state under this configuration. */
     public ServiceRunner(ReplicatedService service, ClusterConfig config) {
         this(service, CallRules.of(config), config.versions().service());
+        use(config);
     }
 
     private ServiceRunner(ReplicatedService service, CallRules rules, int version) {
@@ -101,6 +111,7 @@ public final class ServiceRunner {
         this.rules = rules;
         this.version = version;
         map = service instanceof MapService own ? Optional.of(own.serviceMap()) : Optional.empty();
+        timers = service.timerSource();
         maps = new MapRunner(map);
         states = new ServiceStates(service, map, maps);
         map.ifPresent(own -> {
@@ -114,6 +125,14 @@ public final class ServiceRunner {
         rules = next;
     }
 
+    /** Takes the rules and the clients' names of a new epoch. */
+    public void use(ClusterConfig next) {
+        Map<ClientId, String> names = new TreeMap<>();
+        next.clients().forEach(client -> client.name().ifPresent(name -> names.put(client.id(), name)));
+        clientNames = names;
+        use(CallRules.of(next));
+    }
+
     /**
      * From now on, the calls of these clients at these positions end without running, because administrators have decided so.
      *
@@ -122,6 +141,25 @@ public final class ServiceRunner {
     public void refuse(BiPredicate<ClientId, SequenceNumber> refused, boolean tellsService) {
         isRefused = refused;
         tellsOfRefusals = tellsService;
+    }
+
+    /** From now on, the listener gets each timer that is {@linkplain #refuse refused}. */
+    public void whenTimerIsRefused(Consumer<NamedCall> listener) {
+        onRefusedTimer = listener;
+    }
+
+    /** Whether the service may set timers. */
+    public boolean hasTimers() {
+        return timers.isPresent();
+    }
+
+    /** See {@link ReplicatedService#describeKey}. On any thread. */
+    public Optional<String> describeKey(Bytes key) {
+        try {
+            return service.describeKey(key);
+        } catch (RuntimeException e) {
+            return Optional.empty(); // The key's bytes still identify it.
+        }
     }
 
     /** What the latest calls have done. */
@@ -177,7 +215,9 @@ public final class ServiceRunner {
 
     private String methodOf(Operation operation) {
         try {
-            return service.methodOf(operation).orElse("");
+            return operation.isTimer()
+                    ? timers.orElseThrow().nameOf(operation.bytes())
+                    : service.methodOf(operation).orElse("");
         } catch (RuntimeException | Error e) {
             return ""; // The position and the client still identify the call.
         }
@@ -234,23 +274,23 @@ public final class ServiceRunner {
     public Event.Executed execute(Effect.Execute effect, Consumer<Event.Executed> first) {
         List<Result> results = new ArrayList<>();
         long bytes = 0;
+        int mostTimers = timers.flatMap(any -> effect.timers())
+                .map(turn -> DueTimers.mostIn(effect.operations().size(), turn.rules()))
+                .orElse(0);
         CallLog.Entry logged = new CallLog.Entry(effect.operations().size());
         checkMap(effect.sequenceNumber());
+        int fired = 0;
+        while (fired < mostTimers && fireNext(effect, fired, logged)) {
+            fired++;
+        }
         for (Operation operation : effect.operations()) {
             if (bytes >= PORTION_BYTES) {
                 first.accept(new Event.Executed(effect.sequenceNumber(), results));
                 results = new ArrayList<>();
                 bytes = 0;
             }
-            running = new RunningCall(operation.withServiceVersion(version), false);
-            Result result = execute(running.operation());
-            running = null;
-            checkMap(effect.sequenceNumber());
+            Result result = run(operation, logged);
             results.add(result);
-            List<Change> writes = map.map(ServiceMap::takeLastWrites).orElse(List.of());
-            if (operation.rules().has(Versions.Feature.CROSS_CHECKS)) {
-                logged.add(operation.client(), methodOf(operation), result, writes);
-            }
             bytes += result.value().length();
         }
         calls.add(effect.sequenceNumber(), logged);
@@ -261,7 +301,87 @@ public final class ServiceRunner {
                 executed,
                 results,
                 map.map(own -> own.history().keysAt(executed)).orElse(ChangedKeys.NONE),
-                isUndone);
+                isUndone,
+                fired > 0,
+                deadlineMillis());
+    }
+
+    /** Returns whether a timer was due. */
+    private boolean fireNext(Effect.Execute batch, int fired, CallLog.Entry logged) {
+        Effect.Execute.TimerTurn turn = batch.timers().orElseThrow();
+        Optional<Operation> timer =
+                DueTimers.next(timers.orElseThrow(), batch.sequenceNumber(), turn.agreed(), turn.rules(), fired);
+        timer.ifPresent(due -> run(due, logged));
+        return timer.isPresent();
+    }
+
+    private long deadlineMillis() {
+        return timers.flatMap(TimerSource::earliest)
+                .map(timer -> timer.deadline().toEpochMilli())
+                .orElse(Event.NO_DEADLINE);
+    }
+
+    /** Runs a call or a timer. */
+    private Result run(Operation given, CallLog.Entry logged) {
+        Operation operation = asServiceSees(given);
+        running = new RunningCall(operation, false);
+        Result result;
+        if (operation.isTimer()) {
+            result = fire(operation);
+        } else {
+            result = operation.needsReceipt() ? executeForReceipt(operation) : execute(operation);
+        }
+        running = null;
+        checkMap(operation.sequenceNumber());
+        List<Change> writes = map.map(ServiceMap::takeLastWrites).orElse(List.of());
+        if (operation.rules().has(Versions.Feature.CROSS_CHECKS)) {
+            logged.add(operation.client(), methodOf(operation), result, writes);
+        }
+        return result;
+    }
+
+    private Operation asServiceSees(Operation operation) {
+        return operation
+                .withServiceVersion(version)
+                .withClientName(Optional.ofNullable(clientNames.get(operation.client())));
+    }
+
+    private Result fire(Operation timer) {
+        try {
+            timers.orElseThrow().remove(timer);
+        } catch (Exception e) {
+            checkMap(timer.sequenceNumber());
+            throw new IllegalStateException(
+                    "the service cannot remove a timer, which would fire again and again: correct its TimerSource", e);
+        }
+        try {
+            if (isRefused.test(timer.client(), timer.sequenceNumber())) {
+                Result refusal = Result.refusedByDecision(rules.maxResultBytes());
+                onRefusedTimer.accept(named(timer, false));
+                timers.orElseThrow()
+                        .onRefused(
+                                timer,
+                                new OperationRefusedException(refusal.value().toArray()));
+                return refusal;
+            }
+            timers.orElseThrow().fire(timer);
+            return Result.ok(Bytes.EMPTY);
+        } catch (Exception e) {
+            // Nobody gets a timer's result, so a refusal is logged, too.
+            log(
+                    "will not repeat its failed timer,",
+                    named(timer, false),
+                    e instanceof FailedAssertionException failed ? failed.error() : e);
+            return Result.error(Result.Outcome.SERVICE_FAILED);
+        }
+    }
+
+    private Result executeForReceipt(Operation call) {
+        AtomicReference<Optional<Origin>> origin = new AtomicReference<>(Optional.of(Origin.of(call)));
+        Result result = execute(call.withReceipt(origin::set));
+        return origin.get()
+                .map(first -> new Statement(first, call.client(), Digest.sha256(call.bytes()), result).toResult())
+                .orElse(result);
     }
 
     /** Returns false if the migration has failed and is undone. Below level 3, a failure stops the replica. */
@@ -302,9 +422,7 @@ public final class ServiceRunner {
     }
 
     private List<Operation> inVersion(List<Operation> operations) {
-        return operations.stream()
-                .map(operation -> operation.withServiceVersion(version))
-                .toList();
+        return operations.stream().map(this::asServiceSees).toList();
     }
 
     private Result execute(Operation operation) {
@@ -322,7 +440,7 @@ public final class ServiceRunner {
             }
             return result(service.execute(operation), operation);
         } catch (FailedAssertionException e) {
-            log("failed an assertion in", operation, e.error());
+            log("failed an assertion in", named(operation, false), e.error());
             return refused(e);
         } catch (OperationRefusedException e) {
             return refused(e);
@@ -333,9 +451,8 @@ public final class ServiceRunner {
 
     /** Reads in the present state. */
     public Event.ReadDone read(Effect.Read effect) {
-        Operation operation = Operation.ofFastRead(effect.read().client(), executed, effect.operation())
-                .withRules(rules)
-                .withServiceVersion(version);
+        Operation operation = asServiceSees(Operation.ofFastRead(effect.read().client(), executed, effect.operation())
+                .withRules(rules));
         running = new RunningCall(operation, true);
         Event.ReadDone done = askService(effect.read(), operation);
         running = null;
@@ -380,7 +497,7 @@ public final class ServiceRunner {
 
     private Result failed(Operation operation, Exception e) {
         // The message stays here: it may differ between machines, and a reply must not.
-        log("failed at", operation, e);
+        log("failed at", named(operation, running.isFastRead()), e);
         return Result.error(Result.Outcome.SERVICE_FAILED);
     }
 
@@ -462,7 +579,11 @@ public final class ServiceRunner {
         calls.clear();
         version = effect.serviceVersion();
         executed = effect.sequenceNumber();
-        return new Event.StateInstalled(
-                executed, map.isPresent() && map.get().store().hasTrees());
+        try {
+            return new Event.StateInstalled(
+                    executed, map.isPresent() && map.get().store().hasTrees(), deadlineMillis());
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
     }
 }

@@ -1,5 +1,7 @@
 package dev.quorate.core.smr;
 
+import dev.quorate.core.AgreedValues;
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicaId;
@@ -25,6 +27,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /** What a replica wants to happen. */
@@ -88,9 +91,16 @@ public sealed interface Effect {
     record RenewUsig(long epoch) implements Effect {}
 
     /** Let the service execute these operations, after everything that was given to it before. */
-    record Execute(SequenceNumber sequenceNumber, List<Operation> operations, OptionalInt migration)
+    record Execute(
+            SequenceNumber sequenceNumber,
+            List<Operation> operations,
+            OptionalInt migration,
+            Optional<TimerTurn> timers)
             implements ForService {
-        /** @param migration the version to which the service migrates after the operations, at the end of an epoch */
+        /**
+         * @param migration the version to which the service migrates after the operations, at the end of an epoch
+         * @param timers present if due timers fire before the operations
+         */
         public Execute {
             operations = List.copyOf(operations);
         }
@@ -98,6 +108,13 @@ public sealed interface Effect {
         public Execute(SequenceNumber sequenceNumber, List<Operation> operations) {
             this(sequenceNumber, operations, OptionalInt.empty());
         }
+
+        public Execute(SequenceNumber sequenceNumber, List<Operation> operations, OptionalInt migration) {
+            this(sequenceNumber, operations, migration, Optional.empty());
+        }
+
+        /** What the operations of a batch's timers are made of. */
+        public record TimerTurn(AgreedValues agreed, CallRules rules) {}
     }
 
     /** Let the service read, after everything that was given to it before. */

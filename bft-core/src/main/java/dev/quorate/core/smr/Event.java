@@ -28,6 +28,9 @@ import java.util.TreeMap;
 
 /** What happens to a replica. */
 public sealed interface Event {
+    /** Stands for the earliest deadline of a service in which no timer waits. */
+    long NO_DEADLINE = Long.MAX_VALUE;
+
     /**
      * Before {@link Started}, if this replica has a store: the data from its earlier runs.
      *
@@ -103,8 +106,13 @@ public sealed interface Event {
      * The first event, once.
      *
      * @param secret at least 16 random bytes that nobody else knows: what this replica's proposed seeds derive from
+     * @param hasTimers whether the service may set timers
      */
-    record Started(Bytes secret) implements Event {}
+    record Started(Bytes secret, boolean hasTimers) implements Event {
+        public Started(Bytes secret) {
+            this(secret, false);
+        }
+    }
 
     /** The replica is about to be closed. It goes on working, and reports {@link Notice.ReadyToStop} when that is safe. */
     record Stopping() implements Event {}
@@ -153,9 +161,22 @@ public sealed interface Event {
      *
      * @param changed what the whole batch has changed in the service's map; only in its last event
      * @param isMigrationUndone whether the migration after the batch has failed, so that the service is still in its version
+     * @param hasFiredTimers whether any timer has fired in the batch; only in its last event
+     * @param deadlineMillis that of the earliest timer after the batch; only in its last event
      */
-    record Executed(SequenceNumber sequenceNumber, List<Result> results, ChangedKeys changed, boolean isMigrationUndone)
+    record Executed(
+            SequenceNumber sequenceNumber,
+            List<Result> results,
+            ChangedKeys changed,
+            boolean isMigrationUndone,
+            boolean hasFiredTimers,
+            long deadlineMillis)
             implements Event {
+        public Executed(
+                SequenceNumber sequenceNumber, List<Result> results, ChangedKeys changed, boolean isMigrationUndone) {
+            this(sequenceNumber, results, changed, isMigrationUndone, false, NO_DEADLINE);
+        }
+
         public Executed(SequenceNumber sequenceNumber, List<Result> results, ChangedKeys changed) {
             this(sequenceNumber, results, changed, false);
         }
@@ -203,8 +224,14 @@ public sealed interface Event {
      * The service has the state that {@link Effect.InstallState} gave it, and so has the store.
      *
      * @param hasMaps whether the engine holds any map, if only that of an earlier state
+     * @param deadlineMillis that of the earliest timer in the state
      */
-    record StateInstalled(SequenceNumber sequenceNumber, boolean hasMaps) implements Event {
+    record StateInstalled(SequenceNumber sequenceNumber, boolean hasMaps, long deadlineMillis) implements Event {
+        /** Of a service without timers. */
+        public StateInstalled(SequenceNumber sequenceNumber, boolean hasMaps) {
+            this(sequenceNumber, hasMaps, NO_DEADLINE);
+        }
+
         /** Of a service without a map. */
         public StateInstalled(SequenceNumber sequenceNumber) {
             this(sequenceNumber, false);

@@ -1,5 +1,6 @@
 package dev.quorate.core.wire;
 
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.ProposedValues;
 import dev.quorate.core.message.ReplicaMessage;
@@ -41,6 +42,16 @@ public final class Batches {
                         new ProposedValues(timeMillis, seed(requests, timeMillis, secret), prediction));
     }
 
+    /** The pulse for a position. Its seed differs from that of another position's pulse, even in the same millisecond. */
+    public static Batch pulse(SequenceNumber at, long timeMillis, Bytes secret) {
+        byte[] place = ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(timeMillis)
+                .putLong(at.value())
+                .array();
+        Bytes seed = Digest.sha256(SEED_DOMAIN, secret.unsafeArray(), place).toBytes();
+        return encode(Optional.empty(), List.of(), new ProposedValues(timeMillis, seed, Bytes.EMPTY));
+    }
+
     /** A batch that holds a replica's message instead of client requests. */
     public static Batch of(Verified<? extends ReplicaMessage> ofReplica) {
         return encode(Optional.of(ofReplica), List.of(), ProposedValues.NONE);
@@ -60,13 +71,16 @@ public final class Batches {
             for (int i = 0; i < count; i++) {
                 Request request = batch.requests().get(i);
                 Bytes payload = MessageCodec.decodeEnvelope(frames.get(i)).payload();
-                // Only the payload of a request for the service ends with the operation.
+                // The operation ends the payload, unless a kind follows: a tag, and a number of one byte.
+                int length = request.operation().length();
+                int kindBytes = request.kind() == Request.Kind.OPERATION ? 0 : 2;
                 requests.add(
                         !request.isForService()
                                 ? request
                                 : new Request(
                                         request.id(),
-                                        payload.last(request.operation().length())));
+                                        payload.last(length + kindBytes).first(length),
+                                        request.kind()));
             }
         } catch (RejectedException e) {
             throw new IllegalArgumentException("not the encoding of " + batch, e);

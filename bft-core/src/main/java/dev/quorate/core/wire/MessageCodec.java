@@ -211,7 +211,8 @@ final class MessageCodec {
                 new ReplicaId(sender),
                 new View(number(wire.getView())),
                 new RequestId(new ClientId(wire.getClient()), number(wire.getSession()), number(wire.getNumber())),
-                answer(wire.getOutcome(), wire.getValue(), wire.getDigest()));
+                answer(wire.getOutcome(), wire.getValue(), wire.getDigest()),
+                own(wire.getSignature()));
     }
 
     private static Read read(int sender, Wire.Read wire) {

@@ -44,6 +44,7 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Signed;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.message.Statement;
 import dev.quorate.core.message.StreamPosition;
 import dev.quorate.core.message.ViewChange;
 import dev.quorate.crypto.Bytes;
@@ -404,7 +405,11 @@ public final class MessageValidator {
         int operation =
                 switch (envelope.type()) {
                     case REQUEST, READ -> config.limits().get(Limit.MAX_OPERATION_BYTES);
-                    case REPLY, READ_REPLY -> config.limits().get(Limit.MAX_RESULT_BYTES);
+                    case REPLY ->
+                        config.limits().get(Limit.MAX_RESULT_BYTES)
+                                + Statement.MAX_EXTRA_BYTES
+                                + sizes.signatureBytes();
+                    case READ_REPLY -> config.limits().get(Limit.MAX_RESULT_BYTES);
                     case INSPECTION -> sizes.numbers() + StatusFigures.MAX_BYTES;
                     case MIN_NEW_VIEW, MIN_STATUS -> sizes.numbers();
                     case WATCH_REPLY -> ChangeHistory.MAX_ANSWER_BYTES;
@@ -438,6 +443,10 @@ public final class MessageValidator {
                 && request.kind() == Request.Kind.CLOSE
                 && !config.versions().has(Versions.Feature.CLOSED_SESSIONS)) {
             throw new RejectedException(RejectionReason.MALFORMED, "a request to close a session below level 4");
+        } else if (message instanceof Request request
+                && request.kind() == Request.Kind.RECEIPT
+                && !config.versions().has(Versions.Feature.RECEIPTS)) {
+            throw new RejectedException(RejectionReason.MALFORMED, "a request for a receipt below level 4");
         }
     }
 
@@ -448,7 +457,8 @@ public final class MessageValidator {
         } else if (message instanceof Read read) {
             tooLarge = read.operation().length() > config.limits().get(Limit.MAX_OPERATION_BYTES);
         } else if (message instanceof Reply reply) {
-            tooLarge = reply.answer().value().length() > config.limits().get(Limit.MAX_RESULT_BYTES);
+            int extra = reply.signature().isEmpty() ? 0 : Statement.MAX_EXTRA_BYTES;
+            tooLarge = reply.answer().value().length() > config.limits().get(Limit.MAX_RESULT_BYTES) + extra;
         } else if (message instanceof ReadReply reply) {
             tooLarge = reply.answer().value().length() > config.limits().get(Limit.MAX_RESULT_BYTES);
         }
@@ -509,7 +519,10 @@ public final class MessageValidator {
                 throw new RejectedException(RejectionReason.FORGED_REQUEST, "a request in the batch: nobody signed it");
             }
         }
-        if (requests.isEmpty() != opened.values().equals(ProposedValues.NONE)) {
+        boolean mayBePulse = opened.requestFrames().isEmpty()
+                && opened.values().prediction().isEmpty()
+                && config.versions().has(Versions.Feature.TIMERS);
+        if (!mayBePulse && requests.isEmpty() != opened.values().equals(ProposedValues.NONE)) {
             throw new RejectedException(RejectionReason.MALFORMED, "a batch with unfit values");
         }
         if (ofReplica.isPresent() && !rules.orders(ofReplica.get().type())) {

@@ -228,6 +228,7 @@ final class PayloadWriter {
                 .setOutcome(outcome(reply.answer()))
                 .setValue(MessageCodec.share(reply.answer().value()))
                 .setDigest(digest(reply.answer()))
+                .setSignature(MessageCodec.share(reply.signature()))
                 .build();
     }
 

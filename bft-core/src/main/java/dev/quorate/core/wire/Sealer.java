@@ -2,6 +2,7 @@ package dev.quorate.core.wire;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Epoch;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.ClientMessage;
@@ -11,6 +12,7 @@ import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Signed;
+import dev.quorate.core.message.Statement;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.Signer;
@@ -94,6 +96,11 @@ public final class Sealer {
             case UI -> certified(message, unsigned, ownCounter().createUi(Digest.sha256(unsigned.signedBytes())));
             case CHANNEL -> framed(message, unsigned);
         };
+    }
+
+    /** This replica's signature for a receipt. Only for the digest of a {@link Statement} that the replica has computed or installed. */
+    public Bytes signStatement(Digest answer) {
+        return Bytes.wrap(signer.sign(Statement.signedBytes(clusterId, Epoch.numberOf(membershipEpoch), answer)));
     }
 
     /** Seals a message with the UI that the USIG has made {@linkplain #toCertify for it}. */

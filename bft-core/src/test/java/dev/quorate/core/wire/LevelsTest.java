@@ -18,20 +18,26 @@ import dev.quorate.core.SignedChange;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.Versions;
+import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.Origin;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.message.Statement;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.SessionTable;
+import dev.quorate.core.timer.MapTimers;
+import dev.quorate.core.timer.Timer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -66,9 +72,17 @@ class LevelsTest {
                     + " target/formats.txt";
 
     @Test
-    void everyFormatBelongsToALevel() throws IOException {
+    void everyFormatBelongsToALevel() throws Exception {
         NavigableSet<String> present = new TreeSet<>();
-        Stream.of(fields(), frames(), batches(), limits(), configurations(), states(), closedSessions())
+        Stream.of(
+                        fields(),
+                        frames(),
+                        batches(),
+                        limits(),
+                        configurations(),
+                        states(),
+                        closedSessions(),
+                        receiptsAndTimers())
                 .forEach(present::addAll);
         Files.write(Path.of("target/formats.txt"), present);
 
@@ -135,6 +149,32 @@ class LevelsTest {
         return List.of(
                 "request CLOSE: " + Digest.sha256(seal(close).frame()).toHex(),
                 "state with a closed session: " + rootWith(sessions));
+    }
+
+    private static List<String> receiptsAndTimers() throws Exception {
+        Bytes bytes = Bytes.fromHex("0102");
+        Request request = new Request(new RequestId(new ClientId(1), 7, 1), bytes, Request.Kind.RECEIPT);
+        Origin origin = new Origin(AT, 2, Instant.ofEpochMilli(3), 4, Optional.of("name"));
+        Result stated = new Statement(origin, request.client(), Digest.sha256(bytes), Result.ok(bytes)).toResult();
+        MapService timed = new MapService() {
+            private final MapTimers timers = new MapTimers(this, Bytes.fromHex("fe"), (timer, state) -> {});
+
+            @Override
+            protected byte[] execute(Operation operation, StateMap state) {
+                timers.put(state, new Timer(bytes, origin.time(), operation.client()));
+                return new byte[0];
+            }
+        };
+        timed.execute(new Operation(request.client(), AT, bytes));
+        List<String> facts = new ArrayList<>(List.of(
+                "request RECEIPT: " + Digest.sha256(seal(request).frame()).toHex(),
+                "statement: " + Answer.whole(stated).digest().toHex(),
+                "pulse: " + Batches.pulse(AT, 5, bytes).digest().toHex()));
+        timed.state()
+                .range(Bytes.EMPTY, Optional.empty())
+                .forEach(entry -> facts.add("entry of a timer: " + entry.key().toHex() + " "
+                        + entry.value().toHex()));
+        return facts;
     }
 
     /** A file names only the limits that differ from the defaults. */

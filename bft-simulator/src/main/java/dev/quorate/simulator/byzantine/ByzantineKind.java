@@ -75,8 +75,10 @@ public enum ByzantineKind {
     PADS_BEFORE_VIEW_CHANGE,
     PADS_BEFORE_VOTES,
     REPLAYS_BEGINS,
-    /** This is no strategy. */
-    LIES_IN_CROSS_CHECKS;
+    /** This and the following are no strategies. */
+    LIES_IN_CROSS_CHECKS,
+    FORGES_RECEIPTS,
+    IGNORES_TIMERS;
 
     /** Whether only the runs with slowdowns draw it. */
     public boolean isSlowdown() {
@@ -176,6 +178,8 @@ public enum ByzantineKind {
             case FALLS_SILENT -> new Slowdowns.FallSilent(random.chance(0.2) ? 0 : random.between(1, 25));
             case REPLAYS_IN_BURSTS -> new ReplayInBursts(random);
             case SPOILS_CERTIFICATES -> new SpoilCertificates();
+            case FORGES_RECEIPTS -> new ReceiptLies();
+            case IGNORES_TIMERS -> new Refusals.IgnoreTimers();
             case LIES_IN_CROSS_CHECKS -> new CrossCheckLies(random.pick(List.of(0.0, 0.2)));
         };
     }

@@ -171,8 +171,7 @@ final class Mutations {
     /** A result that is not the right one, but might be. */
     static Result wrong(Result right, Randomness random) {
         if (random.chance(0.2)) {
-            Result.Outcome[] outcomes = Result.Outcome.values();
-            return Result.error(outcomes[random.between(1, outcomes.length - 1)]);
+            return Result.error(Result.Outcome.ofCode(1 + random.between(1, Result.Outcome.REFUSED.code() - 1)));
         }
         String[] plausible = {"0", "1", "2", "ok", "true", "false"};
         Result wrong =

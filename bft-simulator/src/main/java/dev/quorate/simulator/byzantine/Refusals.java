@@ -4,6 +4,8 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.message.FetchLog;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
+import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Verified;
@@ -78,6 +80,19 @@ final class Refusals {
             boolean asksForIt =
                     message.message() instanceof FetchLog fetch && fetch.of().equals(adversary.self());
             return asksForIt ? List.of() : List.of(message);
+        }
+    }
+
+    /** As the primary, keeps its pulses to itself. */
+    static final class IgnoreTimers implements Behaviour {
+        @Override
+        public List<Outgoing> send(Outgoing original, Adversary adversary) {
+            boolean isPulse = original.as(PrePrepare.class)
+                    .flatMap(PrePrepare::batch)
+                    .or(() -> original.as(MinPrepare.class).flatMap(MinPrepare::batch))
+                    .filter(batch -> batch.hasTime() && batch.requests().isEmpty())
+                    .isPresent();
+            return isPulse ? List.of() : List.of(original);
         }
     }
 }

@@ -56,7 +56,8 @@ public final class AgreementChecker implements Checker {
         Observation.Executed earlier = first.putIfAbsent(later.sequenceNumber(), later);
         if (earlier == null
                 || (earlier.requests().equals(later.requests())
-                        && earlier.operations().equals(later.operations()))) {
+                        && earlier.operations().equals(later.operations())
+                        && earlier.timers().equals(later.timers()))) {
             return Optional.empty();
         }
         SequenceNumber s = later.sequenceNumber();

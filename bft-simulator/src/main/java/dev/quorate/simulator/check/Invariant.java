@@ -25,6 +25,7 @@ public enum Invariant {
     MEMORY,
     WHOLE_MAPS,
     TRUE_PROOFS,
+    TRUE_RECEIPTS,
     TRUE_WATCHES,
     TRUE_BACKUPS,
     TRUE_HEALTH,

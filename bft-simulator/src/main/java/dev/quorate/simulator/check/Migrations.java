@@ -1,12 +1,10 @@
 package dev.quorate.simulator.check;
 
 import dev.quorate.core.Limits;
-import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.OptionalInt;
@@ -39,11 +37,12 @@ final class Migrations {
     }
 
     /** What the service has to do at a position. */
-    Effect.Execute execute(SequenceNumber at, List<Operation> operations) {
+    Effect.Execute execute(Effect.Execute work) {
+        SequenceNumber at = work.sequenceNumber();
         OptionalInt migration = positions.tailMap(first(), false).entrySet().stream()
                 .filter(entry -> entry.getValue().equals(at))
                 .mapToInt(Map.Entry::getKey)
                 .findFirst();
-        return new Effect.Execute(at, operations, migration);
+        return new Effect.Execute(at, work.operations(), migration, work.timers());
     }
 }

@@ -11,6 +11,7 @@ import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.message.Statement;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.ProtocolStatus;
@@ -19,6 +20,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Something that a run shows, in the order of virtual time. Immutable.
@@ -35,7 +37,8 @@ public sealed interface Observation {
      * @param requests what it executed, in this order: without what it skipped, and changes of the configuration
      * @param operations {@link OperationsDigest} of what was executed
      * @param given what the service was given: an operation for each request, with its agreed values
-     * @param results what it answered to each
+     * @param results what it answered to each, without the statements for receipts
+     * @param timers present if due timers fired first
      */
     record Executed(
             long atNanos,
@@ -44,12 +47,30 @@ public sealed interface Observation {
             List<RequestId> requests,
             Digest operations,
             List<Operation> given,
-            List<Result> results)
+            List<Result> results,
+            Optional<Effect.Execute.TimerTurn> timers)
             implements Observation {
+        /** Of a batch in which no timer can fire. */
+        public Executed(
+                long atNanos,
+                ReplicaId replica,
+                SequenceNumber sequenceNumber,
+                List<RequestId> requests,
+                Digest operations,
+                List<Operation> given,
+                List<Result> results) {
+            this(atNanos, replica, sequenceNumber, requests, operations, given, results, Optional.empty());
+        }
+
+        /** The service's work in this batch, apart from a migration. */
+        public Effect.Execute work() {
+            return new Effect.Execute(sequenceNumber, given, OptionalInt.empty(), timers);
+        }
+
         public Executed {
             requests = List.copyOf(requests);
             given = List.copyOf(given);
-            results = List.copyOf(results);
+            results = results.stream().map(Statement::plain).toList();
         }
 
         /** For checkers that need not know what the operations were. */

@@ -5,7 +5,6 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.Limits;
 import dev.quorate.core.MapService;
-import dev.quorate.core.Operation;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ProvenEntries;
 import dev.quorate.core.SequenceNumber;
@@ -16,6 +15,7 @@ import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.service.ServiceRunner;
+import dev.quorate.core.smr.Effect;
 import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -53,7 +53,7 @@ public final class ProofsChecker implements Checker {
     private final Limits limits;
     private final Migrations migrations = new Migrations();
     private final Predicate<Bytes> isFastRead;
-    private final NavigableMap<SequenceNumber, List<Operation>> batches = new TreeMap<>();
+    private final NavigableMap<SequenceNumber, Effect.Execute> batches = new TreeMap<>();
 
     /** Looked up only, never iterated over. */
     private final Map<RequestId, SequenceNumber> positions = new HashMap<>();
@@ -85,7 +85,7 @@ public final class ProofsChecker implements Checker {
     public Optional<Violation> observe(Observation observation) {
         migrations.observe(observation);
         if (observation instanceof Observation.Executed batch) {
-            batches.putIfAbsent(batch.sequenceNumber(), batch.given());
+            batches.putIfAbsent(batch.sequenceNumber(), batch.work());
             batch.requests().forEach(request -> positions.put(request, batch.sequenceNumber()));
         } else if (observation instanceof Observation.Invoked call && !isFastRead.test(call.operation())) {
             ordered.add(new Call(call.client(), call.session(), call.ticket()));
@@ -150,7 +150,8 @@ public final class ProofsChecker implements Checker {
         NavigableSet<SequenceNumber> stops = new TreeSet<>(batches.keySet());
         stops.addAll(due.keySet());
         for (SequenceNumber at : stops) {
-            runner.execute(migrations.execute(at, batches.getOrDefault(at, List.of())), first -> {});
+            runner.execute(
+                    migrations.execute(batches.getOrDefault(at, new Effect.Execute(at, List.of()))), first -> {});
             lastEmpty = service.state().size() == 0 ? at : lastEmpty;
             for (Answer answer : due.getOrDefault(at, List.of())) {
                 Optional<String> flaw = flawOf(answer, service.state());

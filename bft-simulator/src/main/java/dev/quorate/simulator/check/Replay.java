@@ -5,6 +5,7 @@ import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.message.Statement;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
@@ -137,12 +138,12 @@ final class Replay {
 
     private Optional<String> replay(Observation.Executed batch, List<Observation.Executed> everywhere) {
         List<Result> results = new ArrayList<>();
-        Effect.Execute execute = migrations.execute(batch.sequenceNumber(), batch.given());
+        Effect.Execute execute = migrations.execute(batch.work());
         Event.Executed rest = service.execute(execute, first -> results.addAll(first.results()));
         results.addAll(rest.results());
         for (int i = 0; i < results.size(); i++) {
             Operation operation = batch.given().get(i);
-            Result result = results.get(i);
+            Result result = Statement.plain(results.get(i));
             Answer answer = ordered.get(batch.requests().get(i));
             Optional<String> wrong = compare(i, result, operation, everywhere).or(() -> compare(result, answer));
             if (wrong.isPresent()) {

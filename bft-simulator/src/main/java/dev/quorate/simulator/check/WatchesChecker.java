@@ -6,11 +6,11 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.MapChanges.Change;
 import dev.quorate.core.MapService;
-import dev.quorate.core.Operation;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.service.ServiceRunner;
+import dev.quorate.core.smr.Effect;
 import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,7 +34,7 @@ public final class WatchesChecker implements Checker {
     private final Supplier<MapService> services;
     private final Limits limits;
     private final Migrations migrations = new Migrations();
-    private final NavigableMap<SequenceNumber, List<Operation>> batches = new TreeMap<>();
+    private final NavigableMap<SequenceNumber, Effect.Execute> batches = new TreeMap<>();
 
     /** Looked up only, never iterated over. */
     private final Map<Call, ClientEvent.Watch> open = new HashMap<>();
@@ -45,14 +45,14 @@ public final class WatchesChecker implements Checker {
     public WatchesChecker(Supplier<MapService> services, Limits limits) {
         this.services = services;
         this.limits = limits;
-        batches.put(SequenceNumber.ZERO, List.of());
+        batches.put(SequenceNumber.ZERO, new Effect.Execute(SequenceNumber.ZERO, List.of()));
     }
 
     @Override
     public Optional<Violation> observe(Observation observation) {
         migrations.observe(observation);
         if (observation instanceof Observation.Executed batch) {
-            batches.putIfAbsent(batch.sequenceNumber(), batch.given());
+            batches.putIfAbsent(batch.sequenceNumber(), batch.work());
         } else if (observation instanceof Observation.ClientHandled step) {
             if (step.event() instanceof ClientEvent.Watch watch) {
                 open.put(new Call(step.client(), step.session(), watch.ticket()), watch);
@@ -88,9 +88,9 @@ public final class WatchesChecker implements Checker {
         MapService service = services.get();
         ServiceRunner runner = migrations.runner(service, limits);
         Map<Bytes, Bytes> before = new TreeMap<>();
-        for (Map.Entry<SequenceNumber, List<Operation>> batch : batches.entrySet()) {
+        for (Map.Entry<SequenceNumber, Effect.Execute> batch : batches.entrySet()) {
             SequenceNumber at = batch.getKey();
-            runner.execute(migrations.execute(at, batch.getValue()), first -> {});
+            runner.execute(migrations.execute(batch.getValue()), first -> {});
             Map<Bytes, Bytes> now = new TreeMap<>();
             service.state().range(Bytes.EMPTY, Optional.empty()).forEach(entry -> now.put(entry.key(), entry.value()));
             List<Change> differences = differences(at, before, now);

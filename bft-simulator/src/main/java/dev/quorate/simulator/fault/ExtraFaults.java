@@ -153,7 +153,7 @@ public final class ExtraFaults {
         if (predicts) {
             wrongPredictions();
         }
-        return new ServicePlan(predicts || diverges || freezes, predicts, freezes, padding, Optional.empty());
+        return new ServicePlan(predicts || diverges || freezes, predicts, freezes, padding, Optional.empty(), false);
     }
 
     /** Returns whether there are any. */

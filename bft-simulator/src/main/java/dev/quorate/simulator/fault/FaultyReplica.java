@@ -2,6 +2,7 @@ package dev.quorate.simulator.fault;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.simulator.byzantine.ByzantineKind;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -36,6 +37,13 @@ public record FaultyReplica(ReplicaId id, Nature nature, List<ByzantineKind> kin
 
     public FaultyReplica {
         kinds = List.copyOf(kinds);
+    }
+
+    /** This replica with one more kind of lie, if its nature is to lie. */
+    FaultyReplica alsoLying(ByzantineKind kind) {
+        List<ByzantineKind> more = new ArrayList<>(kinds);
+        more.add(kind);
+        return nature == Nature.BYZANTINE ? new FaultyReplica(id, nature, more) : this;
     }
 
     @Override

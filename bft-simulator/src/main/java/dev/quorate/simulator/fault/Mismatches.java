@@ -4,8 +4,6 @@ import dev.quorate.core.Versions;
 import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Seed;
-import java.util.ArrayList;
-import java.util.List;
 
 /** Draws what cross-checks are about: replicas with other declarations, and liars in CROSS-CHECKs. For the simulator's own service. */
 public final class Mismatches {
@@ -18,7 +16,9 @@ public final class Mismatches {
         }
         RunPlan withLiars = plan.with(draft -> {
             draft.service = plan.service().withFaults();
-            draft.faulty = plan.faulty().stream().map(Mismatches::lying).toList();
+            draft.faulty = plan.faulty().stream()
+                    .map(replica -> replica.alsoLying(ByzantineKind.LIES_IN_CROSS_CHECKS))
+                    .toList();
         });
         long phase = plan.faultPhaseNanos();
         return random.chance(0.5)
@@ -29,14 +29,5 @@ public final class Mismatches {
                         random.between(phase / 8, phase / 2),
                         plan.someReplicas(random),
                         1);
-    }
-
-    private static FaultyReplica lying(FaultyReplica replica) {
-        if (replica.nature() != FaultyReplica.Nature.BYZANTINE) {
-            return replica;
-        }
-        List<ByzantineKind> kinds = new ArrayList<>(replica.kinds());
-        kinds.add(ByzantineKind.LIES_IN_CROSS_CHECKS);
-        return new FaultyReplica(replica.id(), replica.nature(), kinds);
     }
 }

@@ -56,7 +56,7 @@ public final class Swarm {
             .filter(kind -> !LAST_KINDS.contains(kind) && !LAST_KINDS_OF_MINBFT.contains(kind))
             .filter(kind -> kind != ByzantineKind.USES_OLD_USIG && !kind.isStrategy())
             .filter(kind -> kind != ByzantineKind.IMPROVISES && kind != ByzantineKind.LIES_ABOUT_NODES)
-            .filter(kind -> kind != ByzantineKind.LIES_IN_CROSS_CHECKS)
+            .filter(kind -> kind.compareTo(ByzantineKind.LIES_IN_CROSS_CHECKS) < 0)
             .toList();
 
     private final Seed seed;

@@ -14,8 +14,10 @@ import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.timer.TimerSource;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.SimService;
+import dev.quorate.simulator.node.service.Alarms;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -36,11 +38,13 @@ public final class FlawedCode {
     private static final Bytes STRAY = Bytes.fromHex("01");
 
     private final boolean splits;
+    private final boolean setsTimers;
     private long flawedUpTo = Long.MAX_VALUE;
     private long firstStrike = Long.MAX_VALUE;
     private int processes;
 
-    public FlawedCode(Incident incident) {
+    public FlawedCode(Incident incident, boolean setsTimers) {
+        this.setsTimers = setsTimers;
         this.splits = incident.splits();
     }
 
@@ -100,6 +104,7 @@ public final class FlawedCode {
 
     private final class Service extends MapService {
         private final KeyedCalls keyed = new KeyedCalls(this, Bytes.fromHex("ff"));
+        private final Optional<Alarms> alarms = setsTimers ? Optional.of(new Alarms(this)) : Optional.empty();
 
         /** 0 for the reference. */
         private final int process;
@@ -109,6 +114,11 @@ public final class FlawedCode {
         Service(int process, BiPredicate<ClientId, SequenceNumber> refused) {
             this.process = process;
             this.refused = refused;
+        }
+
+        @Override
+        public Optional<TimerSource> timerSource() {
+            return alarms.map(TimerSource.class::cast);
         }
 
         @Override
@@ -123,6 +133,9 @@ public final class FlawedCode {
                         Result.refusedByDecision(operation.rules().maxResultBytes())
                                 .value()
                                 .toArray());
+            }
+            if (alarms.isPresent()) {
+                alarms.get().change(operation, state);
             }
             return operation.asString().startsWith(BOOKING) ? book(operation, state) : onRegisters(operation, state);
         }

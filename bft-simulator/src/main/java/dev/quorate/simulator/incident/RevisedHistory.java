@@ -11,7 +11,6 @@ import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.service.ServiceRunner;
-import dev.quorate.core.smr.Effect;
 import dev.quorate.simulator.check.AcknowledgedSurvivesChecker;
 import dev.quorate.simulator.check.AgreementChecker;
 import dev.quorate.simulator.check.Checker;
@@ -19,6 +18,7 @@ import dev.quorate.simulator.check.ExactlyOnceChecker;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Invariants;
 import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.check.ReceiptsChecker;
 import dev.quorate.simulator.check.ReplayChecker;
 import dev.quorate.simulator.check.ServiceWords;
 import dev.quorate.simulator.check.ValidityChecker;
@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -57,6 +56,9 @@ public final class RevisedHistory implements Checker {
 
     /** The replicas that have carried out the decision, and have not left its epoch. */
     private final Set<ReplicaId> vouching = new TreeSet<>();
+
+    /** A receipt says what has happened, even if that was revised afterwards. */
+    private final ReceiptsChecker receipts = new ReceiptsChecker();
 
     private final UnsyncedResults unsynced = new UnsyncedResults();
 
@@ -89,7 +91,7 @@ public final class RevisedHistory implements Checker {
         bookings = new BookingsChecker();
         ofHistory = Stream.concat(
                         Invariants.of(config, clients).stream().filter(RevisedHistory::judgesHistory),
-                        Stream.of(bookings, replay))
+                        Stream.of(bookings, replay, receipts))
                 .toList();
     }
 
@@ -206,7 +208,8 @@ public final class RevisedHistory implements Checker {
                         batch.requests(),
                         batch.operations(),
                         batch.given(),
-                        batch.results())));
+                        batch.results(),
+                        batch.timers())));
         calls.stream().filter(call -> !isRequest(call)).forEach(again::add);
         again.add(new Observation.Restarted(
                 0, Workstation.EXECUTOR, true)); // Only the replicas count as having got that far.
@@ -237,6 +240,7 @@ public final class RevisedHistory implements Checker {
     public List<Checker> checkersOf(ClusterConfig restored) {
         List<Checker> checkers = new ArrayList<>(Invariants.of(restored, clients));
         checkers.add(bookings);
+        checkers.add(receipts);
         checkers.add(new ReplayChecker(this::afterAllBatches, restored.limits(), ServiceWords.BYTES));
         return checkers;
     }
@@ -244,8 +248,7 @@ public final class RevisedHistory implements Checker {
     private ReplicatedService afterAllBatches() {
         ReplicatedService service = code.reference(Revision.NONE::refuses);
         ServiceRunner runner = new ServiceRunner(service, config);
-        batches.forEach(
-                (at, batch) -> runner.execute(new Effect.Execute(at, batch.given(), OptionalInt.empty()), early -> {}));
+        batches.forEach((at, batch) -> runner.execute(batch.work(), early -> {}));
         return service;
     }
 

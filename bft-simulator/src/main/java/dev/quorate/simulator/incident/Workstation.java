@@ -160,7 +160,8 @@ public final class Workstation implements Machine, Closeable {
                     scheduled,
                     OperationsDigest.of(batch.operations()),
                     batch.operations(),
-                    List.of()));
+                    List.of(),
+                    batch.timers()));
         }
     }
 

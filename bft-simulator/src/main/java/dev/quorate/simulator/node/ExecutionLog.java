@@ -15,14 +15,19 @@ import java.util.Optional;
 /** Remembers what a service was given until it has executed all of it. Large results come in several portions. */
 final class ExecutionLog {
     /** One batch, as far as it is executed. */
-    record Execution(List<Operation> given, List<RequestId> requests, List<Result> results) {}
+    record Execution(
+            List<Operation> given,
+            List<RequestId> requests,
+            List<Result> results,
+            Optional<Effect.Execute.TimerTurn> timers) {}
 
     /** Looked up only, never iterated over. */
     private final Map<SequenceNumber, Execution> underWay = new HashMap<>();
 
     void given(Effect.Execute execute) {
         underWay.put(
-                execute.sequenceNumber(), new Execution(execute.operations(), new ArrayList<>(), new ArrayList<>()));
+                execute.sequenceNumber(),
+                new Execution(execute.operations(), new ArrayList<>(), new ArrayList<>(), execute.timers()));
     }
 
     /** Adds a portion of results and the requests that it completes. Returns the whole batch after its last portion. */

@@ -170,7 +170,8 @@ public final class ReplicaWatch {
                         batch.requests(),
                         OperationsDigest.of(batch.given()),
                         batch.given(),
-                        batch.results())));
+                        batch.results(),
+                        batch.timers())));
     }
 
     private void sampleStatus() {

@@ -141,7 +141,8 @@ public final class ServiceHealth {
                     done.requests(),
                     done.operations(),
                     done.given(),
-                    List.of()));
+                    List.of(),
+                    done.timers()));
         }
     }
 

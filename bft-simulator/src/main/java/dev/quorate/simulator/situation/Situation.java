@@ -125,6 +125,12 @@ public enum Situation {
     REMOVED_WHILE_AWAY("replica learns that it was removed while it was away"),
     KEY_REFUSED("replica stops because its peers no longer know its key"),
 
+    // --- timers and receipts
+    TIMER_BEFORE_CALL("timer fires in a batch with calls"),
+    TIMER_IN_PULSE("timer fires in a pulse"),
+    RECEIPT("client gets a receipt"),
+    RECEIPT_FOLLOWS_KEYS("receipt leads from the first configuration to other keys"),
+
     // --- applications
     PROCESS_CRASHES("application's process crashes"),
     PROCESS_CLOSES("application closes its client while threads use it"),

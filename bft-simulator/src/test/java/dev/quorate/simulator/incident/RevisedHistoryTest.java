@@ -47,8 +47,8 @@ final class RevisedHistoryTest {
         ClusterConfig config = Members.create(
                         new Seed(0), Protocol.PBFT, SimulatedSignatures.NAME, 4, 1, Limits.defaults())
                 .config();
-        RevisedHistory history =
-                new RevisedHistory(new FlawedCode(Incident.draw(new Seed(0), Versions.FIRST)), config, Set.of(CLIENT));
+        RevisedHistory history = new RevisedHistory(
+                new FlawedCode(Incident.draw(new Seed(0), Versions.FIRST), false), config, Set.of(CLIENT));
         for (Observation step : List.of(
                 new Observation.Invoked(0, CLIENT, 1, 1, CALL),
                 new Observation.Submitted(0, REQUEST, CALL),

@@ -23,7 +23,10 @@ import dev.quorate.core.backup.BackupStream;
 import dev.quorate.core.backup.BackupTarget;
 import dev.quorate.core.client.Failures;
 import dev.quorate.core.message.Handover;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.receipt.Receipt;
 import dev.quorate.core.runtime.ClientCore;
+import dev.quorate.core.runtime.ClientView;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.transport.channel.ChannelSetup;
@@ -163,7 +166,22 @@ public final class ClientRuntime implements BftClient {
 
     @Override
     public CompletableFuture<byte[]> invoke(byte[] operation) {
-        return start(operation, true, session::invoke);
+        return order(Request.Kind.OPERATION, operation);
+    }
+
+    @Override
+    public CompletableFuture<Receipt> invokeWithReceipt(byte[] operation) {
+        return ClientView.then(order(Request.Kind.RECEIPT, operation), encoded -> {
+            try {
+                return Receipt.decode(Bytes.wrap(encoded));
+            } catch (InvalidProofException e) {
+                throw new IllegalStateException("a verified receipt cannot be decoded", e);
+            }
+        });
+    }
+
+    private CompletableFuture<byte[]> order(Request.Kind kind, byte[] operation) {
+        return start(operation, true, (bytes, result) -> session.invoke(kind, bytes, result));
     }
 
     @Override

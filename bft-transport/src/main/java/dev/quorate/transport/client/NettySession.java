@@ -138,9 +138,9 @@ final class NettySession {
         start(ended, ticket -> guard(() -> driver.change(ticket, change)));
     }
 
-    void invoke(Bytes operation, CompletableFuture<byte[]> result) {
+    void invoke(Request.Kind kind, Bytes operation, CompletableFuture<byte[]> result) {
         startCancellable(result, ticket -> {
-            gathered.add(new ClientEvent.Invoke(ticket, operation));
+            gathered.add(new ClientEvent.Invoke(ticket, operation, kind));
             if (gathered.size() == 1) {
                 loop.execute(this::startGathered);
             }
@@ -411,6 +411,8 @@ final class NettySession {
         public void deliver(ClientEffect outcome) {
             if (outcome instanceof ClientEffect.Complete complete) {
                 complete(complete.ticket(), complete.result());
+            } else if (outcome instanceof ClientEffect.Receipted signed) {
+                complete(signed.ticket(), Result.ok(signed.receipt().encode()));
             } else if (outcome instanceof ClientEffect.Watched watched) {
                 watches.take(watched.ticket()).ifPresent(watch -> watch.complete(watched.changes()));
             } else if (outcome instanceof ClientEffect.Fail fail) {

@@ -20,6 +20,7 @@ import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.runtime.ReplicaSetup;
 import dev.quorate.core.runtime.UsigMeter;
 import dev.quorate.core.service.LogText;
+import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.storage.Durability;
@@ -494,6 +495,11 @@ public final class NettyReplica implements ControlledReplica {
     @Override
     public CompletionStage<Throwable> failure() {
         return failure.minimalCompletionStage();
+    }
+
+    @Override
+    public ServiceRunner runner() {
+        return lifecycle.current().core().service();
     }
 
     @Override

@@ -11,6 +11,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.client.ClientProtocol;
 import dev.quorate.core.client.ClientRules;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.Sealer;
@@ -43,7 +44,7 @@ class NettySessionTest {
         NettySession driver =
                 new NettySession(loop, loop, unableToSign(ClusterKeys.of(4, 1)), new Rejections("a test"));
         CompletableFuture<byte[]> result = new CompletableFuture<>();
-        loop.execute(() -> driver.invoke(Bytes.EMPTY, result));
+        loop.execute(() -> driver.invoke(Request.Kind.OPERATION, Bytes.EMPTY, result));
         assertFailed(result);
         CompletableFuture<byte[]> next = new CompletableFuture<>();
         loop.execute(() -> driver.read(Bytes.EMPTY, next));

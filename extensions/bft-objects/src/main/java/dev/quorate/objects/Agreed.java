@@ -1,6 +1,7 @@
 package dev.quorate.objects;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.SequenceNumber;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -37,8 +38,18 @@ public interface Agreed {
      */
     RandomGenerator random();
 
-    /** The client that called. */
+    /** The client that called; in a timer, the one that has set it last. */
     ClientId client();
+
+    /** The name of {@link #client} in the cluster's configuration; empty if it has none. */
+    default Optional<String> clientName() {
+        return Optional.empty();
+    }
+
+    /** The position of the call's batch, as receipts, watches and the journal show it. The calls of a batch share it. */
+    default SequenceNumber position() {
+        return SequenceNumber.ZERO;
+    }
 
     /** The version of the service that is in force: see {@link ObjectService#serviceVersions}. */
     default int serviceVersion() {

@@ -1,8 +1,13 @@
 package dev.quorate.objects;
 
+import com.google.protobuf.CodedInputStream;
 import dev.quorate.core.CallRules;
 import dev.quorate.core.Versions;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Codec;
+import dev.quorate.objects.codec.MethodShape;
+import dev.quorate.objects.codec.NormalForm;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -19,6 +24,12 @@ import java.util.StringJoiner;
 final class Call {
     /** Stands where the first format has the id. */
     static final long DESCRIBED = 0x4c4c414354524f51L;
+
+    /** The reply of a method that returns nothing. */
+    static final Bytes NO_RESULT = Bytes.wrap(new byte[2]);
+
+    /** In characters. Parsing takes the service's thread. */
+    private static final int MAX_NORMALIZED_DESCRIPTION = 32 << 10;
 
     private final Signature signature;
     private final Object[] arguments;
@@ -74,6 +85,34 @@ final class Call {
                         thrown.writeLostMessage(exception, out);
                     }
                 }));
+    }
+
+    /** A call in the one form that all calls with equal arguments share; any other bytes as they are. Stored outcomes depend on this form. */
+    static Bytes normalForm(Bytes call) {
+        CodedInputStream in = CodedInputStream.newInstance(call.unsafeArray());
+        try {
+            String description = in.readFixed64() == DESCRIBED ? in.readString() : "";
+            return description.contains("<") && description.length() <= MAX_NORMALIZED_DESCRIPTION
+                    ? NormalForm.of(MethodShape.parse(description).parameters(), call.unsafeArray(), in)
+                    : call;
+        } catch (IOException | RuntimeException e) {
+            return call;
+        }
+    }
+
+    /** A reply to this call, as a client with the present description of the method could get it. */
+    byte[] describedReply(byte[] reply) {
+        if (!hasFirstFormat()) {
+            return reply;
+        }
+        return Codec.bytesOf(out -> {
+            CodedInputStream in = CodedInputStream.newInstance(reply);
+            int thrown = in.readUInt32();
+            out.writeBoolNoTag(thrown > 0);
+            out.writeStringNoTag(
+                    thrown > 0 ? signature.exceptions().get(thrown - 1).shape() : "");
+            out.writeRawBytes(reply, in.getTotalBytesRead(), reply.length - in.getTotalBytesRead());
+        });
     }
 
     /** In the words of its user: {@code deposit(ann, 5)}. */

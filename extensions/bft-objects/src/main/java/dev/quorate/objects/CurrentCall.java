@@ -2,6 +2,7 @@ package dev.quorate.objects;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Operation;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Codecs;
 import java.time.Instant;
@@ -41,6 +42,21 @@ final class CurrentCall implements Agreed {
     @Override
     public ClientId client() {
         return present().client();
+    }
+
+    @Override
+    public Optional<String> clientName() {
+        return present().clientName();
+    }
+
+    @Override
+    public SequenceNumber position() {
+        return ordered().sequenceNumber();
+    }
+
+    /** Empty in a migration. */
+    Optional<Operation> operation() {
+        return Optional.ofNullable(operation);
     }
 
     @Override

@@ -26,8 +26,10 @@ final class Description {
     private final SortedMap<String, HostedObject> objects;
     private final Methods methods;
     private final Tables tables;
+    private final Recorder recorder;
 
-    Description(SortedMap<String, HostedObject> objects, Methods methods, Tables tables) {
+    Description(SortedMap<String, HostedObject> objects, Methods methods, Tables tables, Recorder recorder) {
+        this.recorder = recorder;
         this.objects = objects;
         this.methods = methods;
         this.tables = tables;
@@ -69,8 +71,9 @@ final class Description {
         for (String line : inForce) {
             // A new stored collection leaves no trace until it is written.
             if (!old.contains(line) && !line.startsWith("stored ")) {
-                mistakes.add(line + ": the earlier version lacks it. Mark what is new with @SinceVersion("
-                        + (version + 1) + ")");
+                mistakes.add(line + ": the earlier version lacks it. Mark what is new with "
+                        + (line.startsWith("journal ") ? "JournalRules.since(" : "@SinceVersion(") + (version + 1)
+                        + ")");
             }
         }
         if (!mistakes.isEmpty()) {
@@ -112,7 +115,9 @@ final class Description {
             try {
                 check(words[0], declaration);
             } catch (UnfitException e) {
-                mistakes.add(declaration.split("[ (]", 2)[0] + ": " + e.getMessage());
+                mistakes.add(
+                        (words[0].equals("journal") ? words[0] : declaration.split("[ (]", 2)[0]) + ": "
+                                + e.getMessage());
             }
         }
         if (!mistakes.isEmpty()) {
@@ -126,6 +131,8 @@ final class Description {
             object(declaration);
         } else if (kind.equals("method")) {
             methods.requireServes(declaration);
+        } else if (kind.equals("journal")) {
+            recorder.requireKept();
         } else if (kind.equals("stored")) {
             tables.requireReadable(declaration);
         } else if (kind.equals("field") && parts.length == 3) {
@@ -148,6 +155,10 @@ final class Description {
      */
     Map<String, String> declarations(int version) {
         Map<String, String> all = new TreeMap<>();
+        // Code without a journal lacks this name, so the journal's lines also count among the methods.
+        if (!recorder.declarations(version).isEmpty()) {
+            all.put("journal", String.join("\n", recorder.declarations(version)));
+        }
         for (String line : lines(version)) {
             String name = line.startsWith("stored ")
                     ? "the collection " + line.split(" ", 3)[1]
@@ -170,6 +181,7 @@ final class Description {
             }
         });
         tables.declarations().forEach(declaration -> lines.add("stored " + declaration));
+        lines.addAll(recorder.declarations(version));
         return lines;
     }
 

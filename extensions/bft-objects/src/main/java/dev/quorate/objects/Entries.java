@@ -14,6 +14,7 @@ import dev.quorate.objects.codec.Codecs;
 import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.evolution.KnownAs;
 import java.lang.reflect.Type;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +65,11 @@ public final class Entries<K, V> {
     /** The elements of a {@link StoredQueue}, by their numbers, with elements of a generic type. */
     public static <E> Entries<Long, E> ofQueue(Class<?> object, String field, ValueType<E> element) {
         return new Entries<>(object, field, StoredQueue.class, Long.class, element.type());
+    }
+
+    /** The deadlines of {@link StoredTimers}. */
+    public static <K> Entries<K, Instant> ofTimers(Class<?> object, String field, Class<K> key) {
+        return new Entries<>(object, field, StoredTimers.class, key, Instant.class);
     }
 
     /** A {@link StoredValue}, under the key {@link StoredValue#KEY}. */

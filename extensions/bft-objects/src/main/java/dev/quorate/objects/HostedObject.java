@@ -65,6 +65,10 @@ final class HostedObject {
         return Names.of(type);
     }
 
+    Class<?> implementation() {
+        return state.object().getClass();
+    }
+
     List<Signature> signatures() {
         return signatures;
     }
@@ -122,6 +126,21 @@ final class HostedObject {
         return ordered(call, invocation);
     }
 
+    boolean hasTimers() {
+        return stored.hasTimers();
+    }
+
+    /** See {@link StoredFields#timers}. Valid until the object is renewed. */
+    Optional<StoredTimers<?>> timers(Bytes key) {
+        return stored.timers(state.object(), key);
+    }
+
+    /** Executes the handler of a timer like an ordered call. */
+    byte[] fire(Callable<byte[]> handler) throws Exception {
+        undoStrayChanges();
+        return ordered(null, handler);
+    }
+
     /** The object, if it guards its methods. What it changes meanwhile is undone. */
     Optional<Guarded> guard(boolean isOrdered) {
         if (!(state.object() instanceof Guarded)) {
@@ -173,13 +192,17 @@ final class HostedObject {
         }
     }
 
-    /** Keeps the rule of {@link PlainState}, also for a read. An exception also rolls back the map's transaction. */
+    /**
+     * Keeps the rule of {@link PlainState}, also for a read. An exception also rolls back the map's transaction.
+     *
+     * @param call null for a timer
+     */
     private byte[] ordered(Call call, Callable<byte[]> invocation) throws Exception {
         byte[] reply;
         try {
             reply = invocation.call();
         } catch (Exception | Error e) {
-            if (call.signature().method().isAnnotationPresent(NotRolledBack.class)) {
+            if (call != null && call.signature().method().isAnnotationPresent(NotRolledBack.class)) {
                 keep(call);
             } else {
                 rollBack(call);
@@ -232,7 +255,11 @@ final class HostedObject {
     }
 
     private void report(Call call, BooleanSupplier hasChanged, String how) {
-        if (earlierCalls != null && earlierCalls.isEmpty() && call.hasFirstFormat() && hasChanged.getAsBoolean()) {
+        if (earlierCalls != null
+                && earlierCalls.isEmpty()
+                && call != null
+                && call.hasFirstFormat()
+                && hasChanged.getAsBoolean()) {
             earlierCalls.add("a call of " + call.signature().name() + " " + how);
         }
     }

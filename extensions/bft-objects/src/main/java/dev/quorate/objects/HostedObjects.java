@@ -20,6 +20,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.KeptIfTooLarge;
 import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.codec.UnfitException;
+import dev.quorate.objects.journal.store.JournalStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -31,6 +32,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -47,6 +49,7 @@ final class HostedObjects {
     private final SortedMap<String, HostedObject> objects = new TreeMap<>();
 
     private final Methods methods = new Methods(this::namesOfPlainObjects);
+    private final Recorder recorder = new Recorder(methods, tables);
     /** Looked up only. */
     private final IdentityHashMap<Signature, HostedObject> targets = new IdentityHashMap<>();
 
@@ -117,8 +120,20 @@ final class HostedObjects {
                 .toList();
     }
 
-    Agreed agreed() {
+    CurrentCall agreed() {
         return current;
+    }
+
+    Tables tables() {
+        return tables;
+    }
+
+    Recorder recorder() {
+        return recorder;
+    }
+
+    Stream<HostedObject> all() {
+        return objects.values().stream();
     }
 
     // --- calls
@@ -126,6 +141,7 @@ final class HostedObjects {
     /** The operation as its transaction has to see it. The replica still applies the cluster's limit to the result. */
     Operation forTransaction(Operation operation) {
         if (keptIfTooLarge.isEmpty()
+                || operation.isTimer()
                 || methodOf(operation.bytes()).filter(keptIfTooLarge::contains).isEmpty()) {
             return operation;
         }
@@ -135,11 +151,15 @@ final class HostedObjects {
     }
 
     byte[] execute(Operation operation, StateMap state) throws Exception {
+        if (operation.isTimer()) {
+            return fire(operation, state);
+        }
         Optional<PageRead> page = PageRead.of(operation);
         if (page.isPresent()) {
             return answer(page.get(), operation, state);
         }
         Call call = admit(operation, state, true);
+        recorder.onRead(call);
         if (!call.signature().isReadOnly()) {
             lastChanged = operation.sequenceNumber();
         }
@@ -169,7 +189,7 @@ final class HostedObjects {
 
     /** Reads a call, unless a {@link Guarded} object refuses its client. */
     private Call admit(Operation operation, StateMap state, boolean isOrdered) throws OperationRefusedException {
-        Methods.Found found = methods.in(operation.serviceVersion()).find(operation.bytes(), operation.rules());
+        Methods.Found found = methods.in(operation.serviceVersion()).find(operation);
         requireAdmitted(found.signature(), operation, state, isOrdered);
         return found.read();
     }
@@ -219,15 +239,23 @@ final class HostedObjects {
         HostedObject target = targets.get(call.signature());
         boolean keepsChanges =
                 !call.signature().isReadOnly() || !operation.rules().has(Versions.Feature.CONTAINED_CALLS);
+        boolean writes = !call.signature().isReadOnly();
+        Callable<byte[]> invocation = () -> within(operation, state, isOrdered, writes, () -> {
+            byte[] reply = target.invoke(call, operation.rules());
+            if (writes) {
+                ServiceMap.requireFit(reply, operation.rules());
+            }
+            return reply;
+        });
+        return contained(
+                call.signature().name(), () -> target.call(call, invocation, isOrdered, keepsChanges, isSimulated()));
+    }
+
+    private byte[] contained(String method, Callable<byte[]> call) throws Exception {
         try {
-            byte[] reply = target.call(
-                    call,
-                    () -> invoke(target, call, operation, state, isOrdered),
-                    isOrdered,
-                    keepsChanges,
-                    isSimulated());
+            byte[] reply = call.call();
             if (isSimulated()) {
-                succeeded.add(call.signature().name());
+                succeeded.add(method);
             }
             return reply;
         } catch (AssertionError e) {
@@ -239,24 +267,42 @@ final class HostedObjects {
         }
     }
 
-    private byte[] invoke(HostedObject target, Call call, Operation operation, StateMap state, boolean isOrdered)
+    /** Runs code with the agreed values and the stored collections. */
+    private byte[] within(Operation operation, StateMap state, boolean isOrdered, boolean writes, Callable<byte[]> code)
             throws Exception {
         current.begin(operation, isOrdered);
-        tables.begin(state, !call.signature().isReadOnly());
+        tables.begin(state, writes);
         try {
-            byte[] reply = target.invoke(call, operation.rules());
-            if (!call.signature().isReadOnly()) {
-                ServiceMap.requireFit(reply, operation.rules());
-            }
+            byte[] reply = code.call();
             tables.flush();
-            var unused =
-                    state.size(); // Throws if the method has swallowed the end of its budget, while its fields can be
-            // undone.
+            // Throws if the code has swallowed the end of its budget, while its fields can be undone.
+            var unused = state.size();
             return reply;
         } finally {
             tables.end();
             current.end();
         }
+    }
+
+    /** Removes a due timer from its field. That stays, whatever becomes of the handler. */
+    byte[] removeTimer(Operation timer, StateMap state) throws Exception {
+        lastChanged = timer.sequenceNumber();
+        return within(timer, state, true, true, () -> {
+            tables.find(timer.bytes()).ifPresent(table -> table.removeAt(timer.bytes()));
+            return new byte[0];
+        });
+    }
+
+    private byte[] fire(Operation timer, StateMap state) throws Exception {
+        Bytes key = timer.bytes();
+        HostedObject target = all().filter(object -> object.timers(key).isPresent())
+                .findFirst()
+                .orElseThrow();
+        Callable<byte[]> handler = () -> within(timer, state, true, true, () -> {
+            target.timers(key).orElseThrow().fire(key, recorder);
+            return Call.NO_RESULT.toArray();
+        });
+        return contained(tables.nameOf(key).orElseThrow(), () -> target.fire(handler));
     }
 
     /** On any thread. */
@@ -307,10 +353,11 @@ final class HostedObjects {
     }
 
     /** A collection that does not exist is refused: a proof that it lacks a key would hide a misspelled name. */
-    boolean mayProve(ClientId client, ProofQuery query) throws OperationRefusedException {
+    boolean mayProve(ClientId client, ProofQuery query, StateMap state) throws OperationRefusedException {
         if (!provers.test(client)) {
             throw new OperationRefusedException(client + " may not get proofs: see ObjectService.provingTo");
         }
+        recorder.requireMayProve(client, state);
         tables.holding(query.from(), query.to());
         return true;
     }
@@ -330,8 +377,13 @@ final class HostedObjects {
         }
     }
 
-    private byte[] answer(PageRead read, Operation operation, StateMap state) {
+    private byte[] answer(PageRead read, Operation operation, StateMap state) throws OperationRefusedException {
         boolean isShown = showsEntries(operation.client(), read.range(), state);
+        if (!isShown && operation.needsReceipt()) {
+            // A signed empty page would pass for the absence of the entries.
+            throw new OperationRefusedException(
+                    "The collection is empty, or this client may not read these keys: ask a method for the receipt");
+        }
         return (isShown ? read.answer(state, operation.rules().limits()) : PageRead.Reply.EMPTY).encode();
     }
 
@@ -400,6 +452,9 @@ final class HostedObjects {
     void requireReadable(StateMap state) throws IOException {
         try {
             description().requireReadable(Tables.declarationsInUse(state));
+            if (JournalStore.existsIn(state)) {
+                recorder.requireKept();
+            }
         } catch (UnfitException e) {
             throw new IOException("this version cannot read what is stored: " + e.getMessage());
         }
@@ -429,7 +484,7 @@ final class HostedObjects {
     }
 
     Description description() {
-        return new Description(objects, methods, tables);
+        return new Description(objects, methods, tables, recorder);
     }
 
     // --- simulations
@@ -447,12 +502,7 @@ final class HostedObjects {
         return succeeded != null;
     }
 
-    /** The names of the methods. */
-    Stream<String> methodNames() {
-        return signatures().stream().map(Signature::name);
-    }
-
-    private List<Signature> signatures() {
+    List<Signature> signatures() {
         return objects.values().stream()
                 .flatMap(object -> object.signatures().stream())
                 .toList();
@@ -478,11 +528,6 @@ final class HostedObjects {
         return all;
     }
 
-    /** The stored collection to which a key of the map belongs; empty for the library's own entries. */
-    Optional<String> collectionOf(Bytes key) {
-        return tables.find(key, Optional.of(key)).map(Table::toString);
-    }
-
     /** A call of any method, as a client of a simulation makes it. */
     byte[] sample(RandomGenerator random) {
         Signature signature = anySignature(random);
@@ -491,8 +536,9 @@ final class HostedObjects {
 
     /** The call that an operation makes, with or without a key; empty if it is refused. */
     Optional<Call> call(Bytes operation) {
-        Operation sent =
-                new Operation(new ClientId(0), SequenceNumber.ZERO.next(), operation).withRules(CallRules.newest());
+        Operation sent = new Operation(
+                        new ClientId(0), SequenceNumber.ZERO.next(), SimulatedCalls.withoutClient(operation))
+                .withRules(CallRules.newest());
         try {
             return Optional.of(methods.find(KeyedCalls.withoutKey(sent).bytes(), sent.rules())
                     .read());

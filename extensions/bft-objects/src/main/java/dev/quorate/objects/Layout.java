@@ -28,6 +28,9 @@ import java.util.Optional;
  * 1, version id               the declaration of a version: "Accounts.balances StoredMap&lt;String, Long&gt;"
  * 2, collection id, 0, key    version id, value
  * 3, …                        the outcomes of calls with a key
+ * 4, …                        the timers in the order of their deadlines
+ * 5, …                        the journal
+ * 6                           in a simulation: that the service has been set up
  * </pre>
  *
  * <p>A collection's id is a digest of its name and key type, and a version's id is a digest of its declaration. So every value names
@@ -37,6 +40,8 @@ final class Layout<K, V> {
     static final int VERSION_BYTES = 12;
     static final Bytes CENSUSES = Bytes.wrap(new byte[] {0});
     static final Bytes OUTCOMES = Bytes.wrap(new byte[] {3});
+    static final Bytes TIMERS = Bytes.wrap(new byte[] {4});
+    static final Bytes SET_UP = Bytes.wrap(new byte[] {6});
 
     private static final byte DECLARATION = 1;
     private static final byte ENTRY = 2;
@@ -121,6 +126,22 @@ final class Layout<K, V> {
     }
 
     // --- keys
+
+    Codec<Object> keyType() {
+        return keyType;
+    }
+
+    /** A key of the map for a log: {@code Accounts.balances["ann"]}. It may be cut off. */
+    String describe(Bytes key) {
+        try {
+            Object read = decodeKey(key);
+            String text = read instanceof byte[] bytes ? Bytes.wrap(bytes).toHex() : read.toString();
+            return name + "[" + (read instanceof String ? '"' + text + '"' : text) + "]";
+        } catch (RuntimeException e) {
+            return name + "[0x"
+                    + key.last(Math.max(0, key.length() - prefix.length)).toHex() + "...]";
+        }
+    }
 
     Bytes encodeKey(K key) {
         return inMap(keys.encode(key));

@@ -4,6 +4,7 @@ import dev.quorate.core.AgreedValues;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limit;
@@ -13,12 +14,17 @@ import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.PredictingService;
+import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.StateProof;
 import dev.quorate.core.Versions;
 import dev.quorate.core.map.FailedAssertionException;
+import dev.quorate.core.receipt.Receipt;
+import dev.quorate.core.service.DueTimers;
+import dev.quorate.core.timer.TimerSource;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Schedulers;
 import java.nio.ByteBuffer;
@@ -26,6 +32,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -34,8 +42,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A client for unit tests. It calls one service in this process, with no cluster and no store. Calls are encoded, checked and rolled
- * back as in a cluster, and watches work. The service runs in its newest version, at the newest level. Proofs need a
- * cluster. Thread-safe.
+ * back as in a cluster, and keys, watches and timers work. The service runs in its newest version, at the newest level. Proofs and
+ * receipts need a {@code TestCluster}. Thread-safe.
  *
  * <pre>{@code
  * LocalClient client = LocalClient.of(ObjectService.of(Accounts.class, Ledger::new));
@@ -54,6 +62,8 @@ public final class LocalClient implements BftClient {
     private static final class Host {
         private final ReplicatedService service;
         private final CallRules rules;
+        private final Optional<TimerSource> timers;
+        private final Map<ClientId, String> names = new TreeMap<>();
         private SequenceNumber position = SequenceNumber.ZERO;
         private Instant now = START;
         private CompletableFuture<Void> nextCall = new CompletableFuture<>();
@@ -61,6 +71,7 @@ public final class LocalClient implements BftClient {
         private Host(ReplicatedService service, CallRules rules) {
             this.rules = rules;
             this.service = service;
+            this.timers = service.timerSource().filter(any -> rules.has(Versions.Feature.TIMERS));
             if (service instanceof MapService own) {
                 own.serviceMap().markUnwrapped();
             }
@@ -74,15 +85,11 @@ public final class LocalClient implements BftClient {
 
     /** Client 0 of a service. The agreed time stands still until {@link #advance} moves it. */
     public static LocalClient of(ReplicatedService service) {
-        return of(
-                service,
-                new CallRules(
-                        Versions.newestLevel(),
-                        Limits.defaults()
-                                .with(Limit.MAX_RESULT_BYTES, Limit.MAX_RESULT_BYTES.max())
-                                .with(
-                                        Limit.MAX_PAGE_ENTRIES,
-                                        CallRules.newest().limits().get(Limit.MAX_PAGE_ENTRIES))));
+        Limits limits = Limits.defaults().with(Limit.MAX_RESULT_BYTES, Limit.MAX_RESULT_BYTES.max());
+        for (Limit offAtFirst : List.of(Limit.MAX_PAGE_ENTRIES, Limit.KEYED_CALL_MIB)) {
+            limits = limits.with(offAtFirst, CallRules.newest().limits().get(offAtFirst));
+        }
+        return of(service, new CallRules(Versions.newestLevel(), limits));
     }
 
     /**
@@ -98,29 +105,76 @@ public final class LocalClient implements BftClient {
         return new LocalClient(host, new ClientId(client));
     }
 
-    /** Moves the agreed time forward. */
+    /** Another client of the same service, which has this {@linkplain Agreed#clientName name} from now on. */
+    public LocalClient as(int client, String name) {
+        synchronized (host) {
+            host.names.put(new ClientId(client), name);
+        }
+        return as(client);
+    }
+
+    /** Moves the agreed time forward in one step, and fires the timers that are due then. A timer that fails is logged. */
     public void advance(Duration time) {
         if (time.isNegative()) {
             throw new IllegalArgumentException("the agreed time never goes back");
         }
         synchronized (host) {
             host.now = host.now.plus(time);
+            fireDueTimers();
         }
+        wakeWatches();
+    }
+
+    /** Each timer gets a position of its own. */
+    private void fireDueTimers() {
+        for (Optional<Operation> due = nextDue(); due.isPresent(); due = nextDue()) {
+            TimerSource timers = host.timers.orElseThrow();
+            Operation timer = asServiceSees(due.get());
+            host.position = timer.sequenceNumber();
+            try {
+                timers.remove(timer);
+            } catch (Exception e) {
+                throw new IllegalStateException("the service cannot remove a timer: correct its TimerSource", e);
+            }
+            try {
+                timers.fire(timer);
+            } catch (Exception e) {
+                System.getLogger(LocalClient.class.getName())
+                        .log(
+                                System.Logger.Level.WARNING,
+                                "The service failed in " + timers.nameOf(timer.bytes()),
+                                e instanceof FailedAssertionException failed ? failed.error() : e);
+            }
+        }
+    }
+
+    private Optional<Operation> nextDue() {
+        SequenceNumber at = host.position.next();
+        return host.timers.flatMap(timers -> DueTimers.next(timers, at, agreed(at, Bytes.EMPTY), host.rules, 0));
+    }
+
+    private void wakeWatches() {
+        CompletableFuture<Void> waiting;
+        synchronized (host) {
+            waiting = host.nextCall;
+            host.nextCall = new CompletableFuture<>();
+        }
+        waiting.complete(null);
     }
 
     /** If the service fails, the {@link InvocationException} has its exception as the cause. */
     @Override
     public CompletableFuture<byte[]> invoke(byte[] operation) {
-        CompletableFuture<Void> thisCall;
+
         CompletableFuture<byte[]> result;
         synchronized (host) {
+            fireDueTimers();
             host.position = host.position.plus(1);
             result = answer(() -> host.service.execute(agree(Bytes.copyOf(operation))));
             result = result.isCompletedExceptionally() ? result : unlessTooLarge(result.join());
-            thisCall = host.nextCall;
-            host.nextCall = new CompletableFuture<>();
+            fireDueTimers();
         }
-        thisCall.complete(null);
+        wakeWatches();
         return result;
     }
 
@@ -132,23 +186,33 @@ public final class LocalClient implements BftClient {
     }
 
     private Operation agree(Bytes operation) throws Exception {
-        Bytes seed = Bytes.wrap(
-                ByteBuffer.allocate(Long.BYTES).putLong(host.position.value()).array());
-        Operation proposed = operation(operation, new AgreedValues(host.now, seed, Bytes.EMPTY));
+        Operation proposed = operation(operation, Bytes.EMPTY);
         if (!(host.service instanceof PredictingService predicting)) {
             return proposed;
         }
         Bytes prediction = Bytes.copyOf(predicting.predict(List.of(proposed)));
-        return operation(operation, new AgreedValues(host.now, seed, prediction));
+        return operation(operation, prediction);
     }
 
-    private Operation operation(Bytes bytes, AgreedValues agreed) {
-        return new Operation(self, host.position, bytes, agreed, 0)
+    private AgreedValues agreed(SequenceNumber at, Bytes prediction) {
+        return new AgreedValues(
+                host.now,
+                Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(at.value()).array()),
+                prediction);
+    }
+
+    private Operation operation(Bytes bytes, Bytes prediction) {
+        return asServiceSees(new Operation(self, host.position, bytes, agreed(host.position, prediction), 0));
+    }
+
+    private Operation asServiceSees(Operation operation) {
+        return operation
                 .withRules(host.rules)
-                .withServiceVersion(host.service.newestServiceVersion());
+                .withServiceVersion(host.service.newestServiceVersion())
+                .withClientName(Optional.ofNullable(host.names.get(operation.client())));
     }
 
-    private static <T> CompletableFuture<T> answer(Callable<T> question) {
+    static <T> CompletableFuture<T> answer(Callable<T> question) {
         try {
             return CompletableFuture.completedFuture(question.call());
         } catch (FailedAssertionException e) {
@@ -214,6 +278,26 @@ public final class LocalClient implements BftClient {
             }
             return service.serviceMap().changes(self, range, after, host.position);
         });
+    }
+
+    @Override
+    public CompletableFuture<StateProof> prove(ProofQuery query) {
+        throw unsigned("proofs");
+    }
+
+    @Override
+    public CompletableFuture<StateProof> prove(ProofQuery query, ClusterConfig checker) {
+        throw unsigned("proofs");
+    }
+
+    @Override
+    public CompletableFuture<Receipt> invokeWithReceipt(byte[] operation) {
+        throw unsigned("receipts");
+    }
+
+    private static UnsupportedOperationException unsigned(String what) {
+        return new UnsupportedOperationException(
+                "a LocalClient has no replicas that could sign " + what + ": use a TestCluster of bft-junit");
     }
 
     /** There are no replicas. */

@@ -2,6 +2,7 @@ package dev.quorate.objects;
 
 import com.google.protobuf.CodedInputStream;
 import dev.quorate.core.CallRules;
+import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
@@ -105,6 +106,18 @@ final class Methods {
         } catch (IOException e) {
             return Optional.empty();
         }
+    }
+
+    /**
+     * Finds the method of an operation. A receipt shows the client's own bytes, so these must be what the method gets: with another
+     * description, components could be dropped, converted, or changed by a constructor.
+     */
+    Found find(Operation operation) throws OperationRefusedException {
+        if (operation.needsReceipt() && byId.values().stream().noneMatch(each -> each.describes(operation.bytes()))) {
+            throw new OperationRefusedException(
+                    "The replicas have not read this call. A call with a receipt needs exactly the service's method and types: upgrade the client");
+        }
+        return find(operation.bytes(), operation.rules());
     }
 
     /** Finds the method that a client calls. Its bytes may be hostile. */

@@ -12,7 +12,10 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
+import dev.quorate.core.timer.TimerSource;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.UnfitException;
+import dev.quorate.objects.journal.JournalRules;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -57,12 +60,14 @@ import java.util.function.Supplier;
  */
 public sealed class ObjectService extends MapService permits PredictingObjects {
     private final HostedObjects objects;
-    private final KeyedCalls keyed = new KeyedCalls(this, Layout.OUTCOMES, this::hasRights);
+    private final KeyedCalls keyed = new KeyedCalls(this, Layout.OUTCOMES, this::hasRights, Call::normalForm);
+    private final ObjectTimers timers;
     /** Null outside of simulations. */
-    private RestoredTwin twin;
+    private SimulatedCalls simulated;
 
     ObjectService(HostedObjects objects) {
         this.objects = objects;
+        this.timers = new ObjectTimers(this, objects);
         serviceMap().checkRestoredWith(objects::requireReadable);
         serviceMap().watchEarlierCallsWith(objects::firstChangedIn);
     }
@@ -109,6 +114,15 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
      */
     public ObjectService provingTo(Predicate<ClientId> clients) {
         objects.proveTo(clients);
+        return this;
+    }
+
+    /**
+     * Records each call that is not {@link ReadOnly}, and each timer, in a {@link dev.quorate.objects.journal.Journal}. To change the rules
+     * of a running service, call this again with a new service version. Call only before the service starts.
+     */
+    public ObjectService withJournal(JournalRules rules) {
+        objects.recorder().add(rules);
         return this;
     }
 
@@ -185,12 +199,13 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
 
     @Override
     public final byte[] execute(Operation operation) throws Exception {
-        return twin == null ? transact(operation) : twin.execute(operation);
+        return simulated == null ? transact(operation) : simulated.execute(operation);
     }
 
     final byte[] transact(Operation operation) throws Exception {
         try {
-            return keyed.execute(operation, this::transactWithoutKey);
+            // A timer does not show that clients can repeat their calls, so it must not age their outcomes.
+            return operation.isTimer() ? recorded(operation) : keyed.execute(operation, this::recorded);
         } finally {
             objects.noteUseOf(state());
         }
@@ -200,6 +215,11 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     public final byte[] answerRefused(Operation operation, OperationRefusedException refusal) throws Exception {
         try {
             return super.answerRefused(operation, refusal);
+        } catch (OperationRefusedException e) {
+            if (e.equals(refusal)) { // Otherwise a key has repeated its outcome.
+                objects.recorder().onRefused(KeyedCalls.withoutKey(operation), serviceMap(), refusal);
+            }
+            throw e;
         } finally {
             objects.noteUseOf(state());
         }
@@ -207,6 +227,10 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
 
     private boolean hasRights(Operation operation) {
         return objects.admitsAnyCall(operation, serviceMap());
+    }
+
+    private byte[] recorded(Operation operation) throws Exception {
+        return objects.recorder().execute(operation, serviceMap(), this::transactWithoutKey);
     }
 
     private byte[] transactWithoutKey(Operation operation) throws Exception {
@@ -229,13 +253,30 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
 
     @Override
     public final ReadResult read(Operation operation) throws Exception {
-        return serviceMap().read(operation, () -> objects.read(operation, state()));
+        return readFast(simulated == null ? operation : simulated.fastRead(operation));
+    }
+
+    private ReadResult readFast(Operation operation) throws Exception {
+        Optional<byte[]> page = objects.recorder().answer(operation, serviceMap());
+        return page.isPresent()
+                ? ReadResult.of(page.get())
+                : serviceMap().read(operation, () -> objects.read(operation, state()));
+    }
+
+    @Override
+    public final Optional<String> describeKey(Bytes key) {
+        return objects.tables().describe(key);
+    }
+
+    @Override
+    public final Optional<TimerSource> timerSource() {
+        return objects.all().anyMatch(HostedObject::hasTimers) ? Optional.of(timers) : Optional.empty();
     }
 
     @Override
     protected final boolean mayProve(ClientId client, ProofQuery query, StateMap state)
             throws OperationRefusedException {
-        return objects.mayProve(client, query);
+        return objects.mayProve(client, query, state);
     }
 
     @Override
@@ -279,9 +320,9 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     }
 
     /** From now on this service checks what a simulation has to find. */
-    final void simulate(RestoredTwin restored, Set<String> succeeded) {
+    final void simulate(SimulatedCalls calls, Set<String> succeeded) {
         objects.simulate(succeeded);
-        twin = restored;
+        simulated = calls;
     }
 
     final HostedObjects objects() {

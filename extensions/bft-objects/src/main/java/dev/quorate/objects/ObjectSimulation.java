@@ -2,24 +2,22 @@ package dev.quorate.objects;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
-import dev.quorate.core.ReplicaId;
-import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.objects.codec.HostileRandom;
+import dev.quorate.objects.codec.LocalSources;
 import dev.quorate.simulator.OperationGenerator;
 import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.check.ServiceWords;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
@@ -40,6 +38,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>The simulation fails if replicas come to different states or results, if a client's result differs from the unreplicated object's,
  * if a {@link ReadOnly} method changes anything, if an assertion fails, or if a call ends differently in an object that was just restored.
+ * Each {@code of} throws an {@link AssertionError} that names a method which reads the machine's clock or randomness: see {@link LocalEffectsOnly}.
  */
 public final class ObjectSimulation {
     /** One in so many calls may have hostile arguments. */
@@ -73,9 +72,21 @@ public final class ObjectSimulation {
      * @param services makes a new one each time, as {@link ObjectService} does
      */
     public static Simulation of(Supplier<? extends ReplicatedService> services) {
+        return of(services, Workload.of(Declarations.class));
+    }
+
+    /** A simulation with calls that set the service up, and with calls of certain clients. */
+    public static <T> Simulation of(Supplier<? extends ReplicatedService> services, Workload<T> workload) {
         HostedObjects objects = objectService(services.get()).objects();
-        return of(services, objects, random -> {
+        return of(services, objects, workload, random -> {
             Random own = new Random(random.nextLong());
+            if (workload.draw.isPresent()) {
+                return noted(() -> workload.draw
+                        .get()
+                        .call(
+                                id -> ObjectClient.of(workload.type, note(call -> SimulatedCalls.withClient(call, id))),
+                                own));
+            }
             Bytes call = Bytes.wrap(sample(objects, own));
             return own.nextInt(KEYED_RARITY) == 0 && !isRead(objects, call) ? withKey(call) : call;
         });
@@ -83,14 +94,10 @@ public final class ObjectSimulation {
 
     /** The key follows from the call, so a client that draws the call again repeats it. */
     private static Bytes withKey(Bytes call) {
-        try {
-            var unused = new CallKey(Digest.sha256(call).toBytes().toHex())
-                    .on(new Note())
-                    .invoke(call.toArray());
-        } catch (Noted e) {
-            return e.operation;
-        }
-        throw new IllegalStateException("a Note ends every call");
+        return noted(() -> new CallKey(Digest.sha256(call).toBytes().toHex())
+                .on(note(same -> same))
+                .invoke(call.toArray())
+                .join());
     }
 
     private static boolean isRead(HostedObjects objects, Bytes operation) {
@@ -126,37 +133,48 @@ public final class ObjectSimulation {
             Class<T> type,
             Supplier<? extends ReplicatedService> services,
             BiConsumer<? super T, ? super RandomGenerator> call) {
-        return of(services, objectService(services.get()).objects(), random -> {
-            Note note = new Note();
-            try {
-                call.accept(ObjectClient.of(type, note), new Random(random.nextLong()));
-            } catch (Noted e) {
-                return e.operation;
-            }
-            throw new IllegalArgumentException("the workload has called no method of " + type.getSimpleName());
-        });
+        return of(
+                services,
+                objectService(services.get()).objects(),
+                Workload.of(type),
+                random -> noted(
+                        () -> call.accept(ObjectClient.of(type, note(same -> same)), new Random(random.nextLong()))));
     }
 
     private static Simulation of(
-            Supplier<? extends ReplicatedService> services, HostedObjects objects, OperationGenerator operations) {
+            Supplier<? extends ReplicatedService> services,
+            HostedObjects objects,
+            Workload<?> workload,
+            OperationGenerator operations) {
+        objects.all()
+                .forEach(object -> LocalSources.in(object.implementation()).ifPresent(chain -> {
+                    throw new AssertionError(chain
+                            + " reads the machine's clock or randomness, so replicas may differ. Ask Agreed instead."
+                            + " If only a log or a metric depends on it, mark that code with @LocalEffectsOnly");
+                }));
+        Set<String> drawn = ConcurrentHashMap.newKeySet();
+        OperationGenerator counted = random -> {
+            Bytes operation = operations.next(random);
+            objects.methodOf(operation).ifPresent(drawn::add);
+            return operation;
+        };
         Set<String> succeeded = ConcurrentHashMap.newKeySet();
         Supplier<ReplicatedService> simulated = () -> {
             ObjectService service = objectService(services.get());
             // A replica attaches its store. Comparing once is enough: in the unreplicated service that repeats all
             // calls.
             Object ownStore = service.serviceMap().store();
-            service.simulate(
-                    new RestoredTwin(
-                            service,
-                            () -> objectService(services.get()),
-                            () -> ownStore.equals(service.serviceMap().store())),
-                    succeeded);
+            RestoredTwin twin = new RestoredTwin(
+                    service,
+                    () -> objectService(services.get()),
+                    () -> ownStore.equals(service.serviceMap().store()));
+            service.simulate(new SimulatedCalls(service, twin, workload), succeeded);
             return service;
         };
-        return Simulation.of(simulated, operations)
+        return Simulation.of(simulated, counted)
                 .atNewestLevel()
                 .reads(operation -> isRead(objects, operation))
-                .describedBy(new Calls(objects, succeeded));
+                .describedBy(new Calls(objects, drawn, succeeded));
     }
 
     private static ObjectService objectService(ReplicatedService service) {
@@ -167,10 +185,12 @@ public final class ObjectSimulation {
     }
 
     /** Reports calls as they are written. */
-    private record Calls(HostedObjects objects, Set<String> succeeded) implements ServiceWords {
+    private record Calls(HostedObjects objects, Set<String> drawn, Set<String> succeeded) implements ServiceWords {
         @Override
         public List<String> remarks() {
-            return objects.methodNames()
+            return objects.signatures().stream()
+                    .filter(method -> !method.isReadOnly() || drawn.contains(method.name()))
+                    .map(Signature::name)
                     .distinct()
                     .filter(name -> !succeeded.contains(name))
                     .map(name -> "No call of " + name
@@ -206,23 +226,25 @@ public final class ObjectSimulation {
     }
 
     /** A client that sends nothing. */
-    private static final class Note implements BftClient {
-        @Override
-        public CompletableFuture<byte[]> invoke(byte[] operation) {
-            throw new Noted(operation);
-        }
+    private static BftClient note(UnaryOperator<byte[]> rewrite) {
+        return new SimulatedCalls.Direct(call -> {
+            throw new Noted(rewrite.apply(call));
+        });
+    }
 
-        @Override
-        public CompletableFuture<byte[]> read(byte[] operation) {
-            throw new Noted(operation);
-        }
+    private interface Caller {
+        void call() throws Exception;
+    }
 
-        @Override
-        public Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect() {
-            return Map.of();
+    /** The first call that code makes through a {@link #note}. */
+    private static Bytes noted(Caller caller) {
+        try {
+            caller.call();
+        } catch (Noted e) {
+            return e.operation;
+        } catch (Exception e) {
+            throw new IllegalArgumentException("the workload threw " + e + " before it made a call", e);
         }
-
-        @Override
-        public void close() {}
+        throw new IllegalArgumentException("the workload has called no method");
     }
 }

@@ -49,9 +49,12 @@ final class RestoredTwin {
             return failure == null ? reply : "failed";
         }
 
-        String inWords(Call call) {
+        String inWords(Optional<Call> call) {
+            if (failure != null || call.isEmpty()) {
+                return Objects.toString(failure, "no exception");
+            }
             try {
-                return String.valueOf(failure == null ? call.signature().answer(reply.toArray()) : failure);
+                return String.valueOf(call.get().signature().answer(reply.toArray()));
             } catch (Exception e) {
                 return e.toString();
             }
@@ -81,8 +84,14 @@ final class RestoredTwin {
             return Outcome.of(() -> restored.transact(operation));
         });
         Optional<Call> call = live.objects().call(operation.bytes());
-        if (call.isPresent()) {
-            compare(call.get(), expected, actual);
+        if (operation.isTimer()) {
+            compare(
+                    "the timer " + live.describeKey(operation.bytes()).orElseThrow(),
+                    Optional.empty(),
+                    expected,
+                    actual);
+        } else if (call.isPresent()) {
+            compare(call.get(), call, expected, actual);
         }
         if (expected.failure != null) {
             throw expected.failure;
@@ -90,14 +99,14 @@ final class RestoredTwin {
         return expected.reply.toArray();
     }
 
-    private void compare(Call call, Outcome expected, Outcome actual) throws IOException {
+    private void compare(Object what, Optional<Call> call, Outcome expected, Outcome actual) throws IOException {
         Optional<String> field = firstDifference(fields(live), fields(restored));
         if (field.isPresent()) {
-            throw new UncontainedError("After " + call + ", " + field.get()
+            throw new UncontainedError("After " + what + ", " + field.get()
                     + " differs between an object that was never restored and one that was restored" + ADVICE);
         } else if (!expected.seen().equals(actual.seen())) {
             throw new UncontainedError(
-                    call + " gives " + expected.inWords(call) + " in an object that was never restored, but "
+                    what + " gives " + expected.inWords(call) + " in an object that was never restored, but "
                             + actual.inWords(call) + " in one that was restored" + ADVICE);
         }
     }
@@ -108,7 +117,8 @@ final class RestoredTwin {
         SortedMap<String, SortedMap<Bytes, Bytes>> stored = new TreeMap<>();
         for (StateMap.Entry entry : service.state().range(Bytes.EMPTY, Optional.empty())) {
             service.objects()
-                    .collectionOf(entry.key())
+                    .tables()
+                    .nameOf(entry.key())
                     .ifPresent(name ->
                             stored.computeIfAbsent(name, any -> new TreeMap<>()).put(entry.key(), entry.value()));
         }

@@ -3,6 +3,7 @@ package dev.quorate.objects;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import dev.quorate.core.InvocationException;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.objects.codec.AlteredCalls;
 import dev.quorate.objects.codec.Codec;
@@ -40,6 +41,7 @@ final class Signature {
     private final List<Thrown> exceptions;
     private final String name;
     private final String description;
+    private final Bytes head;
     private final long id;
 
     private Signature(Class<?> type, Method method) {
@@ -53,6 +55,7 @@ final class Signature {
                 returned == void.class || returned == Void.class ? Optional.empty() : Optional.of(Codecs.of(returned));
         this.exceptions = Thrown.of(method.getExceptionTypes());
         this.description = shape().withoutConstants().toString();
+        this.head = head(description);
         this.id = ByteBuffer.wrap(Digest.sha256(withExceptions().getBytes(StandardCharsets.UTF_8))
                         .toArray())
                 .getLong();
@@ -163,10 +166,27 @@ final class Signature {
 
     // --- a call
 
-    byte[] call(Object[] arguments) {
-        return Codec.bytesOf(out -> {
+    /** What precedes the arguments in a call with this description. */
+    static Bytes head(String description) {
+        return Bytes.wrap(Codec.bytesOf(out -> {
             out.writeFixed64NoTag(Call.DESCRIBED);
             out.writeStringNoTag(description);
+        }));
+    }
+
+    Bytes head() {
+        return head;
+    }
+
+    /** Whether a call has exactly this method's description. Its arguments are then refused unless the method gets them as they are written. */
+    boolean describes(Bytes call) {
+        return call.length() >= head.length()
+                && Bytes.wrap(call.unsafeArray(), 0, head.length()).equals(head);
+    }
+
+    byte[] call(Object[] arguments) {
+        return Codec.bytesOf(out -> {
+            out.writeRawBytes(head.unsafeArray());
             writeArguments(arguments, out);
         });
     }

@@ -1,5 +1,6 @@
 package dev.quorate.objects;
 
+import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Access;
 import dev.quorate.objects.codec.UnfitException;
 import java.lang.reflect.Field;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The fields of an object that hold stored collections. */
 final class StoredFields {
@@ -34,6 +36,18 @@ final class StoredFields {
 
     boolean isEmpty() {
         return fields.isEmpty();
+    }
+
+    boolean hasTimers() {
+        return fields.keySet().stream().anyMatch(field -> field.getType() == StoredTimers.class);
+    }
+
+    /** The field of an object that has the timer with this key of the map; empty if another object has it. */
+    Optional<StoredTimers<?>> timers(Object object, Bytes key) {
+        return fields.entrySet().stream()
+                .filter(field -> field.getValue().layout().holds(key, Optional.of(key)))
+                .findFirst()
+                .map(field -> (StoredTimers<?>) StateField.get(field.getKey(), object));
     }
 
     static boolean isStored(Field field) {

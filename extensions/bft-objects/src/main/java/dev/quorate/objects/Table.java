@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -31,6 +32,10 @@ final class Table<K, V> {
 
     Layout<K, V> layout() {
         return layout;
+    }
+
+    Tables tables() {
+        return tables;
     }
 
     // --- reads
@@ -96,9 +101,15 @@ final class Table<K, V> {
     // --- writes
 
     void put(K key, V value) {
+        put(key, value, at -> {});
+    }
+
+    /** @param first gets the key of the map once the entry is known to be valid, and may refuse it */
+    void put(K key, V value, Consumer<Bytes> first) {
         StateMap state = named(tables::writableState);
         Bytes at = named(() -> layout.encodeKey(key));
         Bytes stored = named(() -> layout.encodeValue(at, value));
+        first.accept(at);
         Census census = tables.census(this);
         if (!census.versions().contains(layout.version())) {
             tables.declare(layout);
@@ -117,8 +128,15 @@ final class Table<K, V> {
     }
 
     boolean remove(K key) {
-        StateMap state = named(tables::writableState);
-        Bytes at = named(() -> layout.encodeKey(key));
+        return removeAt(named(() -> {
+            tables.writableState();
+            return layout.encodeKey(key);
+        }));
+    }
+
+    /** Removes the entry with this key of the map. */
+    boolean removeAt(Bytes at) {
+        StateMap state = tables.writableState();
         Optional<Bytes> before = state.get(at).map(Layout::versionOf);
         if (before.isPresent()) {
             state.delete(at);

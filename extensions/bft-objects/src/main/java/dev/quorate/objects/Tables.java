@@ -11,6 +11,7 @@ import dev.quorate.objects.codec.UnfitException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,14 +32,16 @@ final class Tables {
 
     private boolean isWritable;
     private Thread caller;
+    private ObjectTimers timers;
 
     /** Makes the table of a field. Throws an {@link UnfitException} if its types cannot be stored. */
     Table<?, ?> add(String object, Field field) {
         Class<?> kind = field.getType();
         Type[] types = Codecs.typeArguments(field);
-        Codec<Object> keys = Codecs.of(kind == StoredMap.class || kind == StoredSet.class ? types[0] : Long.class);
-        Codec<Object> values =
-                Codecs.ofImmutable(kind == StoredSet.class ? Boolean.class : types[types.length - 1], field);
+        Codec<Object> keys = Codecs.of(kind == StoredQueue.class || kind == StoredValue.class ? Long.class : types[0]);
+        Type implied = kind == StoredSet.class ? Boolean.class : Instant.class;
+        Codec<Object> values = Codecs.ofImmutable(
+                kind == StoredSet.class || kind == StoredTimers.class ? implied : types[types.length - 1], field);
         Table<?, ?> table = new Table<>(new Layout<>(object + "." + Names.of(field), kind, keys, values), this);
         if (all.putIfAbsent(table.layout().name(), table) != null) {
             throw new UnfitException("another field is known as " + Names.of(field) + ": rename one");
@@ -53,11 +56,38 @@ final class Tables {
                 .findFirst();
     }
 
+    /** The table of a key of the map; empty for the library's own entries. On any thread. */
+    Optional<Table<?, ?>> find(Bytes key) {
+        return find(key, Optional.of(key));
+    }
+
+    Optional<String> nameOf(Bytes key) {
+        return find(key).map(Table::toString);
+    }
+
+    /** A key of the map for a log. On any thread. */
+    Optional<String> describe(Bytes key) {
+        return find(key)
+                .map(table -> table.layout().describe(key))
+                .or(() -> all.values().stream()
+                        .filter(table -> table.layout().censusKey().equals(key))
+                        .map(table -> table + ".size()")
+                        .findFirst());
+    }
+
     /** The table for a range that a client names, which is refused if no table contains it. */
     Table<?, ?> holding(Bytes from, Optional<Bytes> to) throws OperationRefusedException {
         return find(from, to)
                 .orElseThrow(() -> new OperationRefusedException("The replicas have no such stored collection: check"
                         + " the interface, the field's name and the type of its keys"));
+    }
+
+    void scheduleWith(ObjectTimers own) {
+        timers = own;
+    }
+
+    ObjectTimers timers() {
+        return timers;
     }
 
     // --- a call

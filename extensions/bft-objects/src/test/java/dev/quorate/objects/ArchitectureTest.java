@@ -23,13 +23,15 @@ class ArchitectureTest {
             .onlyDependOnClassesThat(resideInAnyPackage(
                             "dev.quorate.objects..",
                             "dev.quorate.core",
+                            "dev.quorate.core.receipt",
+                            "dev.quorate.core.timer",
                             "dev.quorate.crypto",
                             "com.google.protobuf",
                             "org.objectweb.asm",
                             "java..")
                     // For LocalClient, to check restores, and to let a test see a failed assertion.
                     .or(nameMatching("dev.quorate.core.map.(ServiceMap.*|UncontainedError|FailedAssertionException)"))
-                    .or(nameMatching("dev.quorate.core.service.LogText"))
+                    .or(nameMatching("dev.quorate.core.service.(LogText|DueTimers)"))
                     .and(com.tngtech.archunit.base.DescribedPredicate.not(nameMatching(SIMULATION))))
             .because("users could write all of this themselves, and production runs without the simulator");
 }

@@ -87,6 +87,18 @@ class AdmissionTest {
                     .asString()
                     .startsWith("client 1 ");
             assertThat(terminal.expect(1, "clients", "revoke", dir, "1")).contains("0 of the 1 signatures");
+
+            assertThat(terminal.expect(2, "clients", "name", admin, "0", "ann"))
+                    .contains("two clients have the name ann");
+            assertThat(terminal.expect(2, "clients", "add", admin, "--name", "Shop"))
+                    .contains("1 to 64");
+            terminal.expect(0, "clients", "name", admin, "0", "founder");
+            terminal.expect(0, "card", user + "2", "user", "--roles", "client");
+            assertThat(terminal.expect(0, "clients", "add", admin, "--card", user + "2/user.card"))
+                    .contains("client 3 has no name");
+            terminal.expect(0, "clients", "add", admin, "--name", "shop");
+            assertThat(terminal.expect(0, "clients", user))
+                    .containsSubsequence("named founder", "named user", "named ann", "named shop");
         }
     }
 

@@ -53,4 +53,14 @@ class InitCommandTest {
 
         assertAdministrators(3, 2);
     }
+
+    @Test
+    void aWrongUsigSettingLeavesNothingInTheWayOfTheCorrectedCommand() {
+        for (String wrong : List.of("countr=log", "counter=lug")) {
+            assertThat(init("--protocol", "minbft", "--usig-setting", wrong)).isEqualTo(2);
+            assertThat(temporary).isEmptyDirectory();
+        }
+        assertThat(init("--protocol", "minbft", "--usig-setting", "counter=log"))
+                .isZero();
+    }
 }

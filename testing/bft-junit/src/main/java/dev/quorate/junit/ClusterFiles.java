@@ -49,8 +49,20 @@ final class ClusterFiles {
         ClusterConfig config = folder.config()
                 .withVersions(Versions.newest())
                 .withLimits(plan.choices().limits());
+        List<ClusterConfig.ClientInfo> named = config.clients().stream()
+                .map(client -> new ClusterConfig.ClientInfo(
+                        client.id(),
+                        client.key(),
+                        client.mayBackUp(),
+                        plan.clientNames().stream().skip(client.id().value()).findFirst()))
+                .toList();
         DurableWrite.FOLDER_FILE.replace(
-                folder.configFile(), config.withVersions(plan.versions()).toYaml());
+                folder.configFile(),
+                config.toBuilder()
+                        .clients(named)
+                        .build()
+                        .withVersions(plan.versions())
+                        .toYaml());
         if (plan.administrators() > 0) {
             folder.addAdministrators(plan.administrators(), plan.administrators());
         }

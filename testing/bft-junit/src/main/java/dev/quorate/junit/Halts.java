@@ -1,16 +1,18 @@
 package dev.quorate.junit;
 
 import dev.quorate.core.runtime.ControlledReplica;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
-/** Turns the first replica that stops by itself into a failure of the test, unless the test allows halts. Thread-safe. */
+/** Turns the first replica that stops by itself, or the first split, into a failure of the test, unless the test allows that. Thread-safe. */
 final class Halts {
     private final Runnable onUnexpected;
-    private final AtomicReference<Map.Entry<Integer, Throwable>> unexpected = new AtomicReference<>();
+    private final AtomicReference<Supplier<AssertionError>> unexpected = new AtomicReference<>();
     private volatile boolean areAllowed;
+    private volatile boolean areSplitsAllowed;
 
     Halts(Runnable onUnexpected) {
         this.onUnexpected = onUnexpected;
@@ -23,18 +25,33 @@ final class Halts {
     void watch(int number, ControlledReplica replica) {
         CompletionStage<Void> unused = replica.failure().thenAccept(cause -> {
             if (!areAllowed) {
-                unexpected.compareAndSet(null, Map.entry(number, cause));
-                onUnexpected.run();
+                fail(() -> new AssertionError(
+                        "Replica " + number + " halted: " + cause
+                                + "\nIf the test expects this, call allowHalts() first",
+                        cause));
             }
         });
     }
 
+    void allowSplits() {
+        areSplitsAllowed = true;
+    }
+
+    void lookForSplit(List<ControlledReplica> running) {
+        if (!areSplitsAllowed && unexpected.get() == null) {
+            Splits.among(running)
+                    .ifPresent(split -> fail(() -> new AssertionError("The replicas have split: " + split
+                            + "\nMake the service deterministic. If the test expects this, call allowSplits() first")));
+        }
+    }
+
+    private void fail(Supplier<AssertionError> failure) {
+        unexpected.compareAndSet(null, failure);
+        onUnexpected.run();
+    }
+
     Optional<AssertionError> failure() {
-        return Optional.ofNullable(unexpected.get())
-                .map(halt -> new AssertionError(
-                        "Replica " + halt.getKey() + " halted: " + halt.getValue()
-                                + "\nIf the test expects this, call allowHalts() first",
-                        halt.getValue()));
+        return Optional.ofNullable(unexpected.get()).map(Supplier::get);
     }
 
     void check() {

@@ -5,6 +5,7 @@ import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
@@ -16,6 +17,7 @@ record Plan(
         Versions versions,
         int replicas,
         int clients,
+        List<String> clientNames,
         int administrators,
         Optional<Path> folder,
         ObjIntConsumer<Replica.Builder> options,

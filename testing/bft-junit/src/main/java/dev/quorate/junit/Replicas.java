@@ -8,6 +8,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.runtime.ControlledReplica;
+import dev.quorate.crypto.Schedulers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -16,7 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
@@ -30,6 +35,8 @@ final class Replicas {
 
     private static final long POLL_MILLIS = 5;
     private static final int ATTEMPTS_TO_STOP = 5;
+    private static final ScheduledExecutorService TIMER = Schedulers.named("quorate-test-splits");
+    private static final Duration LAST_EXECUTIONS = Duration.ofSeconds(5);
 
     /** One run of a replica, from its start to its stop. */
     static final class Run {
@@ -47,6 +54,7 @@ final class Replicas {
 
     private final ClusterFiles clusterFiles;
     private final Halts halts;
+    private final Future<?> splitWatch;
     private final ObjIntConsumer<Replica.Builder> options;
     private final Map<Integer, Run> latest = new ConcurrentSkipListMap<>();
 
@@ -61,6 +69,22 @@ final class Replicas {
         this.halts = halts;
         this.options = plan.options();
         this.version = plan.service();
+        // A call whose results differ would otherwise wait for its timeout.
+        this.splitWatch = TIMER.scheduleWithFixedDelay(this::lookForSplit, 1, 1, TimeUnit.SECONDS);
+    }
+
+    void lookForSplit() {
+        halts.lookForSplit(running().stream().map(run -> run.replica).toList());
+    }
+
+    /** A call returns before all replicas have executed it. The wait for them is short, because a test may end with some that cannot. */
+    void lookForSplitAtEnd() {
+        long start = System.nanoTime();
+        while (System.nanoTime() - start < LAST_EXECUTIONS.toNanos()
+                && Splits.mayFollow(reachable().stream().map(run -> run.replica).toList())) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+        }
+        lookForSplit();
     }
 
     Run get(int number) {
@@ -196,6 +220,7 @@ final class Replicas {
 
     /** Releases all replicas, halted ones too. */
     void release() {
+        splitWatch.cancel(false);
         latest.values().forEach(run -> run.replica.kill());
     }
 

@@ -35,7 +35,8 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
  * extension, use {@link TestClusterBuilder#open()} in a try-with-resources statement.
  *
  * <p>Methods name a replica by its {@linkplain ClusterConfig.ReplicaInfo#number number}; the first is 0. A replica that
- * <em>halts</em>, which means that it stops because of a failure, fails the test with the cause. All clients are closed
+ * <em>halts</em>, which means that it stops because of a failure, fails the test with the cause. So does a <em>split</em>, in which more
+ * than <i>f</i> replicas differ from the others. All clients are closed
  * then, so that no call waits for its timeout. A wait fails with an {@link AssertionError} after two minutes. An {@link
  * java.io.IOException} is thrown as an {@link java.io.UncheckedIOException}.
  *
@@ -252,6 +253,7 @@ public final class TestCluster
     /**
      * Moves the clocks of all replicas forward, and with them the agreed time of later calls. This holds for replicas that start later,
      * too. The clocks keep running, and no timeout of a replica or a client fires because of it. No call may be under way.
+     * Timers that are due then fire soon afterwards.
      */
     public void advance(Duration time) {
         if (time.isNegative()) {
@@ -275,6 +277,11 @@ public final class TestCluster
     /** From now on, a replica that halts does not fail the test. */
     public void allowHalts() {
         parts().halts.allow();
+    }
+
+    /** From now on, a split does not fail the test. */
+    public void allowSplits() {
+        parts().halts.allowSplits();
     }
 
     /** Waits until a replica has halted, and returns the cause. Call {@link #allowHalts} before it can halt. */
@@ -315,7 +322,7 @@ public final class TestCluster
      * Closes all clients and replicas, and deletes a temporary folder. In any other folder the replicas {@linkplain
      * #stopAll stop at a checkpoint}, so that another version can open it. Further calls do nothing.
      *
-     * @throws AssertionError if a replica has halted, and that was not allowed
+     * @throws AssertionError if a replica has halted or the replicas have split, and that was not allowed
      */
     @Override
     public void close() {
@@ -324,6 +331,7 @@ public final class TestCluster
             return;
         }
         try {
+            open.replicas.lookForSplitAtEnd();
             open.clients.closeAll();
             if (!open.clusterFiles.isTemporary()) {
                 stopAll();
@@ -372,6 +380,7 @@ public final class TestCluster
             owner = null;
             close();
         } else if (parts != null) {
+            parts().replicas.lookForSplitAtEnd();
             parts().halts.check();
         }
     }

@@ -8,6 +8,7 @@ import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ObjIntConsumer;
@@ -22,6 +23,7 @@ public final class TestClusterBuilder {
     private Optional<Integer> replicas = Optional.empty();
     private Versions versions = Versions.newest();
     private int clients = 4;
+    private List<String> clientNames = List.of();
     private int administrators = 1;
     private Optional<Path> folder = Optional.empty();
     private ObjIntConsumer<Replica.Builder> options = (builder, number) -> {};
@@ -47,6 +49,12 @@ public final class TestClusterBuilder {
     /** How many clients the cluster admits. Their ids begin at 0. Default: 4. */
     public TestClusterBuilder clients(int count) {
         clients = atLeast(1, count, "clients");
+        return this;
+    }
+
+    /** Names the clients 0, 1 and so on of a new cluster, and admits at least so many. Default: no names. */
+    public TestClusterBuilder clientNames(String... inOrder) {
+        clientNames = List.of(inOrder);
         return this;
     }
 
@@ -110,8 +118,17 @@ public final class TestClusterBuilder {
     /** A cluster for a field with {@code @RegisterExtension}. JUnit opens and closes it. */
     public TestCluster build() {
         int count = replicas.orElse(choices.protocol() == Protocol.PBFT ? 4 : 3);
-        return new TestCluster(
-                new Plan(service, choices, versions, count, clients, administrators, folder, options, startsReplicas));
+        return new TestCluster(new Plan(
+                service,
+                choices,
+                versions,
+                count,
+                Math.max(clients, clientNames.size()),
+                clientNames,
+                administrators,
+                folder,
+                options,
+                startsReplicas));
     }
 
     /** A cluster that is open already. The caller closes it. */

@@ -6,6 +6,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.ProposedValues;
@@ -172,6 +173,11 @@ public final class Execution {
         return executed;
     }
 
+    /** The agreed time at the last position that was given to the service. */
+    public long timeMillis() {
+        return timeMillis;
+    }
+
     /** Gives the service whatever is next. */
     public void advance(Function<SequenceNumber, Optional<Batch>> committed) {
         while (!installing && !isAtCheckpoint() && !hasEnded()) {
@@ -247,6 +253,10 @@ public final class Execution {
         AgreedValues agreed = agree(batch.values());
 
         batch.ofReplica().ifPresent(ordered -> execute(ordered, at));
+        boolean isPulse = batch.hasTime() && batch.requests().isEmpty();
+        if (isPulse) {
+            checkpointRequests.onOperation(at);
+        }
         for (Request request : batch.requests()) {
             RequestId id = request.id();
             switch (sessions.schedule(id, at)) {
@@ -256,8 +266,9 @@ public final class Execution {
                         if (runs) {
                             checkpointRequests.onOperation(at);
                         }
-                        operations.add(new Operation(id.client(), at, request.operation(), agreed, operations.size())
-                                .withRules(rules));
+                        Operation call = new Operation(id.client(), at, request.operation(), agreed, operations.size())
+                                .withRules(rules);
+                        operations.add(request.kind() == Request.Kind.RECEIPT ? call.withReceipt(origin -> {}) : call);
                     } else {
                         answered.put(
                                 fresh.size(),
@@ -279,12 +290,19 @@ public final class Execution {
                 }
             }
         }
+        // Not beside requests for the replica alone: a proof takes such a batch for one that has changed nothing.
+        boolean firesTimers =
+                rules.has(Versions.Feature.TIMERS) && batch.hasTime() && (isPulse || !operations.isEmpty());
         scheduled = at;
         onScheduled.accept(fresh);
         List<RequestId> requests = fresh.stream().map(Request::id).toList();
         inService.add(new InService(at, requests, answered));
         effects.report(new Notice.BatchScheduled(at, answered.isEmpty() ? requests : withoutCloses(fresh)));
-        effects.add(new Effect.Execute(at, operations, epochEnd.migrationAt(at)));
+        effects.add(new Effect.Execute(
+                at,
+                operations,
+                epochEnd.migrationAt(at),
+                firesTimers ? Optional.of(new Effect.Execute.TimerTurn(agreed, rules)) : Optional.empty()));
     }
 
     private static List<RequestId> withoutCloses(List<Request> requests) {
@@ -300,7 +318,7 @@ public final class Execution {
             case CHANGE -> epochEnd.execute(request.operation(), protocolState.earliestEnd(at));
             case CHECKPOINT -> checkpointRequests.execute(request, at);
             case CLOSE -> sessions.close(request.id(), at);
-            case OPERATION -> throw new IllegalArgumentException(request.id() + " is for the service");
+            case OPERATION, RECEIPT -> throw new IllegalArgumentException(request.id() + " is for the service");
         };
     }
 

@@ -13,6 +13,7 @@ import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.proof.KeyChange;
 import dev.quorate.core.proof.ProofDraft;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
@@ -33,7 +34,7 @@ import java.util.TreeMap;
 
 /**
  * Answers FETCH-PROOFs from the state at the stable checkpoint. A request waits until that is as new as it demands. The mode does
- * not matter, because the client verifies the proof.
+ * not matter, because the client verifies the proof. A client that wants receipts gets the {@link KeyChange}s here, at once.
  *
  * <p>Bounds: {@value #MAX_WAITING} requests wait, each for {@code clientTimeoutMillis} at most. A client may have {@code W_c} of
  * them, and no more than it leaves free. One proof is read at a time, and clients take turns. A client that has got {@value
@@ -52,6 +53,7 @@ final class ProofSource {
 
     private record Waiting(FetchProof fetch, long lastTick) {}
 
+    private final ClusterConfig config;
     private final ReplicaId self;
     private final int quorum;
     private final int waitingPerClient;
@@ -67,11 +69,16 @@ final class ProofSource {
     private final Map<ClientId, Long> given = new TreeMap<>();
 
     private NavigableMap<Long, List<Bytes>> handovers = new TreeMap<>();
+
+    /** Null until a client asks for them. */
+    private Bytes keyChanges;
+
     private boolean isReading;
     private long tick;
 
     ProofSource(ClusterConfig config, ReplicaId self, Sealer sealer, Checkpoints checkpoints, Effects effects) {
         Limits limits = config.limits();
+        this.config = config;
         this.self = self;
         this.quorum = config.protocol().quorum(config.n());
         this.waitingPerClient = limits.get(Limit.REQUESTS_PER_SESSION);
@@ -90,7 +97,9 @@ final class ProofSource {
         FetchProof fetch = received.message();
         List<Waiting> own = waiting.getOrDefault(fetch.client(), new ArrayList<>());
         int free = MAX_WAITING - waiting.values().stream().mapToInt(List::size).sum();
-        if (own.stream().anyMatch(earlier -> earlier.fetch().id().equals(fetch.id()))) {
+        if (fetch.id().isQuestion()) {
+            offerKeyChanges(received);
+        } else if (own.stream().anyMatch(earlier -> earlier.fetch().id().equals(fetch.id()))) {
             effects.reject(RejectionReason.DUPLICATE, received);
         } else if (own.size() >= Math.min(waitingPerClient, free)) {
             effects.reject(RejectionReason.QUOTA_EXCEEDED, received);
@@ -99,6 +108,27 @@ final class ProofSource {
             waiting.put(fetch.client(), own);
             serve();
         }
+    }
+
+    private void offerKeyChanges(Verified<FetchProof> received) {
+        if (!hasBudget(received.message().client())) {
+            effects.reject(RejectionReason.QUOTA_EXCEEDED, received);
+            return;
+        }
+        if (keyChanges == null) {
+            keyChanges = KeyChange.offer(config, handoversSince(0));
+        }
+        answer(received.message().id(), Result.ok(keyChanges));
+    }
+
+    private boolean hasBudget(ClientId client) {
+        return given.getOrDefault(client, 0L) < BYTES_IN_AN_INTERVAL;
+    }
+
+    private List<Bytes> handoversSince(long epoch) {
+        return handovers.tailMap(epoch, true).values().stream()
+                .flatMap(List::stream)
+                .toList();
     }
 
     /** The proof that {@link Effect.MakeProof} asked for has been read. */
@@ -144,7 +174,7 @@ final class ProofSource {
     /** Takes a request that the checkpoint at {@code stable} is new enough for. Its client goes to the end of the queue. */
     private Optional<FetchProof> takeNext(SequenceNumber stable) {
         Optional<Waiting> next = waiting.entrySet().stream()
-                .filter(client -> given.getOrDefault(client.getKey(), 0L) < BYTES_IN_AN_INTERVAL)
+                .filter(client -> hasBudget(client.getKey()))
                 .flatMap(client -> client.getValue().stream())
                 .filter(request -> !request.fetch().notBefore().isAfter(stable))
                 .findFirst();
@@ -159,9 +189,7 @@ final class ProofSource {
     }
 
     private void read(FetchProof fetch, StableCertificate stable, StateImage state) {
-        List<Bytes> since = handovers.tailMap(fetch.sinceEpoch(), true).values().stream()
-                .flatMap(List::stream)
-                .toList();
+        List<Bytes> since = handoversSince(fetch.sinceEpoch());
         Bytes certificate =
                 sealer.seal(new Stable(self, stable.withSigners(quorum))).frame();
         ProofDraft draft = new ProofDraft(

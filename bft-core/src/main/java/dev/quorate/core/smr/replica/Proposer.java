@@ -57,6 +57,9 @@ public final class Proposer {
     private SequenceNumber lastMarker = SequenceNumber.ZERO;
 
     private long voided;
+
+    /** The last position at which timers may fire: that of a pulse, of a batch with calls, or of one from an earlier view. */
+    private SequenceNumber lastTimed = SequenceNumber.ZERO;
     /** Null if the service is not being asked. */
     private Asked asked;
 
@@ -84,6 +87,7 @@ public final class Proposer {
     public void continueAfter(SequenceNumber last) {
         SequenceNumber stable = parts.window.low();
         lastProposed = last.isAfter(stable) ? last : stable;
+        lastTimed = lastProposed;
         lastMarker = SequenceNumber.ZERO;
         asked = null;
         lastRejoin = Optional.empty();
@@ -98,6 +102,7 @@ public final class Proposer {
         SequenceNumber checkpoint = parts.checkpointPolicy.target(lastProposed);
         proposeRequests(checkpoint.isAfter(lastProposed));
         padUpTo(checkpoint);
+        proposePulse();
     }
 
     private void proposeOwnBatch() {
@@ -135,6 +140,18 @@ public final class Proposer {
             } else {
                 propose(requests, Bytes.EMPTY);
             }
+        }
+    }
+
+    /** Due timers fire in any batch with calls. They need a pulse only if no such batch is under way. */
+    private void proposePulse() {
+        if (parts.deadlines.needsPulse()
+                && !lastTimed.isAfter(parts.execution.executed())
+                && parts.budget.permitsOrdering()
+                && reachCapacity(pipeline.deepest())
+                && mayFill()) {
+            parts.deadlines.onPulse();
+            propose(Batches.pulse(lastProposed.next(), parts.readings.wallClockMillis(), parts.readings.secret()));
         }
     }
 
@@ -220,7 +237,10 @@ public final class Proposer {
         if (batch.isMarker()) {
             lastMarker = at;
             voided = lastProposed.value() - at.value();
-        } else if (!batch.requests().isEmpty()) {
+        } else if (batch.hasTime()) {
+            lastTimed = batch.requests().isEmpty() || batch.requests().stream().anyMatch(Request::isForService)
+                    ? at
+                    : lastTimed;
             hasServedClients = true;
             pipeline.onProposed(at, parts.readings.wallClockMillis());
         }

@@ -84,7 +84,7 @@ public final class ValuesCheck {
      * @param judgement of this proposal
      */
     public Verdict of(SequenceNumber at, Batch batch, boolean proposedAgain, Judgement judgement) {
-        if (batch.requests().isEmpty() && batch.authentic()) {
+        if (!batch.hasTime() && batch.authentic()) {
             return Verdict.ACCEPTED;
         }
         if (proposedAgain) {

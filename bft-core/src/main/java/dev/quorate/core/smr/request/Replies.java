@@ -67,7 +67,7 @@ public final class Replies {
         boolean maySpare = backupsSuffice && ticksNeeded == 0 && view.primary(n).equals(self);
         boolean isFirstOrLast = request.number() == 1 || result.outcome() == Result.Outcome.SESSION_EVICTED;
         if (!maySpare || isFirstOrLast || (isLarge(result) && isChosen(request))) {
-            send(request, new Reply(self, view, request, answer(request, result)));
+            send(request, reply(request, result, answer(request, result), view));
         }
     }
 
@@ -82,7 +82,7 @@ public final class Replies {
      */
     public void again(RequestId request, Result result, View view) {
         if (result.value().isEmpty() || answeredAgain.add(request)) {
-            send(request, new Reply(self, view, request, result));
+            send(request, reply(request, result, Answer.whole(result), view));
         }
     }
 
@@ -114,6 +114,12 @@ public final class Replies {
      */
     public void cannotRead(RequestId read, SequenceNumber executed) {
         read(read, executed, Result.error(Result.Outcome.SERVICE_FAILED));
+    }
+
+    private Reply reply(RequestId request, Result result, Answer answer, View view) {
+        boolean isForReceipt = result.outcome() == Result.Outcome.STATED;
+        return new Reply(
+                self, view, request, answer, isForReceipt ? sealer.signStatement(answer.digest()) : Bytes.EMPTY);
     }
 
     private Answer answer(RequestId request, Result result) {

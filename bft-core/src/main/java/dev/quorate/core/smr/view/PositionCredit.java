@@ -40,6 +40,10 @@ final class PositionCredit {
         credit = Math.max(-most, Math.min(credit + MARGIN * needed - 1, most));
     }
 
+    void onTimersFired() {
+        credit = Math.min(credit + MARGIN, most);
+    }
+
     void startOver() {
         credit = most;
     }

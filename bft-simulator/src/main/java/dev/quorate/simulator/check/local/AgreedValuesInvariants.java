@@ -13,6 +13,13 @@ final class AgreedValuesInvariants extends LocalInvariant {
         if (effect instanceof Effect.Execute execute) {
             ProposedValues proposed = run.scheduledBatch.map(Batch::values).orElse(ProposedValues.NONE);
             long time = run.facts.agreedMillis(execute.sequenceNumber(), proposed.timeMillis());
+            if (execute.timers()
+                    .filter(turn -> turn.agreed().time().toEpochMilli() != time || proposed.equals(ProposedValues.NONE))
+                    .isPresent()) {
+                run.breaks(
+                        Invariant.AGREED_VALUES,
+                        "fires timers at " + execute.sequenceNumber() + " without the batch's agreed time");
+            }
             for (Operation operation : execute.operations()) {
                 if (operation.time().toEpochMilli() != time
                         || !operation.prediction().equals(proposed.prediction())) {

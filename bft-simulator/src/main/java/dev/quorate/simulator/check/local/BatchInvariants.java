@@ -4,6 +4,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.Prepare;
+import dev.quorate.core.message.ProposedValues;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
@@ -79,7 +80,7 @@ final class BatchInvariants extends LocalInvariant {
     private Optional<String> flawOfValues(Ballot ballot, Knowledge.Held held) {
         long skew = run.config.limits().get(Limit.MAX_CLOCK_SKEW);
         long time = held.batch().values().timeMillis();
-        if (held.batch().requests().isEmpty()) {
+        if (held.batch().values().equals(ProposedValues.NONE)) {
             return Optional.empty();
         } else if (time - latestMillis > skew) {
             return Optional.of("the batch's time is in the future");

@@ -234,7 +234,7 @@ final class Certificates {
             return Optional.of("the batch has too large an operation");
         } else if (batch.values().prediction().length() > config.limits().get(Limit.MAX_PREDICTION_BYTES)) {
             return Optional.of("the batch has too large a prediction");
-        } else if (batch.requests().isEmpty() && !batch.values().equals(ProposedValues.NONE)) {
+        } else if (batch.requests().isEmpty() && !batch.values().equals(ProposedValues.NONE) && !isPulse(batch)) {
             return Optional.of("the batch has proposed values, but no requests");
         }
         return batch.ofReplica().flatMap(ordered -> {
@@ -244,6 +244,12 @@ final class Certificates {
                     .or(() -> unless(batch.requests().isEmpty(), "a replica's message is not alone in its batch"))
                     .or(() -> flaw(ordered));
         });
+    }
+
+    private boolean isPulse(Batch batch) {
+        return config.versions().level() >= 4
+                && batch.ofReplica().isEmpty()
+                && batch.values().prediction().isEmpty();
     }
 
     private Optional<String> tooFew(Stream<ReplicaId> senders, int needed, String what) {

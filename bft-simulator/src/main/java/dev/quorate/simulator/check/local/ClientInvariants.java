@@ -67,6 +67,15 @@ final class ClientInvariants {
             if (effect instanceof ClientEffect.Complete complete
                     && (answered.isPresent() || !proofs.contains(new Call(session, complete.ticket())))) {
                 completes(step, answered, complete.result());
+            } else if (effect instanceof ClientEffect.Receipted done) {
+                Result stated = new Result(Result.Outcome.STATED, done.receipt().statement());
+                completes(
+                        step,
+                        Optional.of(new Outcome(
+                                done.request(),
+                                Optional.empty(),
+                                Answer.whole(stated).digest())),
+                        stated);
             }
         }
     }

@@ -2,6 +2,7 @@ package dev.quorate.simulator.node.client;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.ProofQuery;
@@ -19,6 +20,8 @@ import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.message.Statement;
+import dev.quorate.core.proof.ReceiptChecker;
 import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.core.runtime.Handovers;
 import dev.quorate.core.wire.Peer;
@@ -127,11 +130,16 @@ public final class SessionRun {
 
     /** Asks for an operation; {@code ticket} names the invocation. */
     public void invoke(long ticket, Bytes operation) {
+        invoke(ticket, operation, Request.Kind.OPERATION);
+    }
+
+    /** Asks for an operation, with or without a receipt. The listener and the checkers of results get the plain result. */
+    void invoke(long ticket, Bytes operation, Request.Kind kind) {
         checkers.accept(new Observation.Invoked(world.now(), client, session, ticket, operation));
         if (gathers) {
-            gathered.add(new ClientEvent.Invoke(ticket, operation));
+            gathered.add(new ClientEvent.Invoke(ticket, operation, kind));
         } else {
-            handle(new ClientEvent.Invoke(ticket, operation));
+            handle(new ClientEvent.Invoke(ticket, operation, kind));
         }
     }
 
@@ -329,6 +337,8 @@ public final class SessionRun {
         public void deliver(ClientEffect outcome) {
             if (outcome instanceof ClientEffect.Complete complete) {
                 completed(complete.ticket(), complete.result());
+            } else if (outcome instanceof ClientEffect.Receipted done) {
+                receipted(done);
             } else if (outcome instanceof ClientEffect.Watched watched) {
                 MapChanges told = watched.changes();
                 String news = told.changes().isEmpty() ? "nothing" : "changes";
@@ -375,6 +385,22 @@ public final class SessionRun {
             isBetweenEpochs = false;
             places.all().stream().filter(machine -> !lost.contains(machine)).forEach(SessionRun.this::connected);
         }
+    }
+
+    private void receipted(ClientEffect.Receipted done) {
+        world.situations().reached(Situation.RECEIPT);
+        try {
+            if (!done.receipt().changes().isEmpty()
+                    && !ReceiptChecker.check(done.receipt(), world.members().config())
+                            .changes()
+                            .isEmpty()) {
+                world.situations().reached(Situation.RECEIPT_FOLLOWS_KEYS);
+            }
+        } catch (InvalidProofException e) {
+            world.coverage().count("receipt lacks a change that its signers have missed");
+        }
+        answered.put(done.ticket(), done.request());
+        completed(done.ticket(), Statement.decode(done.receipt().statement()).result());
     }
 
     private void completed(long ticket, Result result) {

@@ -57,6 +57,8 @@ public final class SimClient implements SimNetwork.Node {
     /** The map of which it asks for proofs; empty if it asks for none. */
     private Optional<ServiceOnMap.Shape> proven = Optional.empty();
 
+    private boolean asksForReceipts;
+
     private Optional<SimWatcher> watcher = Optional.empty();
 
     /** @param reads which operations it does not have ordered */
@@ -217,6 +219,15 @@ public final class SimClient implements SimNetwork.Node {
 
     long nextTicket() {
         return ++lastTicket;
+    }
+
+    /** From now on, most of its ordered calls ask for a receipt. */
+    public void askForReceipts() {
+        asksForReceipts = true;
+    }
+
+    boolean asksForReceipts() {
+        return asksForReceipts;
     }
 
     /** Empty unless its next call asks for a proof. */

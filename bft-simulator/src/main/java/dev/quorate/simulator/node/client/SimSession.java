@@ -1,6 +1,8 @@
 package dev.quorate.simulator.node.client;
 
 import dev.quorate.core.ProofQuery;
+import dev.quorate.core.Versions;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.kernel.Randomness;
@@ -82,7 +84,11 @@ final class SimSession implements SessionRun.Listener {
         if (client.reads(operation)) {
             driver.read(ticket, operation);
         } else {
-            driver.invoke(ticket, operation);
+            // By the operation's bytes, so that a call with a key is always repeated in the same way.
+            boolean wantsReceipt = client.asksForReceipts()
+                    && driver.config().versions().has(Versions.Feature.RECEIPTS)
+                    && operation.hashCode() % 3 != 0;
+            driver.invoke(ticket, operation, wantsReceipt ? Request.Kind.RECEIPT : Request.Kind.OPERATION);
         }
     }
 

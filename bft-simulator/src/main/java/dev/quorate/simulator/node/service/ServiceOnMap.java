@@ -17,6 +17,7 @@ import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
 import dev.quorate.core.map.ServiceMap;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.timer.TimerSource;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.kernel.Randomness;
 import java.io.ByteArrayInputStream;
@@ -142,6 +143,11 @@ public class ServiceOnMap extends MapService {
     @Override
     public Map<String, String> declarations(int serviceVersion) {
         return wrapped.declarations(serviceVersion);
+    }
+
+    @Override
+    public Optional<TimerSource> timerSource() {
+        return wrapped.timerSource();
     }
 
     @Override

@@ -1,7 +1,9 @@
 package dev.quorate.simulator.node.service;
 
 import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.timer.TimerSource;
 import java.util.Map;
+import java.util.Optional;
 
 /** A service around another one, which has the versions and declarations of that one. */
 abstract class ServiceWrapper implements ReplicatedService {
@@ -29,6 +31,11 @@ abstract class ServiceWrapper implements ReplicatedService {
     @Override
     public Map<String, String> declarations(int version) {
         return service.declarations(version);
+    }
+
+    @Override
+    public Optional<TimerSource> timerSource() {
+        return service.timerSource();
     }
 
     @Override

@@ -1,40 +1,26 @@
 package dev.quorate.objects.codec;
 
-import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Deque;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.List;
 import java.util.regex.Pattern;
-import org.objectweb.asm.Handle;
-import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 
 /**
  * Finds the records whose canonical constructor draws a random number or reads the clock, usually for a component that is null. It
- * follows calls and lambdas, but no overriding methods, so it may miss one.
+ * {@linkplain CallSearch may miss one}.
  */
-final class DrawingConstructors extends MethodVisitor {
+final class DrawingConstructors {
     private static final Pattern CHANCE_OR_TIME =
             Pattern.compile(".*(Random|/Clock\\.).*|.*\\.(now|random\\w*|currentTimeMillis|nanoTime)");
 
     private static final ClassValue<Boolean> DRAWS = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-            return new DrawingConstructors().search(type);
+            return search(type);
         }
     };
 
-    private record Code(String owner, String name, String descriptor) {}
-
-    private final Set<Code> seen = new HashSet<>();
-    private final Deque<Code> unread = new ArrayDeque<>();
-    private boolean isFound;
-
-    private DrawingConstructors() {
-        super(Opcodes.ASM9);
-    }
+    private DrawingConstructors() {}
 
     /**
      * Whether a record's constructor draws a random number or reads the clock. The answer is the same at every replica that has
@@ -52,7 +38,7 @@ final class DrawingConstructors extends MethodVisitor {
                         .toArray(Type[]::new));
     }
 
-    private boolean search(Class<?> record) {
+    private static boolean search(Class<?> record) {
         if (record.getResource("/" + Type.getInternalName(record) + ".class") == null) {
             System.getLogger(DrawingConstructors.class.getName())
                     .log(
@@ -61,33 +47,14 @@ final class DrawingConstructors extends MethodVisitor {
                                     + ", so its constructors cannot be checked for clocks and"
                                     + " randomness. Load it from a jar or a folder at every replica");
         }
-        reach(new Code(Type.getInternalName(record), "<init>", canonicalDescriptor(record)));
-        while (!isFound && !unread.isEmpty()) {
-            Code code = unread.pop();
-            MethodCode.visit(record.getClassLoader(), code.owner(), code.name(), code.descriptor(), this);
-        }
-        return isFound;
-    }
-
-    private void reach(Code code) {
-        if (code.owner().startsWith("java/")) {
-            isFound |= CHANCE_OR_TIME.matcher(code.owner() + "." + code.name()).matches();
-        } else if (seen.add(code)) {
-            unread.push(code);
-        }
-    }
-
-    @Override
-    public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-        reach(new Code(owner, name, descriptor));
-    }
-
-    @Override
-    public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
-        for (Object argument : arguments) {
-            if (argument instanceof Handle lambda) {
-                reach(new Code(lambda.getOwner(), lambda.getName(), lambda.getDesc()));
-            }
-        }
+        return !CallSearch.find(
+                        record.getClassLoader(),
+                        List.of(new CallSearch.Code(
+                                Type.getInternalName(record), "<init>", canonicalDescriptor(record))),
+                        code -> true,
+                        code -> CHANCE_OR_TIME
+                                .matcher(code.owner() + "." + code.name())
+                                .matches())
+                .isEmpty();
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.objects.codec;
 
 import dev.quorate.objects.codec.Shape.Kind;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -231,15 +232,27 @@ public final class Evolution {
         }
         try {
             return index < 0
-                    ? skipping(written)
+                    ? skipping(written, Evolution::skipElements)
                     : resolve(written, codec.components().get(index));
         } catch (UnfitException e) {
             throw new UnfitException(record + "." + name + ": " + e.getMessage());
         }
     }
 
+    /** Reads past a collection or a map that is not null. */
+    interface Containers {
+        void skip(Shape container, Decoder<?> element, Codec.Source in) throws IOException;
+    }
+
+    private static void skipElements(Shape container, Decoder<?> element, Codec.Source in) throws IOException {
+        in.in().readBool();
+        for (int left = in.in().readUInt32(); left > 0; left--) {
+            element.read(in);
+        }
+    }
+
     /** Reads past a value of any shape. Each value takes at least a byte, so the time is bounded by the input. */
-    private static Decoder<?> skipping(Shape written) {
+    static Decoder<?> skipping(Shape written, Containers containers) {
         Codec<?> scalar = written.kind() == Kind.SIMPLE ? Scalars.named(written.name()) : null;
         if (scalar != null && !written.name().startsWith(Scalars.SIZED)) {
             return scalar;
@@ -247,7 +260,13 @@ public final class Evolution {
             throw new UnfitException(written + " has no type arguments");
         }
         List<Decoder<?>> parts = new ArrayList<>();
-        written.parts().forEach(part -> parts.add(skipping(part)));
+        written.parts().forEach(part -> parts.add(skipping(part, containers)));
+        Decoder<?> allParts = in -> {
+            for (Decoder<?> part : parts) {
+                part.read(in);
+            }
+            return null;
+        };
         return in -> {
             if (!in.in().readBool()) {
                 return null;
@@ -256,16 +275,10 @@ public final class Evolution {
             } else if (written.kind() == Kind.SEALED) {
                 return parts.get(in.in().readUInt32()).read(in);
             }
-            int times = 1;
-            if (written.kind() == Kind.GENERIC && !written.name().equals(OptionalCodec.NAME)) {
-                in.in().readBool();
-                times = in.in().readUInt32();
+            if (written.kind() != Kind.GENERIC || written.name().equals(OptionalCodec.NAME)) {
+                return allParts.read(in);
             }
-            for (; times > 0; times--) {
-                for (Decoder<?> part : parts) {
-                    part.read(in);
-                }
-            }
+            containers.skip(written, allParts, in);
             return null;
         };
     }

@@ -3,7 +3,6 @@ package dev.quorate.operator.change;
 import dev.quorate.core.Administrators;
 import dev.quorate.core.Card;
 import dev.quorate.core.Card.Role;
-import dev.quorate.core.ClientId;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.operator.cli.CliException;
@@ -95,8 +94,7 @@ public final class AdminsCommand implements Callable<Integer> {
                 Card card = Admission.load(file, pending, Role.ADMIN);
                 keys.add(Admission.administrator(pending, card));
                 if (card.key(Role.CLIENT).isPresent()) {
-                    pending.change()
-                            .addClient(new ClientId(client++), card.keys().get(Role.CLIENT));
+                    Admission.addClient(pending, card, client++);
                 }
             }
             CliException.requireRange("--threshold", threshold, 1, keys.size());

@@ -5,12 +5,14 @@ import dev.quorate.core.Card.Role;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.UsigConfig;
+import dev.quorate.core.Versions;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.operator.cli.CliException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** Admits a party to a running cluster. A card is admitted as a whole, because its owner only joins if all of it is listed. */
@@ -48,10 +50,7 @@ final class Admission {
                                     + " have to sign then. Otherwise ask for a card that was made with other --roles");
         }
         if (card.key(Role.CLIENT).isPresent()) {
-            pending.change()
-                    .addClient(
-                            new ClientId(pending.newClientNumber(true)),
-                            card.keys().get(Role.CLIENT));
+            addClient(pending, card, pending.newClientNumber(true));
         }
         if (threshold != null) {
             List<PublicKey> keys =
@@ -60,6 +59,17 @@ final class Admission {
             pending.change().administrators(threshold, keys);
         }
         return card;
+    }
+
+    /** Adds the card's client. It gets the card's name if that is free: a party that replaces its replica keeps its earlier client. */
+    static void addClient(PendingChange pending, Card card, int number) {
+        ClientId id = new ClientId(number);
+        ClusterConfig inForce = pending.inForce();
+        pending.change().addClient(id, card.keys().get(Role.CLIENT));
+        if (inForce.versions().has(Versions.Feature.CLIENT_NAMES)
+                && inForce.clientNamed(card.name()).isEmpty()) {
+            pending.change().clientName(id, Optional.of(card.name()));
+        }
     }
 
     /** Reads a card that has a key for the wanted role, and that fits the cluster. */

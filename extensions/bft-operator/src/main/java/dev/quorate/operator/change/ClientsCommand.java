@@ -10,6 +10,7 @@ import dev.quorate.operator.cli.HexBytes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,7 +23,12 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "clients",
         description = "Show who may use a cluster, or change that while it runs.",
-        subcommands = {ClientsCommand.Add.class, ClientsCommand.Revoke.class, ClientsCommand.BackupRight.class})
+        subcommands = {
+            ClientsCommand.Add.class,
+            ClientsCommand.Name.class,
+            ClientsCommand.Revoke.class,
+            ClientsCommand.BackupRight.class
+        })
 public final class ClientsCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
@@ -35,8 +41,11 @@ public final class ClientsCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         for (ClientInfo client : shown.inForce(spec).clients()) {
             out.printf(
-                    "client %-5d key %s%s%n",
-                    client.id().value(), client.key().encoded().toHex(), client.mayBackUp() ? "  may back up" : "");
+                    "client %-5d key %s%s%s%n",
+                    client.id().value(),
+                    client.key().encoded().toHex(),
+                    client.name().map("  named "::concat).orElse(""),
+                    client.mayBackUp() ? "  may back up" : "");
         }
         return 0;
     }
@@ -69,6 +78,9 @@ public final class ClientsCommand implements Callable<Integer> {
                 description = "N was revoked. Give it its id again, and so all that the service keeps for it.")
         private boolean readmit;
 
+        @Option(names = "--name", paramLabel = "NAME", description = Name.DESCRIPTION)
+        private String name;
+
         @Mixin
         private Admission admission;
 
@@ -78,14 +90,14 @@ public final class ClientsCommand implements Callable<Integer> {
                 throw CliException.mistake("--readmit needs the number of the client");
             }
             if (admission.hasCard()) {
-                if (key != null || !numbers.isEmpty()) {
-                    throw CliException.mistake("--card does not go with --key or a number");
+                if (key != null || name != null || !numbers.isEmpty()) {
+                    throw CliException.mistake("--card does not go with --key, --name or a number");
                 }
                 options.carryOut(spec, pending -> admission.admit(pending, Role.CLIENT));
                 return 0;
             }
-            if (key != null && numbers.size() > 1) {
-                throw CliException.mistake("--key is for one client");
+            if ((key != null || name != null) && numbers.size() > 1) {
+                throw CliException.mistake((key != null ? "--key" : "--name") + " is for one client");
             }
             options.carryOut(spec, pending -> {
                 for (int number : numbers.isEmpty() ? List.of(pending.newClientNumber(key == null)) : numbers) {
@@ -100,9 +112,44 @@ public final class ClientsCommand implements Callable<Integer> {
                     pending.change()
                             .readmitClient(
                                     new ClientId(number),
-                                    pending.newKey(pending.folder().clientKey(number), key));
+                                    pending.newKey(pending.folder().clientKey(number), key))
+                            .clientName(new ClientId(number), Optional.ofNullable(name));
                 }
             });
+            return 0;
+        }
+    }
+
+    /** {@code clients name}. */
+    @Command(
+            name = "name",
+            description = "Give a client a name, and so the rights that the service grants to that name.")
+    static final class Name implements Callable<Integer> {
+        static final String DESCRIPTION =
+                "What the service and receipts call the client: 1 to 64 of a-z, 0-9 and hyphens. Needs level 4.";
+
+        @Spec
+        private CommandSpec spec;
+
+        @Mixin
+        private ChangeOptions options;
+
+        @Parameters(index = "1", paramLabel = "N", description = "The client's number.")
+        private int number;
+
+        @Parameters(index = "2", arity = "0..1", paramLabel = "NAME", description = DESCRIPTION)
+        private String name;
+
+        @Option(names = "--remove", description = "Remove the client's name instead.")
+        private boolean remove;
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            if (remove == (name != null)) {
+                throw CliException.mistake("give either a NAME or --remove");
+            }
+            options.carryOut(
+                    spec, pending -> pending.change().clientName(new ClientId(number), Optional.ofNullable(name)));
             return 0;
         }
     }

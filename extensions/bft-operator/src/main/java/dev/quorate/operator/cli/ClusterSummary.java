@@ -57,7 +57,12 @@ public record ClusterSummary(ClusterConfig config, Path folder, List<Card> cards
             printMember(out, "replica " + replica.number(), replica.key(), "at " + Address.of(replica));
         }
         for (ClientInfo client : config.clients()) {
-            printMember(out, "client " + client.id().value(), client.key(), client.mayBackUp() ? "may back up" : "");
+            String name = client.name().map(text -> "named " + text + " ").orElse("");
+            printMember(
+                    out,
+                    "client " + client.id().value(),
+                    client.key(),
+                    name + (client.mayBackUp() ? "may back up" : ""));
         }
         List<PublicKey> administrators = config.administrators().keys();
         for (int place = 0; place < administrators.size(); place++) {

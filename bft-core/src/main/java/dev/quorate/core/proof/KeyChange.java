@@ -1,0 +1,147 @@
+package dev.quorate.core.proof;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigException;
+import dev.quorate.core.Renewal;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.wire.EpochEndVote;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PublicKey;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+
+/**
+ * A change of the replicas' keys, with which a receipt leads a checker from an earlier configuration to its signers. Unverified. Its
+ * encoding, in {@link Fields}: epoch (4), configuration (field), a list of votes with two fields each.
+ *
+ * @param epoch the number of the new configuration
+ * @param configuration the new one, in YAML
+ */
+public record KeyChange(int epoch, Bytes configuration, List<EpochEndVote> votes) {
+    /** The most that one replica offers. The largest configuration fits. */
+    private static final int MAX_OFFER_BYTES = 512 << 10;
+
+    private static final int MAX_OFFERED = 16;
+
+    /**
+     * What a replica offers to clients: the newest changes that fit, and that have changed who may sign. The oldest one counts as
+     * such, because the configuration before it is not known any more.
+     *
+     * @param handovers the frames that lead to {@code current}, the oldest first
+     */
+    public static Bytes offer(ClusterConfig current, List<Bytes> handovers) {
+        List<KeyChange> changes = new ArrayList<>();
+        Optional<Signers> before = Optional.empty();
+        for (Bytes frame : handovers) {
+            EpochEndVote.Ballot ballot = EpochEndVote.allIn(frame);
+            Optional<ClusterConfig> next = parse(current, ballot.configuration());
+            if (next.isPresent() && !before.equals(next.map(Signers::of))) {
+                changes.add(new KeyChange((int) next.get().epoch().number(), ballot.configuration(), ballot.votes()));
+                before = next.map(Signers::of);
+            }
+        }
+        while (changes.size() > MAX_OFFERED || lengthOf(changes) > MAX_OFFER_BYTES) {
+            changes.remove(0);
+        }
+        return Bytes.wrap(put(ByteBuffer.allocate(lengthOf(changes)), changes).array());
+    }
+
+    /** The changes in a replica's offer; none if that is malformed. */
+    public static List<KeyChange> inOffer(Bytes offer) {
+        try {
+            return offer.length() > MAX_OFFER_BYTES ? List.of() : read(ByteBuffer.wrap(offer.unsafeArray()), 1);
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
+            return List.of();
+        }
+    }
+
+    /** Joins what several replicas have offered. A client cannot verify the oldest change, so it leaves nothing out. */
+    public static List<KeyChange> merge(Stream<KeyChange> offered) {
+        Map<KeyChange, Set<EpochEndVote>> votes =
+                new TreeMap<>(Comparator.comparingInt(KeyChange::epoch).thenComparing(KeyChange::configuration));
+        offered.forEach(change ->
+                votes.computeIfAbsent(change, first -> new LinkedHashSet<>()).addAll(change.votes));
+        return votes.entrySet().stream()
+                .map(all -> all.getKey().withVotes(all.getValue()))
+                .toList();
+    }
+
+    KeyChange withVotes(Collection<EpochEndVote> others) {
+        return new KeyChange(epoch, configuration, List.copyOf(others));
+    }
+
+    /** Empty for a renewal, and for a configuration that this release cannot read. */
+    static Optional<ClusterConfig> parse(ClusterConfig known, Bytes configuration) {
+        try {
+            return Renewal.decode(configuration).isPresent()
+                    ? Optional.empty()
+                    : Optional.of(known.followedBy(
+                            configuration, SequenceNumber.ZERO, known.epoch().state()));
+        } catch (ConfigException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    static int lengthOf(List<KeyChange> changes) {
+        int length = Integer.BYTES;
+        for (KeyChange change : changes) {
+            length += 3 * Integer.BYTES + change.configuration.length();
+            for (EpochEndVote vote : change.votes) {
+                length += 2 * Integer.BYTES
+                        + vote.signed().length()
+                        + vote.signature().length();
+            }
+        }
+        return length;
+    }
+
+    static ByteBuffer put(ByteBuffer out, List<KeyChange> changes) {
+        out.putInt(changes.size());
+        for (KeyChange change : changes) {
+            Fields.put(out.putInt(change.epoch), change.configuration).putInt(change.votes.size());
+            change.votes.forEach(vote -> Fields.put(Fields.put(out, vote.signed()), vote.signature()));
+        }
+        return out;
+    }
+
+    /** Reads a list that may join so many offers. */
+    static List<KeyChange> read(ByteBuffer in, int offers) {
+        AtomicInteger votesLeft = new AtomicInteger(offers * MAX_OFFERED * ClusterConfig.MAX_REPLICAS);
+        return Fields.list(in, offers * MAX_OFFERED, "changes of keys", change -> {
+            int epoch = change.getInt();
+            Bytes configuration = Fields.field(change);
+            List<EpochEndVote> votes = Fields.list(
+                    change,
+                    votesLeft.get(),
+                    "further votes",
+                    vote -> new EpochEndVote(Fields.field(vote), Fields.field(vote)));
+            votesLeft.addAndGet(-votes.size());
+            return new KeyChange(epoch, configuration, votes);
+        });
+    }
+
+    /** All that a receipt needs of a configuration. */
+    private record Signers(int f, List<Integer> numbers, List<PublicKey> keys) {
+        private static Signers of(ClusterConfig config) {
+            return new Signers(
+                    config.f(),
+                    config.replicas().stream()
+                            .map(ClusterConfig.ReplicaInfo::number)
+                            .toList(),
+                    config.replicas().stream()
+                            .map(ClusterConfig.ReplicaInfo::key)
+                            .toList());
+        }
+    }
+}

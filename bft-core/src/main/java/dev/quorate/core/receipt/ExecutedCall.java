@@ -1,0 +1,41 @@
+package dev.quorate.core.receipt;
+
+import dev.quorate.core.CallKey;
+import dev.quorate.core.ClientId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a {@link Receipt} proves. Position and index identify one execution: two receipts that share them are about the same call.
+ *
+ * @param epoch the number of the configuration under which the replicas have signed
+ * @param signers the numbers of the replicas whose signatures were verified
+ * @param position that of the call's batch
+ * @param index the call's place in its batch
+ * @param time the agreed time at which the call ran
+ * @param clientName the name that the client had then
+ * @param key the SHA-256 of the text of the call's {@link CallKey}, if it had one
+ * @param operation what the client has sent, without the key
+ * @param value the result, or the reason of a refusal
+ */
+public record ExecutedCall(
+        long epoch,
+        List<Integer> signers,
+        SequenceNumber position,
+        int index,
+        Instant time,
+        ClientId client,
+        Optional<String> clientName,
+        int serviceVersion,
+        Optional<Digest> key,
+        Bytes operation,
+        CallKey.Outcome.Kind outcome,
+        Bytes value) {
+    public ExecutedCall {
+        signers = List.copyOf(signers);
+    }
+}

@@ -1,0 +1,167 @@
+package dev.quorate.core.receipt;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.CallKey;
+import dev.quorate.core.CallRules;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.KeyedCalls;
+import dev.quorate.core.Operation;
+import dev.quorate.core.ProofText;
+import dev.quorate.core.RejectionReason;
+import dev.quorate.core.message.Origin;
+import dev.quorate.core.message.Statement;
+import dev.quorate.core.proof.ReceiptChecker;
+import dev.quorate.core.proof.ReceiptContent;
+import dev.quorate.core.runtime.ClientView;
+import dev.quorate.crypto.Bytes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * One call and its result, signed by more than {@code f} replicas. Anybody who has the cluster's configuration can check it, without a
+ * key or a connection. It shows nothing else of the service's state. Immutable.
+ *
+ * <pre>{@code
+ * List<Receipt> receipts = new CopyOnWriteArrayList<>();
+ * ObjectClient.of(Accounts.class, Receipt.collecting(client, receipts::add)).balance("ann");
+ * Files.writeString(file, receipts.get(0).toText());
+ *
+ * ExecutedCall call = Receipt.read(file).check(ClusterConfig.load(clusterYaml));
+ * }</pre>
+ */
+public final class Receipt {
+    /** The length of the largest file that is read: the text form of the largest operation and result. */
+    public static final int MAX_BYTES = 256 << 20;
+
+    private static final String NOUN = "receipt";
+
+    private final Bytes encoded;
+    private final ReceiptContent content;
+
+    private Receipt(Bytes encoded, ReceiptContent content) {
+        this.encoded = encoded;
+        this.content = content;
+    }
+
+    /**
+     * A view of a client that asks for a receipt with each {@link BftClient#invoke} and {@link BftClient#read}, so reads are ordered.
+     * Closing the view does nothing.
+     *
+     * @param receipts gets each receipt before its call ends, also that of a refused or failed call. It runs on a thread of the client
+     */
+    public static BftClient collecting(BftClient client, Consumer<Receipt> receipts) {
+        return new ClientView(client) {
+            @Override
+            public CompletableFuture<byte[]> invoke(byte[] operation) {
+                CompletableFuture<Receipt> asked = client.invokeWithReceipt(operation);
+                return ClientView.then(asked, receipt -> {
+                    receipts.accept(receipt);
+                    return receipt.result();
+                });
+            }
+
+            @Override
+            public CompletableFuture<byte[]> read(byte[] operation) {
+                return invoke(operation);
+            }
+        };
+    }
+
+    /**
+     * Reads what {@link #encode} or {@link #toText} wrote. This finds damage, but not forgery: call {@link #check}.
+     *
+     * @throws InvalidProofException if the bytes are not exactly one receipt
+     */
+    public static Receipt decode(Bytes given) throws InvalidProofException {
+        Bytes encoded = ProofText.read(given, "quorate-receipt\0", NOUN, MAX_BYTES);
+        return new Receipt(encoded, ReceiptContent.decode(encoded));
+    }
+
+    /** Reads a receipt from a file, as {@link #decode} does. Reads no more than {@link #MAX_BYTES} and one byte. */
+    public static Receipt read(Path file) throws IOException, InvalidProofException {
+        if (Files.size(file) > MAX_BYTES) {
+            throw new InvalidProofException(
+                    RejectionReason.OVERSIZE, "too large: a receipt's file has at most " + MAX_BYTES + " bytes");
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            return decode(Bytes.wrap(in.readNBytes(MAX_BYTES + 1)));
+        }
+    }
+
+    /** The receipt as bytes, which later releases read, too. */
+    public Bytes encode() {
+        return encoded;
+    }
+
+    /** The receipt as {@linkplain ProofText text}, to be mailed or pasted. */
+    public String toText() {
+        return ProofText.write(encoded, NOUN);
+    }
+
+    /**
+     * What {@link BftClient#invoke} would have returned. This is for the caller, whose client has verified the receipt. Anybody else
+     * has to use {@link #check}.
+     *
+     * @throws dev.quorate.core.InvocationException if the call was refused, or has failed
+     */
+    public byte[] result() {
+        return content.outcome().result();
+    }
+
+    /**
+     * Verifies the receipt, and returns what it shows.
+     *
+     * @param cluster a configuration that you trust: any in which the signers have the same keys, or an earlier one if the receipt has
+     *     the changes of keys since then
+     * @throws InvalidProofException if it proves nothing to somebody who trusts that configuration
+     */
+    public ExecutedCall check(ClusterConfig cluster) throws InvalidProofException {
+        List<Integer> signers = ReceiptChecker.check(content, cluster).signatures().stream()
+                .map(ReceiptContent.Signature::replica)
+                .toList();
+        Statement statement = Statement.decode(content.statement());
+        Origin origin = statement.origin();
+        Operation sent =
+                new Operation(statement.client(), origin.position(), content.call()).withRules(CallRules.newest());
+        return new ExecutedCall(
+                content.epoch(),
+                signers,
+                origin.position(),
+                origin.index(),
+                origin.time(),
+                statement.client(),
+                origin.clientName(),
+                origin.serviceVersion(),
+                CallKey.digestIn(content.call()),
+                KeyedCalls.withoutKey(sent).bytes(),
+                content.outcome().kind(),
+                statement.result().value());
+    }
+
+    /** The smallest receipt that convinces a checker with this configuration. Throws as {@link #check} does. */
+    public Receipt forChecker(ClusterConfig cluster) throws InvalidProofException {
+        ReceiptContent needed = ReceiptChecker.check(content, cluster);
+        return new Receipt(needed.encode(), needed);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Receipt that && encoded.equals(that.encoded);
+    }
+
+    @Override
+    public int hashCode() {
+        return encoded.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "receipt of " + encoded.length() + " bytes";
+    }
+}

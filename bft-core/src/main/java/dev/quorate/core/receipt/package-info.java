@@ -1,0 +1,6 @@
+/**
+ * Files in which replicas sign the result of one call. Begin with {@link dev.quorate.core.receipt.Receipt}.
+ *
+ * <p>API level: stable.
+ */
+package dev.quorate.core.receipt;

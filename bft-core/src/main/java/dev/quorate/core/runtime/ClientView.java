@@ -1,0 +1,84 @@
+package dev.quorate.core.runtime;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.MapChanges;
+import dev.quorate.core.ProofQuery;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.StateProof;
+import dev.quorate.core.receipt.Receipt;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** A client that changes how calls are made, and leaves all else to another client. */
+public abstract class ClientView implements BftClient {
+    private final BftClient client;
+
+    protected ClientView(BftClient client) {
+        this.client = client;
+    }
+
+    /** Like {@link CompletableFuture#thenApply}, but a failure is passed on as it is, and cancelling the result withdraws the call. */
+    public static <A, B> CompletableFuture<B> then(CompletableFuture<A> call, Function<A, B> next) {
+        CompletableFuture<B> result = call.newIncompleteFuture();
+        var unused = call.thenApply(next).whenComplete((value, failure) -> {
+            if (failure == null) {
+                result.complete(value);
+            } else {
+                result.completeExceptionally(failure.getCause());
+            }
+        });
+        var unusedToo = result.whenComplete((value, failure) -> call.cancel(false));
+        return result;
+    }
+
+    @Override
+    public CompletableFuture<Receipt> invokeWithReceipt(byte[] operation) {
+        return client.invokeWithReceipt(operation);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> read(byte[] operation) {
+        return client.read(operation);
+    }
+
+    @Override
+    public CompletableFuture<MapChanges> watch(KeyRange range) {
+        return client.watch(range);
+    }
+
+    @Override
+    public CompletableFuture<MapChanges> watch(KeyRange range, SequenceNumber after, Duration wait) {
+        return client.watch(range, after, wait);
+    }
+
+    @Override
+    public CompletableFuture<StateProof> prove(ProofQuery query) {
+        return client.prove(query);
+    }
+
+    @Override
+    public CompletableFuture<StateProof> prove(ProofQuery query, ClusterConfig checker) {
+        return client.prove(query, checker);
+    }
+
+    @Override
+    public Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect() {
+        return client.inspect();
+    }
+
+    @Override
+    public ClusterConfig cluster() {
+        return client.cluster();
+    }
+
+    @Override
+    public void close() {
+        // The client stays open for other calls.
+    }
+}

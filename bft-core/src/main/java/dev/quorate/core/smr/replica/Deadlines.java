@@ -1,0 +1,95 @@
+package dev.quorate.core.smr.replica;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Versions;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Readings;
+import dev.quorate.core.smr.execution.Execution;
+
+/**
+ * Follows the earliest deadline of the service's timers (docs/pbft.md, "Timers"). A primary asks whether to propose a <em>pulse</em>: a
+ * batch with a time and no requests. A backup asks for how long a timer has waited.
+ */
+final class Deadlines {
+    private final boolean areInForce;
+    private final long maxSkewMillis;
+    private final Readings readings;
+    private final Execution execution;
+
+    private boolean hasTimers;
+    private long earliestMillis = Event.NO_DEADLINE;
+
+    /** Whether this replica has proposed a pulse in this status interval. */
+    private boolean hasPulsed;
+
+    private long dueTicks;
+    private long undecidedTicks;
+
+    Deadlines(ClusterConfig config, Readings readings, Execution execution) {
+        this.areInForce = config.versions().has(Versions.Feature.TIMERS);
+        this.maxSkewMillis = config.limits().get(Limit.MAX_CLOCK_SKEW);
+        this.readings = readings;
+        this.execution = execution;
+    }
+
+    void onStarted(Event.Started started) {
+        hasTimers = areInForce && started.hasTimers();
+    }
+
+    /** The service has executed a whole batch. */
+    void onExecuted(Event.Executed batch) {
+        earliestMillis = batch.deadlineMillis();
+        dueTicks = batch.hasFiredTimers() ? 0 : dueTicks;
+    }
+
+    void onInstalled(Event.StateInstalled state) {
+        earliestMillis = state.deadlineMillis();
+        dueTicks = 0;
+    }
+
+    /** A view was entered: its primary is not to blame for earlier waits. */
+    void onEntered() {
+        dueTicks = 0;
+    }
+
+    /**
+     * A status interval has passed.
+     *
+     * @param ordered the highest position with an accepted proposal
+     */
+    void onTick(SequenceNumber ordered) {
+        hasPulsed = false;
+        // A correct primary's clock may be behind by the permitted skew.
+        dueTicks = isDueAt(readings.wallClockMillis() - maxSkewMillis) ? dueTicks + 1 : 0;
+        undecidedTicks = hasTimers && ordered.isAfter(execution.scheduled()) ? undecidedTicks + 1 : 0;
+    }
+
+    /** Pulses follow each other at once only during a backlog. Otherwise one in a status interval serves all timers that have become due. */
+    boolean needsPulse() {
+        return isDueAt(hasPulsed ? 0 : readings.wallClockMillis());
+    }
+
+    void onPulse() {
+        hasPulsed = true;
+    }
+
+    /** Whether a timer would fire in a batch for which the primary proposes this time. */
+    private boolean isDueAt(long millis) {
+        return hasTimers && earliestMillis <= Math.max(millis, execution.timeMillis());
+    }
+
+    /** For how many status intervals a timer has been due while none has fired. */
+    long dueTicks() {
+        return dueTicks;
+    }
+
+    /**
+     * For how many status intervals a proposal has been undecided here. A single correct replica may have executed it, and may know of a timer
+     * that it has set. No client repeats a timer, so those who voted for the proposal have to insist on it.
+     */
+    long undecidedTicks() {
+        return undecidedTicks;
+    }
+}

@@ -1,0 +1,173 @@
+package dev.quorate.core.timer;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.MapService;
+import dev.quorate.core.Operation;
+import dev.quorate.core.OperationRefusedException;
+import dev.quorate.core.StateMap;
+import dev.quorate.core.Versions;
+import dev.quorate.crypto.Bytes;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Iterator;
+import java.util.Objects;
+import java.util.Optional;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives a {@link MapService} timers, and keeps them in its map. Each fires once, never before its deadline, and without any client.
+ *
+ * <pre>{@code
+ * private final MapTimers timers = new MapTimers(this, Bytes.fromHex("fe"), (timer, state) -> state.delete(timer.bytes()));
+ *
+ * protected byte[] execute(Operation operation, StateMap state) throws Exception {
+ *     state.put(key, value);
+ *     timers.set(operation, state, key, operation.time().plusSeconds(60));
+ *     return new byte[0];
+ * }
+ * }</pre>
+ *
+ * <p>A timer is two entries, so it counts against the limits of the call that sets it, and is undone with that call:
+ *
+ * <pre>
+ * prefix, 0, key                        deadline in ms (8)
+ * prefix, 1, deadline in ms (8), key    client (4)
+ * </pre>
+ */
+public final class MapTimers implements TimerSource {
+    private static final byte BY_KEY = 0;
+    private static final byte BY_DEADLINE = 1;
+
+    /** What a timer does. It runs as a transaction, with the budget of a call. */
+    @FunctionalInterface
+    public interface Handler {
+        /** @param timer has the timer's key as its bytes */
+        void fire(Operation timer, StateMap state) throws Exception;
+    }
+
+    private final MapService service;
+    private final Bytes prefix;
+    private final KeyRange byDeadline;
+    private final Handler handler;
+
+    /** Stays false if a service that wraps this one hides the timers. */
+    private boolean isPolled;
+
+    /**
+     * Make at most one for a service, before its replica starts.
+     *
+     * @param prefix no other key of the service begins with it, and it never changes
+     */
+    public MapTimers(MapService service, Bytes prefix, Handler handler) {
+        this.service = service;
+        this.prefix = prefix;
+        this.byDeadline = KeyRange.withPrefix(Bytes.wrap(entry(BY_DEADLINE, 0).array()));
+        this.handler = Objects.requireNonNull(handler, "handler");
+        service.serviceMap().fireTimersWith(this);
+    }
+
+    /**
+     * Sets a timer, or moves the one with this key. A deadline in the past counts as the operation's time. If the operation is itself a
+     * timer, the deadline is at least a millisecond later, so a timer that sets itself starves no other.
+     *
+     * @throws OperationRefusedException below level 4
+     */
+    public void set(Operation operation, StateMap state, Bytes key, Instant deadline) throws OperationRefusedException {
+        if (!operation.rules().has(Versions.Feature.TIMERS)) {
+            throw new OperationRefusedException("Timers need level 4: raise the cluster's level");
+        } else if (!isPolled) {
+            isPolled = true;
+            LoggerFactory.getLogger(MapTimers.class)
+                    .warn(
+                            "A timer was set, but nothing fires timers here. A service that wraps another one has to pass on timerSource");
+        }
+        Instant earliest = operation.time().plusMillis(operation.isTimer() ? 1 : 0);
+        put(state, new Timer(key, deadline.isBefore(earliest) ? earliest : deadline, operation.client()));
+    }
+
+    /** Sets or moves a timer in a migration, which has no operation. */
+    public void put(StateMap state, Timer timer) {
+        long millis = timer.deadline().toEpochMilli();
+        cancel(state, timer.key());
+        // The longer key comes first: if it is too long, neither entry is written.
+        state.put(
+                byDeadline(millis, timer.key()),
+                Bytes.wrap(ByteBuffer.allocate(Integer.BYTES)
+                        .putInt(timer.client().value())
+                        .array()));
+        state.put(
+                byKey(timer.key()),
+                Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(millis).array()));
+    }
+
+    /** Returns whether a timer with this key was waiting. */
+    public boolean cancel(StateMap state, Bytes key) {
+        Optional<Instant> deadline = deadline(state, key);
+        if (deadline.isPresent()) {
+            state.delete(byDeadline(deadline.get().toEpochMilli(), key));
+            state.delete(byKey(key));
+        }
+        return deadline.isPresent();
+    }
+
+    /** The deadline of the timer with this key; empty if none waits. */
+    public Optional<Instant> deadline(StateMap state, Bytes key) {
+        return state.get(byKey(key))
+                .map(millis -> Instant.ofEpochMilli(millis.unsafeBuffer().getLong()));
+    }
+
+    @Override
+    public Optional<Timer> earliest() {
+        isPolled = true;
+        Iterator<StateMap.Entry> entries =
+                service.state().range(byDeadline.from(), byDeadline.to()).iterator();
+        if (!entries.hasNext()) {
+            return Optional.empty();
+        }
+        StateMap.Entry first = entries.next();
+        ByteBuffer key = first.key()
+                .last(first.key().length() - byDeadline.from().length())
+                .unsafeBuffer();
+        Instant deadline = Instant.ofEpochMilli(key.getLong());
+        return Optional.of(new Timer(
+                Bytes.read(key, key.remaining()),
+                deadline,
+                new ClientId(first.value().unsafeBuffer().getInt())));
+    }
+
+    @Override
+    public void remove(Operation timer) throws Exception {
+        // A service that has swallowed the end of its writes may have left only this one of the two entries.
+        Bytes first = byDeadline(earliest().orElseThrow().deadline().toEpochMilli(), timer.bytes());
+        service.serviceMap().keepBooks(timer.sequenceNumber(), state -> {
+            state.delete(first);
+            state.delete(byKey(timer.bytes()));
+        });
+    }
+
+    @Override
+    public void fire(Operation timer) throws Exception {
+        service.serviceMap().transact(timer, state -> {
+            handler.fire(timer, state);
+            return new byte[0];
+        });
+    }
+
+    private Bytes byKey(Bytes key) {
+        return Bytes.wrap(entry(BY_KEY, key.length()).put(key.unsafeBuffer()).array());
+    }
+
+    private Bytes byDeadline(long millis, Bytes key) {
+        return Bytes.wrap(entry(BY_DEADLINE, Long.BYTES + key.length())
+                .putLong(millis)
+                .put(key.unsafeBuffer())
+                .array());
+    }
+
+    private ByteBuffer entry(byte index, int moreBytes) {
+        return ByteBuffer.allocate(prefix.length() + 1 + moreBytes)
+                .put(prefix.unsafeBuffer())
+                .put(index);
+    }
+}

@@ -1,0 +1,33 @@
+package dev.quorate.core.timer;
+
+import dev.quorate.core.Operation;
+import dev.quorate.core.OperationRefusedException;
+import dev.quorate.crypto.Bytes;
+import java.util.Optional;
+
+/**
+ * The timers of a service, as its replica sees them. {@link MapTimers} implements this for a service with a map. Any other service keeps
+ * its timers with the rest of its state, and writes them into its snapshots.
+ *
+ * <p>From level 4 on, timers fire at the start of a batch whose agreed time has reached their deadline. A timer's {@link Operation} has
+ * the timer's key as its bytes, the timer's client, and no prediction. The rules of {@link ReplicatedService} on determinism and
+ * threads apply.
+ */
+public interface TimerSource {
+    /** The timer with the earliest deadline, and among equal ones the smallest key. This runs for every batch. If it throws, the replica stops. */
+    Optional<Timer> earliest();
+
+    /** Removes the earliest timer, whatever becomes of it afterwards. If this throws, the replica stops. */
+    void remove(Operation timer) throws Exception;
+
+    /** Runs the timer that was just removed. An exception is logged, and the timer is not tried again. */
+    void fire(Operation timer) throws Exception;
+
+    /** Runs in place of {@link #fire} if a {@link dev.quorate.core.Decision} refuses the timer. It does nothing by default. */
+    default void onRefused(Operation timer, OperationRefusedException refusal) throws Exception {}
+
+    /** What logs call the timer with this key. This runs on any thread, so it must not read the state. */
+    default String nameOf(Bytes key) {
+        return "a timer";
+    }
+}

@@ -1,0 +1,60 @@
+package dev.quorate.core.wire;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.message.Handover;
+import dev.quorate.core.message.MessageType;
+import dev.quorate.core.wire.proto.Wire;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.OptionalInt;
+
+/**
+ * A CHECKPOINT that ends an epoch, as a receipt quotes it: outside of its envelope, so that checking it takes little code.
+ *
+ * @param signed exactly what the signature covers: see quorate.proto
+ */
+public record EpochEndVote(Bytes signed, Bytes signature) {
+    /** The next configuration, and the votes for it. */
+    public record Ballot(Bytes configuration, List<EpochEndVote> votes) {}
+
+    /** Takes apart a HANDOVER that this replica has verified. */
+    public static Ballot allIn(Bytes frame) {
+        try {
+            Envelope envelope = MessageCodec.decodeEnvelope(frame);
+            Handover handover =
+                    (Handover) MessageCodec.decodePayload(envelope, new Bounds(ClusterConfig.MAX_REPLICAS, 1, 0));
+            return new Ballot(
+                    handover.configuration(),
+                    handover.certificate().checkpoints().stream()
+                            .map(vote -> Envelope.quoting(envelope.clusterId(), envelope.membershipEpoch(), vote))
+                            .map(vote -> new EpochEndVote(Bytes.wrap(vote.signedBytes()), vote.signature()))
+                            .toList());
+        } catch (RejectedException e) {
+            throw new IllegalArgumentException("not a HANDOVER", e);
+        }
+    }
+
+    /** The id of the replica that has supposedly signed; empty unless this is a CHECKPOINT of the cluster that names {@code next}. */
+    public OptionalInt voterFor(Bytes clusterId, Digest next) {
+        Bytes prefix = Envelope.prefix(clusterId);
+        ByteBuffer in = signed.unsafeBuffer();
+        if (in.remaining() < prefix.length() + Envelope.NUMBERS
+                || !Bytes.read(in, prefix.length()).equals(prefix)
+                || in.getInt() != MessageType.CHECKPOINT.code()) {
+            return OptionalInt.empty();
+        }
+        int voter = in.getInt();
+        Bytes payload = signed.last(in.remaining() - Long.BYTES);
+        try {
+            Shapes.payload(MessageType.CHECKPOINT).check(payload, ClusterConfig.MAX_REPLICAS);
+            Bytes named = MessageCodec.own(
+                    Wire.Checkpoint.parseFrom(MessageCodec.input(payload)).getNext());
+            return named.equals(next.toBytes()) ? OptionalInt.of(voter) : OptionalInt.empty();
+        } catch (RejectedException | IOException e) {
+            return OptionalInt.empty();
+        }
+    }
+}

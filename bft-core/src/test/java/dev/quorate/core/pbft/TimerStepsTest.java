@@ -1,0 +1,163 @@
+package dev.quorate.core.pbft;
+
+import static dev.quorate.core.pbft.Steps.TICK;
+import static dev.quorate.core.pbft.Steps.batch;
+import static dev.quorate.core.pbft.Steps.batchAt;
+import static dev.quorate.core.pbft.Steps.bytes;
+import static dev.quorate.core.pbft.Steps.prePrepare;
+import static dev.quorate.core.pbft.Steps.seq;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Limit;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.TestCluster;
+import dev.quorate.core.Versions;
+import dev.quorate.core.map.ChangedKeys;
+import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.PrePrepare;
+import dev.quorate.core.message.Prepare;
+import dev.quorate.core.message.ReqViewChange;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.wire.Batches;
+import dev.quorate.core.wire.MessageValidator;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Validation;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** When a primary proposes a pulse, and when a backup misses one. */
+class TimerStepsTest {
+    private static final long DEADLINE = 1_000;
+    private static final long SKEW = Limit.MAX_CLOCK_SKEW.defaultValue();
+    private static final int TIMEOUT_TICKS = Limit.VIEW_TIMEOUT.defaultValue() / Limit.STATUS_INTERVAL.defaultValue();
+
+    private static Steps started(int id, boolean hasTimers) {
+        return Steps.withOrderedReads(id)
+                .on(new Event.Started(Bytes.EMPTY, hasTimers))
+                .whatever();
+    }
+
+    /** The call at position 1 has set a timer. */
+    private static Steps withTimer(int id) {
+        Steps replica = started(id, true);
+        Verified<Request> call = replica.request(0, 1, "set");
+        replica.on(call).whatever().commits(1, batch(call)).whatever();
+        return replica.on(new Event.Executed(
+                        seq(1), List.of(Result.ok(Bytes.EMPTY)), ChangedKeys.NONE, false, false, DEADLINE))
+                .whatever();
+    }
+
+    private static Batch pulse(long at, long millis) {
+        return Batches.pulse(seq(at), millis, Bytes.EMPTY);
+    }
+
+    private static Event executed(long at, boolean hasFired, long nextDeadline) {
+        return new Event.Executed(seq(at), List.of(), ChangedKeys.NONE, false, hasFired, nextDeadline);
+    }
+
+    private static List<Batch> proposals(Steps primary) {
+        return primary.step().sent(PrePrepare.class).stream()
+                .map(proposal -> proposal.batch().orElseThrow())
+                .toList();
+    }
+
+    private static boolean suspectsWithin(Steps backup, int ticks) {
+        return IntStream.range(0, ticks)
+                .anyMatch(tick ->
+                        !backup.on(TICK).step().sent(ReqViewChange.class).isEmpty());
+    }
+
+    @Test
+    void thePrimaryProposesOnePulseAtTheDeadlineAndThenRests() {
+        Steps primary = withTimer(0);
+        assertThat(proposals(primary.clock(DEADLINE - 1).on(TICK))).isEmpty();
+        assertThat(proposals(primary.clock(DEADLINE).drained())).containsExactly(pulse(2, DEADLINE));
+        assertThat(proposals(primary.on(TICK))).isEmpty();
+        primary.commits(2, pulse(2, DEADLINE)).whatever();
+        assertThat(proposals(primary.on(executed(2, true, Event.NO_DEADLINE)))).isEmpty();
+        assertThat(proposals(primary.clock(10 * SKEW).on(TICK))).isEmpty();
+    }
+
+    @Test
+    void onlyABacklogGetsSeveralPulsesInAStatusInterval() {
+        Steps primary = withTimer(0).clock(DEADLINE).drained().whatever();
+        primary.commits(2, pulse(2, DEADLINE)).whatever();
+        assertThat(proposals(primary.on(executed(2, true, DEADLINE)))).containsExactly(pulse(3, DEADLINE));
+        primary.commits(3, pulse(3, DEADLINE)).whatever().clock(DEADLINE + 5);
+        assertThat(proposals(primary.on(executed(3, true, DEADLINE + 1)))).isEmpty();
+        assertThat(proposals(primary.on(TICK))).containsExactly(pulse(4, DEADLINE + 5));
+        assertThat(pulse(2, DEADLINE).values().seed())
+                .isNotEqualTo(pulse(3, DEADLINE).values().seed());
+    }
+
+    @Test
+    void aBatchWithCallsNeedsNoPulse() {
+        Steps primary = withTimer(0).clock(DEADLINE);
+        Verified<Request> call = primary.request(0, 2, "any");
+        assertThat(proposals(primary.on(call))).containsExactly(batchAt(DEADLINE, "", call));
+    }
+
+    @Test
+    void aBackupSuspectsASilentPrimaryOnlyAfterThePermittedSkew() {
+        Steps backup = withTimer(1);
+        assertThat(suspectsWithin(backup.clock(DEADLINE + SKEW - 1), 5 * TIMEOUT_TICKS))
+                .isFalse();
+        assertThat(suspectsWithin(backup.clock(DEADLINE + SKEW), TIMEOUT_TICKS - 1))
+                .isFalse();
+        assertThat(suspectsWithin(backup, 3)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBusyPrimaryStaysOnlyIfTimersFire(boolean fire) {
+        Steps backup = withTimer(1).clock(DEADLINE + SKEW);
+        boolean suspects = false;
+        for (int at = 2; at < 12 && !suspects; at++) {
+            backup.commits(at, fire ? pulse(at, DEADLINE) : Batches.nullBatch()).whatever();
+            suspects = suspectsWithin(backup.on(executed(at, fire, DEADLINE)).whatever(), TIMEOUT_TICKS / 2);
+        }
+        assertThat(suspects).isEqualTo(!fire);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBackupInsistsOnAProposalThatMayHaveSetATimer(boolean hasTimers) {
+        Steps backup = started(1, hasTimers);
+        backup.after(prePrepare(0, 1, batch(backup.request(0, 1, "set"))));
+        assertThat(suspectsWithin(backup, 2 * TIMEOUT_TICKS)).isEqualTo(hasTimers);
+    }
+
+    @Test
+    void aPulseFromTheFutureGetsNoVote() {
+        assertThat(withTimer(1).on(prePrepare(0, 2, pulse(2, SKEW))).step().sent(Prepare.class))
+                .hasSize(1);
+        assertThat(withTimer(1).on(prePrepare(0, 2, pulse(2, SKEW + 1))).step().sent(Prepare.class))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void pulsesAndRequestsForReceiptsAreValidFromLevel4On(int level) {
+        TestCluster keys = TestCluster.pbft(4).at(new Versions(level, 0));
+        MessageValidator validator = new MessageValidator(keys.config(), message -> Optional.empty());
+        Request request = new Request(new RequestId(new ClientId(0), 1, 1), bytes("call"), Request.Kind.RECEIPT);
+        for (Batch batch : List.of(pulse(1, 5), batch(keys.clientSealer(0).seal(request)))) {
+            Verified<PrePrepare> sealed = keys.replicaSealer(0).seal(prePrepare(0, 1, batch));
+            assertThat(sealed.message().batch().orElseThrow().requests()).isEqualTo(batch.requests());
+            assertThat(
+                            validator.validate(sealed.frame(), new Peer.OfReplica(new ReplicaId(0)))
+                                    instanceof Validation.Accepted)
+                    .isEqualTo(level == 4);
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package dev.quorate.core.timer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.AgreedValues;
+import dev.quorate.core.CallRules;
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.MapService;
+import dev.quorate.core.NamedCall;
+import dev.quorate.core.Operation;
+import dev.quorate.core.OperationRefusedException;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.StateMap;
+import dev.quorate.core.service.ServiceRunner;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
+import dev.quorate.crypto.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Timers in a map, as a replica's runner fires them. */
+class MapTimersTest {
+    private static final CallRules RULES = new CallRules(4, Limits.defaults().with(Limit.MAX_BATCH_REQUESTS, 3));
+    private static final ClientId SETTER = new ClientId(7);
+
+    private final List<String> fired = new ArrayList<>();
+    private final Reminders service = new Reminders();
+    private final ServiceRunner runner = new ServiceRunner(service, RULES.limits());
+    private SequenceNumber position = SequenceNumber.ZERO;
+
+    /** "KEY MILLIS" sets a timer, and "KEY" cancels it. The keys "again", "fail" and "halt" do what they say. */
+    private final class Reminders extends MapService {
+        private final MapTimers timers = new MapTimers(this, Bytes.fromHex("fe"), this::fire);
+
+        @Override
+        protected byte[] execute(Operation call, StateMap state) throws OperationRefusedException {
+            String[] words = call.asString().split(" ", -1);
+            if (words.length == 1) {
+                timers.cancel(state, bytes(words[0]));
+            } else {
+                timers.set(call, state, bytes(words[0]), Instant.ofEpochMilli(Long.parseLong(words[1])));
+            }
+            return new byte[0];
+        }
+
+        private void fire(Operation timer, StateMap state) throws OperationRefusedException {
+            fired.add(timer.asString());
+            if (timer.asString().matches("again|fail")) {
+                timers.set(timer, state, timer.bytes(), Instant.MIN);
+            }
+            if (timer.asString().equals("fail")) {
+                throw new IllegalStateException("on purpose");
+            } else if (timer.asString().equals("halt")) {
+                throw new StackOverflowError();
+            }
+        }
+    }
+
+    private static Bytes bytes(String text) {
+        return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Event.Executed at(long millis, String... calls) {
+        position = position.next();
+        AgreedValues agreed = new AgreedValues(Instant.ofEpochMilli(millis), Bytes.EMPTY, Bytes.EMPTY);
+        List<Operation> operations = Arrays.stream(calls)
+                .map(call -> new Operation(SETTER, position, bytes(call), agreed, 0).withRules(RULES))
+                .toList();
+        return runner.execute(
+                new Effect.Execute(
+                        position,
+                        operations,
+                        OptionalInt.empty(),
+                        Optional.of(new Effect.Execute.TimerTurn(agreed, RULES))),
+                early -> {});
+    }
+
+    @Test
+    void timersFireOnceInTheOrderOfDeadlineAndKeyAndLeaveNothingBehind() {
+        assertThat(at(0, "b 20", "a 20", "moved 5", "moved 10", "gone 1", "gone")
+                        .deadlineMillis())
+                .isEqualTo(10);
+        assertThat(at(9).hasFiredTimers()).isFalse();
+        assertThat(at(20, "a").hasFiredTimers()).isTrue();
+        assertThat(at(30).deadlineMillis()).isEqualTo(Event.NO_DEADLINE);
+        assertThat(fired).containsExactly("moved", "a", "b");
+        assertThat(service.state().size()).isZero();
+    }
+
+    @Test
+    void aBatchFiresABoundedNumberAndOneMoreForEachCall() {
+        at(0, IntStream.range(0, 20).mapToObj(key -> key + " 1").toArray(String[]::new));
+        at(1);
+        assertThat(fired).hasSize(3);
+        at(1, "x", "y");
+        assertThat(fired).hasSize(8);
+    }
+
+    @Test
+    void aTimerThatSetsItselfStarvesNoOtherAndOneThatFailsIsUndone() {
+        at(0, "again 1", "fail 1", "other 2");
+        assertThat(at(5).deadlineMillis()).isEqualTo(6);
+        at(6);
+        assertThat(fired).containsExactly("again", "fail", "other", "again");
+    }
+
+    @Test
+    void aHaltInATimerIsNamed() {
+        at(0, "halt 1");
+        assertThatThrownBy(() -> at(1)).isInstanceOf(StackOverflowError.class);
+        assertThat(runner.runningCall()).contains(new NamedCall(position, SETTER, "a timer", false));
+    }
+
+    @Test
+    void aRefusedTimerIsRemovedWithoutRunning() {
+        at(0, "halt 1");
+        List<NamedCall> refused = new ArrayList<>();
+        runner.refuse((client, any) -> client.equals(SETTER), true);
+        runner.whenTimerIsRefused(refused::add);
+        assertThat(at(1).deadlineMillis()).isEqualTo(Event.NO_DEADLINE);
+        assertThat(refused).containsExactly(new NamedCall(position, SETTER, "a timer", false));
+    }
+
+    @Test
+    void aDeadlineIsNeverRoundedDown() {
+        assertThat(new Timer(Bytes.EMPTY, Instant.EPOCH.plusNanos(1), SETTER).deadline())
+                .isEqualTo(Instant.ofEpochMilli(1));
+        assertThat(new Timer(Bytes.EMPTY, Instant.MAX, SETTER).deadline()).isEqualTo("9999-12-31T23:59:59.999Z");
+    }
+
+    @Test
+    void anEarlierLevelRefusesATimer() {
+        Operation call = new Operation(SETTER, position, bytes("a 1")).withRules(new CallRules(3, Limits.defaults()));
+        assertThatThrownBy(() -> service.execute(call)).hasMessageContaining("level 4");
+    }
+}

@@ -1,0 +1,73 @@
+package dev.quorate.simulator;
+
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.smr.Event;
+import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.node.World;
+import dev.quorate.simulator.situation.Situation;
+
+/** Follows the earliest deadline of the service, and demands that timers fire although no correct client calls any more. */
+final class TimerWatch {
+    /** Timers are awaited that are due up to so long after the last batch. */
+    private static final long HORIZON_MILLIS = 5_000;
+
+    private final World world;
+    private SequenceNumber farthest = SequenceNumber.ZERO;
+    private long deadlineMillis = Event.NO_DEADLINE;
+    private long agreedMillis;
+    private int batches;
+    private long firedNanos;
+
+    TimerWatch(World world) {
+        this.world = world;
+        world.observe(this::observe);
+    }
+
+    private void observe(Observation observation) {
+        if (observation instanceof Observation.Executed batch) {
+            batch.timers()
+                    .ifPresent(turn -> agreedMillis =
+                            Math.max(agreedMillis, turn.agreed().time().toEpochMilli()));
+        } else if (observation instanceof Observation.Handled step
+                && step.event() instanceof Event.StateInstalled state) {
+            onReached(state.sequenceNumber(), state.deadlineMillis());
+        } else if (observation instanceof Observation.Handled step && step.event() instanceof Event.Executed batch) {
+            if (batch.hasFiredTimers() && batch.sequenceNumber().isAfter(farthest)) {
+                batches++;
+                firedNanos = world.now();
+                world.situations()
+                        .reached(batch.results().isEmpty() ? Situation.TIMER_IN_PULSE : Situation.TIMER_BEFORE_CALL);
+            }
+            onReached(batch.sequenceNumber(), batch.deadlineMillis());
+        }
+    }
+
+    private void onReached(SequenceNumber at, long deadline) {
+        if (!farthest.isAfter(at)) {
+            farthest = at;
+            deadlineMillis = deadline;
+        }
+    }
+
+    /** In how many batches timers have fired. */
+    int batches() {
+        return batches;
+    }
+
+    /** When a timer has fired last. */
+    long firedNanos() {
+        return firedNanos;
+    }
+
+    /** Runs until the timers within the horizon have fired. Returns false if none fires for {@code patienceNanos}. */
+    boolean allFire(Stepper time, long patienceNanos) {
+        long horizon = agreedMillis + HORIZON_MILLIS;
+        while (world.violation().isEmpty() && deadlineMillis <= horizon) {
+            long before = firedNanos;
+            if (!time.runUntil(world.now() + patienceNanos, () -> deadlineMillis > horizon || firedNanos > before)) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,70 @@
+package dev.quorate.simulator.check;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.Operation;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.client.ClientEffect;
+import dev.quorate.core.receipt.ExecutedCall;
+import dev.quorate.core.receipt.Receipt;
+import dev.quorate.crypto.Bytes;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Each receipt that a correct client gets verifies, and names the place and the time at which a correct replica has executed that call.
+ * {@link ReplayChecker} judges its result, like any other.
+ */
+public final class ReceiptsChecker implements Checker {
+    private record Execution(SequenceNumber position, int index, Instant time, ClientId client, Bytes call) {}
+
+    /** Looked up only, never iterated over. */
+    private final Set<Execution> executed = new HashSet<>();
+
+    /** A replica answers the first calls of a large batch before the whole batch is shown, so these are judged in the end. */
+    private final List<Execution> claimed = new ArrayList<>();
+
+    @Override
+    public Optional<Violation> observe(Observation observation) {
+        if (observation instanceof Observation.Executed batch) {
+            for (int i = 0; i < batch.given().size(); i++) {
+                Operation call = batch.given().get(i);
+                if (call.needsReceipt()) {
+                    executed.add(new Execution(batch.sequenceNumber(), i, call.time(), call.client(), call.bytes()));
+                }
+            }
+        } else if (observation instanceof Observation.ClientHandled step) {
+            try {
+                for (ClientEffect effect : step.effects()) {
+                    if (effect instanceof ClientEffect.Receipted done) {
+                        ExecutedCall call =
+                                Receipt.decode(done.receipt().encode()).check(step.config());
+                        claimed.add(new Execution(
+                                call.position(),
+                                call.index(),
+                                call.time(),
+                                call.client(),
+                                done.receipt().call()));
+                    }
+                }
+            } catch (InvalidProofException e) {
+                return Optional.of(Invariant.TRUE_RECEIPTS.violated(
+                        step.client() + " accepts an invalid receipt: " + e.getMessage()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<Violation> finish() {
+        return claimed.stream()
+                .filter(claim -> !executed.contains(claim))
+                .findFirst()
+                .map(claim -> Invariant.TRUE_RECEIPTS.violated(
+                        "A receipt verifies for what no correct replica has done: " + claim));
+    }
+}

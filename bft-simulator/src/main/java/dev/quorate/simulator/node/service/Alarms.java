@@ -1,0 +1,131 @@
+package dev.quorate.simulator.node.service;
+
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.MapService;
+import dev.quorate.core.Operation;
+import dev.quorate.core.OperationRefusedException;
+import dev.quorate.core.StateMap;
+import dev.quorate.core.Versions;
+import dev.quorate.core.map.UncontainedError;
+import dev.quorate.core.timer.MapTimers;
+import dev.quorate.core.timer.Timer;
+import dev.quorate.core.timer.TimerSource;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import java.util.stream.StreamSupport;
+
+/**
+ * Sets, moves and cancels timers at random, and keeps a list of its own of those that should wait. It halts its replica if a timer fires
+ * early, twice, out of turn or after it was cancelled, or if one is lost. No result depends on these timers, but the state does.
+ */
+public final class Alarms implements TimerSource {
+    private static final byte EXPECTED = (byte) 0xfd;
+    private static final Bytes FIRED = Bytes.fromHex("fc");
+    private static final int KEYS = 24;
+    private static final int LONGEST_MILLIS = 3_000;
+
+    private final MapService service;
+    private final MapTimers timers;
+
+    /** The timer that was removed, and has not fired yet; null if there is none. */
+    private Bytes removed;
+
+    /** Uses the keys that begin with 0xfc to 0xfe. */
+    public Alarms(MapService service) {
+        this.service = service;
+        this.timers = new MapTimers(service, Bytes.fromHex("fe"), this::ring);
+    }
+
+    /** A call changes some timers. Those of one call share their deadline, so that they may not fit into one batch. */
+    public void change(Operation call, StateMap state) throws OperationRefusedException {
+        if (!call.rules().has(Versions.Feature.TIMERS)) {
+            return;
+        }
+        RandomGenerator random = call.random();
+        int millis = random.nextInt(1 + random.nextInt(LONGEST_MILLIS));
+        for (int left = random.nextInt(8) == 0 ? 6 : random.nextInt(2); left > 0; left--) {
+            Bytes key = Bytes.wrap(new byte[] {EXPECTED, (byte) random.nextInt(KEYS)});
+            if (random.nextInt(4) == 0) {
+                require(timers.cancel(state, key) == state.delete(key), "a timer is lost, or has come back");
+            } else {
+                set(call, state, key, millis);
+            }
+        }
+    }
+
+    private void set(Operation operation, StateMap state, Bytes key, int millis) throws OperationRefusedException {
+        Instant deadline = operation.time().plusMillis(millis);
+        timers.set(operation, state, key, deadline);
+        state.put(key, bytesOf(deadline));
+    }
+
+    private void ring(Operation timer, StateMap state) throws OperationRefusedException {
+        byte[] earlier = state.get(FIRED).orElse(Bytes.EMPTY).toArray();
+        state.put(
+                FIRED,
+                Digest.sha256(
+                                earlier,
+                                timer.toByteArray(),
+                                bytesOf(timer.time()).toArray())
+                        .toBytes());
+        RandomGenerator random = timer.random();
+        if (random.nextInt(4) == 0) {
+            set(timer, state, timer.bytes(), 1 + random.nextInt(200));
+        }
+        if (random.nextInt(10) == 0) {
+            throw new OperationRefusedException("this timer fails on purpose");
+        }
+    }
+
+    @Override
+    public Optional<Timer> earliest() {
+        require(removed == null, "a timer was removed, and has not fired");
+        KeyRange all = KeyRange.withPrefix(Bytes.wrap(new byte[] {EXPECTED}));
+        Optional<StateMap.Entry> expected = StreamSupport.stream(
+                        service.state().range(all.from(), all.to()).spliterator(), false)
+                .min(Comparator.comparing(StateMap.Entry::value).thenComparing(StateMap.Entry::key));
+        Optional<Timer> earliest = timers.earliest();
+        require(
+                expected.equals(earliest.map(timer -> new StateMap.Entry(timer.key(), bytesOf(timer.deadline())))),
+                "another timer should be the earliest");
+        return earliest;
+    }
+
+    @Override
+    public void remove(Operation timer) throws Exception {
+        Optional<Bytes> deadline = service.state().get(timer.bytes());
+        require(deadline.isPresent(), "a timer fires that does not wait");
+        require(deadline.get().compareTo(bytesOf(timer.time())) <= 0, "a timer fires early");
+        service.serviceMap().keepBooks(timer.sequenceNumber(), state -> state.delete(timer.bytes()));
+        timers.remove(timer);
+        removed = timer.bytes();
+    }
+
+    @Override
+    public void fire(Operation timer) throws Exception {
+        require(timer.bytes().equals(removed), "a timer fires twice");
+        removed = null;
+        timers.fire(timer);
+    }
+
+    @Override
+    public void onRefused(Operation timer, OperationRefusedException refusal) {
+        removed = null;
+    }
+
+    private static Bytes bytesOf(Instant time) {
+        return Bytes.wrap(
+                ByteBuffer.allocate(Long.BYTES).putLong(time.toEpochMilli()).array());
+    }
+
+    private static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new UncontainedError(otherwise);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package dev.quorate.objects;
+
+import dev.quorate.core.CallRules;
+import dev.quorate.core.Operation;
+import dev.quorate.core.OperationRefusedException;
+import dev.quorate.core.StateMap;
+import dev.quorate.core.timer.MapTimers;
+import dev.quorate.core.timer.Timer;
+import dev.quorate.core.timer.TimerSource;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.codec.UnfitException;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Fires the {@link StoredTimers} of a service. Each field is a collection of deadlines, so it is declared, counted, watched and checked for
+ * new versions like any other. {@link MapTimers} orders the keys of all these entries by time.
+ */
+final class ObjectTimers implements TimerSource {
+    private final ObjectService service;
+    private final HostedObjects objects;
+    private final MapTimers schedule;
+
+    ObjectTimers(ObjectService service, HostedObjects objects) {
+        this.service = service;
+        this.objects = objects;
+        this.schedule = new MapTimers(service, Layout.TIMERS, objects::execute);
+        objects.tables().scheduleWith(this);
+    }
+
+    <K> void set(Table<K, Instant> table, K key, Instant deadline) {
+        table.put(key, deadline, at -> {
+            StateMap state = objects.tables().state();
+            Optional<Operation> call = objects.agreed().operation();
+            try {
+                if (call.isPresent()) {
+                    schedule.set(call.get(), state, at, deadline);
+                } else {
+                    schedule.put(state, new Timer(at, deadline, StoredTimers.MIGRATION));
+                }
+            } catch (OperationRefusedException e) {
+                throw new UnfitException(e.getMessage());
+            }
+        });
+    }
+
+    <K> boolean cancel(Table<K, Instant> table, K key) {
+        return table.remove(key)
+                && schedule.cancel(objects.tables().state(), table.layout().encodeKey(key));
+    }
+
+    @Override
+    public Optional<Timer> earliest() {
+        return schedule.earliest();
+    }
+
+    /** A transaction, so that watches see it, and under rules without a budget, so that it cannot fail. */
+    @Override
+    public void remove(Operation timer) throws Exception {
+        schedule.remove(timer);
+        service.serviceMap().transact(timer.withRules(CallRules.FIRST), state -> objects.removeTimer(timer, state));
+    }
+
+    @Override
+    public void fire(Operation timer) throws Exception {
+        service.execute(timer);
+    }
+
+    @Override
+    public void onRefused(Operation timer, OperationRefusedException refusal) throws Exception {
+        objects.recorder().onRefused(timer, service.serviceMap(), refusal);
+    }
+
+    /** Without the key: any client can read this name in a replica's status. */
+    @Override
+    public String nameOf(Bytes key) {
+        return "the timer " + objects.tables().nameOf(key).orElseThrow();
+    }
+}

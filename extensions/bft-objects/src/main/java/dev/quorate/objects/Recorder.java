@@ -1,0 +1,213 @@
+package dev.quorate.objects;
+
+import dev.quorate.core.CallKey.Outcome.Kind;
+import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyedCalls;
+import dev.quorate.core.Operation;
+import dev.quorate.core.OperationRefusedException;
+import dev.quorate.core.StateMap;
+import dev.quorate.core.map.ServiceMap;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.codec.UnfitException;
+import dev.quorate.objects.journal.JournalRules;
+import dev.quorate.objects.journal.store.JournalRead;
+import dev.quorate.objects.journal.store.JournalStore;
+import dev.quorate.objects.journal.store.JournalStore.Subject;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+/** Decides what the journal records of a service's calls and timers, and who reads it. */
+final class Recorder {
+    /** By their first service versions. Complete before the service starts. */
+    private final NavigableMap<Integer, JournalRules> rules = new TreeMap<>();
+
+    private final Methods methods;
+    private final Tables tables;
+
+    /** What is being recorded; null between calls. */
+    private Subject subject;
+
+    private UnaryOperator<byte[]> presentReply;
+
+    Recorder(Methods methods, Tables tables) {
+        this.tables = tables;
+        this.methods = methods;
+    }
+
+    void add(JournalRules more) {
+        if (rules.putIfAbsent(more.since(), more) != null) {
+            throw new UnfitException(
+                    "the journal has rules for service version " + more.since() + " already: give these a later one");
+        }
+    }
+
+    private Optional<JournalRules> rulesOf(Operation operation) {
+        return Optional.ofNullable(rules.floorEntry(operation.serviceVersion())).map(Map.Entry::getValue);
+    }
+
+    /** The lines of a {@link Description}. */
+    List<String> declarations(int version) {
+        return rules.headMap(version, true).values().stream()
+                .map(each -> "journal since " + each.since() + ": "
+                        + each.keptFor().toMillis() + " ms, " + each.bytesPerClient() + " bytes for each client")
+                .toList();
+    }
+
+    /** For a service that has had a journal. Without rules, it would end unnoticed, and proofs would show it to anybody. */
+    void requireKept() {
+        if (rules.isEmpty()) {
+            throw new UnfitException("this version keeps no journal: call withJournal as before");
+        }
+    }
+
+    // --- reading
+
+    /** The answer to a read of the journal; empty for any other operation. */
+    Optional<byte[]> answer(Operation operation, ServiceMap map) throws OperationRefusedException {
+        Optional<JournalRules> inForce = rulesOf(operation);
+        Optional<JournalRead> read = inForce.flatMap(any -> JournalRead.of(operation.bytes()));
+        if (read.isPresent() && !inForce.orElseThrow().isReadableBy(operation.client())) {
+            throw new OperationRefusedException(
+                    operation.client() + " may not read the journal: see JournalRules.readableBy");
+        }
+        return read.map(page ->
+                page.answer(new JournalStore(map.view()), operation.rules().maxResultBytes()));
+    }
+
+    /** A proof shows neighbouring entries, which may be the journal's. On any thread, so the newest rules decide. */
+    void requireMayProve(ClientId client, StateMap state) throws OperationRefusedException {
+        if (!rules.isEmpty()
+                && JournalStore.existsIn(state)
+                && !rules.lastEntry().getValue().isReadableBy(client)) {
+            throw new OperationRefusedException("A proof may show entries of the journal, which " + client
+                    + " may not read: ask for a receipt, or see JournalRules.readableBy");
+        }
+    }
+
+    // --- recording
+
+    /** Executes a call without a key, or a timer. */
+    byte[] execute(Operation operation, ServiceMap map, KeyedCalls.Execution execution) throws Exception {
+        Optional<byte[]> page = operation.isTimer() ? Optional.empty() : answer(operation, map);
+        if (page.isPresent()) {
+            return page.get();
+        }
+        Optional<Subject> recorded = subjectOf(operation);
+        if (recorded.isEmpty()) {
+            return execution.execute(operation);
+        } else if (!operation.isTimer()) {
+            requireRoom(operation, map);
+        }
+        subject = recorded.get();
+        presentReply = reply -> reply;
+        byte[] reply;
+        try {
+            reply = execution.execute(operation);
+        } catch (OperationRefusedException e) {
+            append(operation, map, Kind.REFUSED, e.reason());
+            throw e;
+        } catch (Exception e) {
+            append(operation, map, Kind.FAILED, new byte[0]);
+            throw e;
+        }
+        append(operation, map, Kind.RETURNED, reply);
+        return reply;
+    }
+
+    /** Records what a decision has refused, even for a client without room: the log bounds that. Runs none of the service's code. */
+    void onRefused(Operation operation, ServiceMap map, OperationRefusedException refusal) throws Exception {
+        subject = subjectOf(operation).orElse(null);
+        if (subject != null) {
+            append(operation, map, Kind.REFUSED, refusal.reason());
+        }
+    }
+
+    /** The arguments have been read. The journal shows them as the method gets them, and not as the client has described them. */
+    void onRead(Call call) {
+        if (subject != null && subject.head().isEmpty()) {
+            subject = described(call.signature(), Bytes.wrap(call.signature().call(call.arguments())));
+            presentReply = call::describedReply;
+        }
+    }
+
+    /** The key of a timer has been read. */
+    void onRead(Layout<?, ?> timers, Object key) {
+        if (subject != null) {
+            subject = new Subject(
+                    timers.name(),
+                    Signature.head(timers.name() + "(" + timers.keyType().shape() + ")"),
+                    Bytes.wrap(timers.keyType().encode(key)));
+        }
+    }
+
+    /** Empty if the operation is not recorded. Only the methods of the version in force count, because other replicas may know no others. */
+    private Optional<Subject> subjectOf(Operation operation) {
+        if (rulesOf(operation).isEmpty()) {
+            return Optional.empty();
+        }
+        Bytes bytes = operation.bytes();
+        if (operation.isTimer()) {
+            return unread(tables.nameOf(bytes), bytes);
+        } else if (PageRead.of(operation).isPresent() || JournalRead.of(bytes).isPresent()) {
+            return Optional.empty();
+        }
+        Methods inForce = methods.in(operation.serviceVersion());
+        try {
+            Signature signature = inForce.find(bytes, operation.rules()).signature();
+            if (signature.isReadOnly()) {
+                return Optional.empty();
+            }
+            return signature.describes(bytes)
+                    ? Optional.of(described(signature, bytes))
+                    : unread(Optional.of(signature.name()), bytes);
+        } catch (OperationRefusedException e) {
+            return unread(inForce.nameOf(bytes), bytes);
+        }
+    }
+
+    private static Optional<Subject> unread(Optional<String> method, Bytes bytes) {
+        return Optional.of(new Subject(method.orElse(""), Bytes.EMPTY, bytes));
+    }
+
+    private static Subject described(Signature signature, Bytes call) {
+        return new Subject(
+                signature.name(),
+                signature.head(),
+                call.last(call.length() - signature.head().length()));
+    }
+
+    private void requireRoom(Operation call, ServiceMap map) throws Exception {
+        JournalRules inForce = rulesOf(call).orElseThrow();
+        if (!JournalStore.hasRoom(map.view(), call, inForce)) {
+            map.keepBooks(call.sequenceNumber(), state -> new JournalStore(state).expire(call, inForce));
+            if (!JournalStore.hasRoom(map.view(), call, inForce)) {
+                throw new OperationRefusedException(JournalStore.FULL);
+            }
+        }
+    }
+
+    private void append(Operation operation, ServiceMap map, Kind kind, byte[] value) throws Exception {
+        Subject ended = subject;
+        subject = null;
+        Kind outcome = value.length > operation.rules().maxResultBytes() ? Kind.TOO_LARGE : kind;
+        byte[] kept =
+                switch (outcome) {
+                    case RETURNED -> presentReply.apply(value);
+                    case REFUSED -> value;
+                    case FAILED, TOO_LARGE -> new byte[0];
+                };
+        map.keepBooks(
+                operation.sequenceNumber(),
+                state -> new JournalStore(state)
+                        .append(
+                                operation,
+                                ended,
+                                outcome,
+                                kept,
+                                rulesOf(operation).orElseThrow()));
+    }
+}

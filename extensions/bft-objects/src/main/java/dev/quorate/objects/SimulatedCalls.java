@@ -1,0 +1,129 @@
+package dev.quorate.objects;
+
+import dev.quorate.core.AgreedValues;
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Operation;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.map.UncontainedError;
+import dev.quorate.crypto.Bytes;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Carries out a {@link Workload} at a simulated service. The simulator's clients may be few, faulty or cut off, so the service sets
+ * itself up at its first operation, and a drawn call ends with the id of its client.
+ */
+final class SimulatedCalls {
+    private static final Bytes MARK = Bytes.fromHex("9d41c7e25b08f36a");
+    private static final int TRAILER_BYTES = Integer.BYTES + MARK.length();
+
+    private final ObjectService service;
+    private final RestoredTwin twin;
+    private final Workload<?> workload;
+
+    SimulatedCalls(ObjectService service, RestoredTwin twin, Workload<?> workload) {
+        this.service = service;
+        this.twin = twin;
+        this.workload = workload;
+    }
+
+    static byte[] withClient(byte[] call, int client) {
+        return ByteBuffer.allocate(call.length + TRAILER_BYTES)
+                .put(call)
+                .putInt(new ClientId(client).value())
+                .put(MARK.unsafeBuffer())
+                .array();
+    }
+
+    static Bytes withoutClient(Bytes call) {
+        return hasClient(call) ? Bytes.wrap(call.unsafeArray(), 0, call.length() - TRAILER_BYTES) : call;
+    }
+
+    private static boolean hasClient(Bytes call) {
+        return call.length() > TRAILER_BYTES && call.last(MARK.length()).equals(MARK);
+    }
+
+    private static ClientId clientOf(Operation sent) {
+        return hasClient(sent.bytes())
+                ? new ClientId(sent.bytes().last(TRAILER_BYTES).unsafeBuffer().getInt())
+                : sent.client();
+    }
+
+    byte[] execute(Operation sent) throws Exception {
+        if (needsSetUp()) {
+            setUp(workload, sent);
+        }
+        return twin.execute(
+                hasClient(sent.bytes())
+                        ? ordered(sent, clientOf(sent), withoutClient(sent.bytes()), 0)
+                        : named(sent, sent));
+    }
+
+    Operation fastRead(Operation sent) {
+        if (needsSetUp()) {
+            throw new UnsupportedOperationException("only an ordered call sets the service up");
+        }
+        return named(Operation.ofFastRead(clientOf(sent), sent.sequenceNumber(), withoutClient(sent.bytes())), sent);
+    }
+
+    private boolean needsSetUp() {
+        return workload.setUp.isPresent() && service.state().get(Layout.SET_UP).isEmpty();
+    }
+
+    private <T> void setUp(Workload<T> own, Operation first) throws Exception {
+        service.serviceMap().keepBooks(first.sequenceNumber(), map -> map.put(Layout.SET_UP, Bytes.EMPTY));
+        service.objects().noteUseOf(service.state());
+        int[] calls = {0};
+        try {
+            own.setUp
+                    .orElseThrow()
+                    .run(id -> ObjectClient.of(
+                            own.type,
+                            new Direct(call -> LocalClient.answer(() ->
+                                    twin.execute(ordered(first, new ClientId(id), Bytes.wrap(call), ++calls[0]))))));
+        } catch (Exception e) {
+            service.serviceMap()
+                    .afterOperation(first.sequenceNumber()); // Throws if a simulated fault of the disk is to blame.
+            throw new UncontainedError("Call " + calls[0] + " of the workload's setUp threw " + e, e);
+        }
+    }
+
+    private Operation ordered(Operation sent, ClientId client, Bytes call, int index) {
+        byte[] seed = new byte[Long.BYTES];
+        sent.random().nextBytes(seed);
+        AgreedValues agreed = new AgreedValues(sent.time(), Bytes.wrap(seed), sent.prediction());
+        return named(new Operation(client, sent.sequenceNumber(), call, agreed, index), sent);
+    }
+
+    private Operation named(Operation call, Operation sent) {
+        return call.withRules(sent.rules())
+                .withServiceVersion(sent.serviceVersion())
+                .withClientName(
+                        workload.names.stream().skip(call.client().value()).findFirst());
+    }
+
+    /** A client that hands its calls to a function. */
+    record Direct(Function<byte[], CompletableFuture<byte[]>> calls) implements BftClient {
+        @Override
+        public CompletableFuture<byte[]> invoke(byte[] operation) {
+            return calls.apply(operation);
+        }
+
+        @Override
+        public CompletableFuture<byte[]> read(byte[] operation) {
+            return calls.apply(operation);
+        }
+
+        @Override
+        public Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect() {
+            return Map.of();
+        }
+
+        @Override
+        public void close() {}
+    }
+}

@@ -1,0 +1,66 @@
+package dev.quorate.objects;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/**
+ * The calls of an {@link ObjectSimulation}, for a service whose methods need roles or certain entries. Immutable.
+ *
+ * <pre>{@code
+ * Workload.of(Auctions.class)
+ *         .setUp(as -> as.client(0).open("tin"))
+ *         .calls((as, random) -> as.client(1 + random.nextInt(2)).bid("tin", random.nextInt(9)))
+ * }</pre>
+ */
+public final class Workload<T> {
+    /** Hands out proxies. */
+    public interface Callers<T> {
+        /** A proxy whose calls the service takes for those of this client, however few clients a run has. */
+        T client(int id);
+    }
+
+    /** Makes any number of calls, which return their results. It runs at each replica, so it must be deterministic. */
+    @FunctionalInterface
+    public interface SetUp<T> {
+        void run(Callers<T> as) throws Exception;
+    }
+
+    /** Makes one call, drawn from the random numbers alone. Code after that call does not run. */
+    @FunctionalInterface
+    public interface Draw<T> {
+        void call(Callers<T> as, RandomGenerator random) throws Exception;
+    }
+
+    final Class<T> type;
+    final List<String> names;
+    final Optional<SetUp<T>> setUp;
+    final Optional<Draw<T>> draw;
+
+    private Workload(Class<T> type, List<String> names, Optional<SetUp<T>> setUp, Optional<Draw<T>> draw) {
+        this.type = type;
+        this.names = names;
+        this.setUp = setUp;
+        this.draw = draw;
+    }
+
+    /** Random calls of all methods, by any client. */
+    public static <T> Workload<T> of(Class<T> type) {
+        return new Workload<>(type, List.of(), Optional.empty(), Optional.empty());
+    }
+
+    /** What {@link Agreed#clientName} returns for the clients 0, 1 and so on. */
+    public Workload<T> clientNames(String... inOrder) {
+        return new Workload<>(type, List.of(inOrder), setUp, draw);
+    }
+
+    /** Calls that run once, before all others. If one throws, the simulation fails. */
+    public Workload<T> setUp(SetUp<T> calls) {
+        return new Workload<>(type, names, Optional.of(calls), draw);
+    }
+
+    /** Calls of your own, in place of the random ones. */
+    public Workload<T> calls(Draw<T> call) {
+        return new Workload<>(type, names, setUp, Optional.of(call));
+    }
+}

@@ -1,0 +1,50 @@
+package dev.quorate.objects.codec;
+
+import com.google.protobuf.CodedInputStream;
+import dev.quorate.crypto.Bytes;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Rewrites values so that equal collections have equal bytes, whatever their classes: none is marked as sorted, and a declared {@code Set} or
+ * {@code Map} is in the order of its bytes. It goes by shapes alone, so none of the service's code runs. The length stays the same.
+ */
+public final class NormalForm {
+    private final byte[] bytes;
+    private final CodedInputStream in;
+
+    private NormalForm(byte[] bytes, CodedInputStream in) {
+        this.bytes = bytes;
+        this.in = in;
+    }
+
+    /** @param in reads {@code written}, and stands before the values. They may be hostile */
+    public static Bytes of(List<Shape> shapes, byte[] written, CodedInputStream in) throws IOException {
+        NormalForm form = new NormalForm(written.clone(), in);
+        for (Shape shape : shapes) {
+            Evolution.skipping(shape, form::rewrite).read(new Codec.Source(in, true, true));
+        }
+        return Bytes.wrap(form.bytes);
+    }
+
+    private void rewrite(Shape container, Decoder<?> element, Codec.Source source) throws IOException {
+        int flag = in.getTotalBytesRead();
+        bytes[flag] = (byte) (bytes[flag] & ~1);
+        in.readBool();
+        int count = in.readUInt32();
+        ByteBuffer out = ByteBuffer.wrap(bytes).position(in.getTotalBytesRead());
+        List<byte[]> unordered = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            int start = in.getTotalBytesRead();
+            element.read(source);
+            if (container.name().equals("Set") || container.name().equals("Map")) {
+                unordered.add(Arrays.copyOfRange(bytes, start, in.getTotalBytesRead()));
+            }
+        }
+        unordered.sort(Arrays::compareUnsigned);
+        unordered.forEach(out::put);
+    }
+}

@@ -1,0 +1,38 @@
+package dev.quorate.objects.journal;
+
+import dev.quorate.core.CallKey;
+import dev.quorate.core.ClientId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.crypto.Bytes;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * One call or timer in a {@link Journal}. Its bytes describe their own types, so a reader needs none of the service's classes.
+ *
+ * @param number counts from 0, without gaps
+ * @param client the caller, or the client that set the timer
+ * @param method such as {@code Accounts.transfer}, or the field of a timer; empty if the service had no such method
+ * @param operation the call in the service's own types, also if the client had other ones. A timer's key is its one argument. The arguments
+ *     of a refused call may be malformed
+ * @param unread in place of {@code operation}: bytes that the service has refused without converting them to its own types
+ * @param value the reply of a call that has returned or {@linkplain #hasThrown thrown}, or the reason of a refusal
+ */
+public record JournalEntry(
+        long number,
+        SequenceNumber position,
+        Instant time,
+        ClientId client,
+        Optional<String> clientName,
+        int serviceVersion,
+        boolean isTimer,
+        String method,
+        Bytes operation,
+        Bytes unread,
+        CallKey.Outcome.Kind outcome,
+        Bytes value) {
+    /** Whether the reply holds a declared exception, so that the call was undone. */
+    public boolean hasThrown() {
+        return outcome == CallKey.Outcome.Kind.RETURNED && value.at(0) != 0;
+    }
+}

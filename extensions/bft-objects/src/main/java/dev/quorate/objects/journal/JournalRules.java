@@ -1,0 +1,67 @@
+package dev.quorate.objects.journal;
+
+import dev.quorate.core.ClientId;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Predicate;
+
+/** The bounds and the readers of a journal, for {@link dev.quorate.objects.ObjectService#withJournal}. Immutable. */
+public final class JournalRules {
+    private static final Duration LONGEST = Duration.ofDays(36_500);
+
+    private final int since;
+    private final Duration keptFor;
+    private final long bytesPerClient;
+    private final Predicate<ClientId> readers;
+
+    private JournalRules(int since, Duration keptFor, long bytesPerClient, Predicate<ClientId> readers) {
+        if (since < 0 || bytesPerClient < 1 || keptFor.isNegative() || keptFor.compareTo(LONGEST) > 0) {
+            throw new IllegalArgumentException(
+                    "a journal needs a service version from 0 on, at least a byte for each client, and an age from 0 to 100 years");
+        }
+        this.since = since;
+        this.keptFor = keptFor;
+        this.bytesPerClient = bytesPerClient;
+        this.readers = Objects.requireNonNull(readers, "readers");
+    }
+
+    /** Rules that apply from a service version on: 30 days, 1 GiB for each client, and no readers. */
+    public static JournalRules since(int serviceVersion) {
+        return new JournalRules(serviceVersion, Duration.ofDays(30), 1 << 30, client -> false);
+    }
+
+    public int since() {
+        return since;
+    }
+
+    /** No entry is removed before it has this age, in agreed time. */
+    public JournalRules keptFor(Duration age) {
+        return new JournalRules(since, age, bytesPerClient, readers);
+    }
+
+    public Duration keptFor() {
+        return keptFor;
+    }
+
+    /** A call is refused if its client's entries and the call's own bytes together exceed this share. */
+    public JournalRules bytesPerClient(long bytes) {
+        return new JournalRules(since, keptFor, bytes, readers);
+    }
+
+    public long bytesPerClient() {
+        return bytesPerClient;
+    }
+
+    /**
+     * Lets clients read the arguments and results of all clients' calls. Only these clients can get proofs.
+     *
+     * @param clients the same at all replicas; called on any thread; must not use the objects
+     */
+    public JournalRules readableBy(Predicate<ClientId> clients) {
+        return new JournalRules(since, keptFor, bytesPerClient, clients);
+    }
+
+    public boolean isReadableBy(ClientId client) {
+        return readers.test(client);
+    }
+}

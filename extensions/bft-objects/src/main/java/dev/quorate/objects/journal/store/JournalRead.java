@@ -1,0 +1,110 @@
+package dev.quorate.objects.journal.store;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.InvocationException;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.journal.Journal;
+import dev.quorate.objects.journal.JournalEntry;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The call behind {@link Journal#read}. An entry may be larger than a result, and then takes several calls.
+ *
+ * <pre>
+ * call    ID, from, offset (8 each)
+ * reply   the number of its first entry, the journal's next number, the unrecorded timers (8 each); entries, or a part of one
+ * entry   the lengths of the two parts of {@link EntryBytes} (8 each); these parts
+ * </pre>
+ *
+ * @param offset how many bytes of the entry {@code from} the client has already
+ */
+public record JournalRead(long from, long offset) {
+    /** Stands where other calls have their id. */
+    private static final long ID = 0x514f52544a524e4cL;
+
+    private static final int HEADER_BYTES = 3 * Long.BYTES;
+    private static final int PAGE_BYTES = 256 << 10;
+
+    /** Empty for any other operation. */
+    public static Optional<JournalRead> of(Bytes operation) {
+        ByteBuffer in = operation.unsafeBuffer();
+        return operation.length() == HEADER_BYTES && in.getLong() == ID
+                ? Optional.of(new JournalRead(in.getLong(), in.getLong()))
+                        .filter(read -> read.from >= 0 && read.offset >= 0)
+                : Optional.empty();
+    }
+
+    /** At a replica. */
+    public byte[] answer(JournalStore store, int maxResultBytes) {
+        long start = Math.max(from, store.first());
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.writeBytes(JournalStore.longs(start, store.next(), store.unrecordedTimers())
+                .unsafeArray());
+        for (long number = start; number < store.next(); number++) {
+            EntryBytes entry = store.get(number);
+            Bytes lengths =
+                    JournalStore.longs(entry.shared().length(), entry.own().length());
+            byte[] bytes = EntryBytes.join(EntryBytes.join(lengths, entry.shared()), entry.own())
+                    .unsafeArray();
+            if (number > start && out.size() + bytes.length > Math.min(PAGE_BYTES, maxResultBytes)) {
+                break;
+            }
+            int skipped = number == from ? (int) Math.min(offset, bytes.length) : 0;
+            out.write(bytes, skipped, Math.min(bytes.length - skipped, Math.max(1, maxResultBytes - out.size())));
+        }
+        return out.toByteArray();
+    }
+
+    /** At a client. */
+    public static CompletableFuture<Journal.Page> page(BftClient client, long from) {
+        return page(client, from, from, Bytes.EMPTY);
+    }
+
+    /** @param begun what has arrived of the entry {@code number}. It may expire meanwhile */
+    private static CompletableFuture<Journal.Page> page(BftClient client, long from, long number, Bytes begun) {
+        return client.read(JournalStore.longs(ID, number, begun.length()).unsafeArray())
+                .exceptionallyCompose(JournalRead::explained)
+                .thenCompose(reply -> {
+                    ByteBuffer in = ByteBuffer.wrap(reply);
+                    long start = in.getLong();
+                    long end = in.getLong();
+                    long unrecordedTimers = in.getLong();
+                    Bytes arrived =
+                            EntryBytes.join(start == number ? begun : Bytes.EMPTY, Bytes.read(in, in.remaining()));
+                    List<JournalEntry> entries = wholeEntries(start, arrived.unsafeBuffer());
+                    return entries.isEmpty() && start < end
+                            ? page(client, from, start, arrived)
+                            : CompletableFuture.completedFuture(new Journal.Page(
+                                    entries, start - from, start + entries.size(), end, unrecordedTimers));
+                });
+    }
+
+    private static List<JournalEntry> wholeEntries(long start, ByteBuffer in) {
+        List<JournalEntry> entries = new ArrayList<>();
+        while (in.remaining() >= 2 * Long.BYTES) {
+            int shared = (int) in.getLong();
+            int own = (int) in.getLong();
+            if (in.remaining() < shared + own) {
+                break;
+            }
+            entries.add(new EntryBytes(Bytes.read(in, shared), Bytes.read(in, own)).decode(start + entries.size()));
+        }
+        return List.copyOf(entries);
+    }
+
+    /** Without a journal, replicas answer as a release does that knows none. */
+    private static CompletableFuture<byte[]> explained(Throwable failure) {
+        return CompletableFuture.failedFuture(
+                String.valueOf(failure.getMessage()).contains("no such method")
+                        ? InvocationException.refused(
+                                "The service version in force keeps no journal: see ObjectService.withJournal"
+                                        .getBytes(StandardCharsets.UTF_8))
+                        : failure);
+    }
+}

@@ -1,0 +1,176 @@
+package dev.quorate.objects.journal.store;
+
+import dev.quorate.core.CallKey;
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Operation;
+import dev.quorate.core.StateMap;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import dev.quorate.objects.journal.JournalEntry;
+import dev.quorate.objects.journal.JournalRules;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+
+/**
+ * The journal in a service's map, for the time of one transaction. Numbers are big-endian, and their sizes are in parentheses.
+ *
+ * <pre>
+ * 5, 0, id (8)                 the shared part of {@link EntryBytes}. The id begins its SHA-256
+ * 5, 1, number (8), piece (8)  an id and the own part, in pieces that fit into a value
+ * 5, 2                         the first number, the next one, the unrecorded timers, a time that no entry precedes (8 each)
+ * 5, 3, client (8)             what the client's entries weigh (8)
+ * </pre>
+ */
+public final class JournalStore {
+    public static final String FULL =
+            "This client's share of the journal has no room for the call, so the call has not run. Wait until old entries expire, or raise bytesPerClient in a new service version";
+
+    private static final byte PREFIX = 5;
+    private static final byte SHARED = 0;
+    private static final byte ENTRY = 1;
+    private static final Bytes TOTALS = Bytes.wrap(new byte[] {PREFIX, 2});
+    private static final byte USE = 3;
+
+    /** About what the map takes for an entry, beside the entry's own part. */
+    private static final int OVERHEAD_BYTES = 32;
+
+    /** Expired entries go in steps of this weight, so that no call takes long. */
+    private static final int EXPIRED_BYTES = 32 << 10;
+
+    /**
+     * What was called.
+     *
+     * @param method a name that the service has chosen. Like {@code head}, it is stored once, and for ever
+     * @param head the service's own description of the method; empty if the bytes were not read
+     * @param rest the arguments, or all of the unread bytes
+     */
+    public record Subject(String method, Bytes head, Bytes rest) {}
+
+    private final StateMap map;
+    private long first;
+    private long next;
+    private long unrecordedTimers;
+    private long oldestMillis;
+
+    public JournalStore(StateMap map) {
+        this.map = map;
+        map.get(TOTALS).map(Bytes::unsafeBuffer).ifPresent(in -> {
+            first = in.getLong();
+            next = in.getLong();
+            unrecordedTimers = in.getLong();
+            oldestMillis = in.getLong();
+        });
+    }
+
+    /** Whether a map has ever held an entry. */
+    public static boolean existsIn(StateMap map) {
+        return new JournalStore(map).next > 0;
+    }
+
+    public static boolean hasRoom(StateMap map, Operation call, JournalRules rules) {
+        return used(map, call.client()) + call.bytes().length() <= rules.bytesPerClient();
+    }
+
+    private static long used(StateMap map, ClientId client) {
+        return map.get(key(USE, client.value()))
+                .map(used -> used.unsafeBuffer().getLong())
+                .orElse(0L);
+    }
+
+    private void charge(ClientId client, long bytes) {
+        map.put(key(USE, client.value()), longs(used(map, client) + bytes));
+    }
+
+    /** Adds an entry. No timer can be refused, so one whose client has twice its share is only counted. */
+    public void append(
+            Operation operation, Subject subject, CallKey.Outcome.Kind outcome, byte[] value, JournalRules rules) {
+        removeExpired(operation, rules);
+        if (operation.isTimer() && used(map, operation.client()) / 2 >= rules.bytesPerClient()) {
+            unrecordedTimers++;
+        } else {
+            EntryBytes entry = EntryBytes.of(operation, subject, outcome, value);
+            put(next++, entry);
+            charge(operation.client(), weight(entry));
+        }
+        putTotals();
+    }
+
+    /** Removes some of the expired entries, the oldest first, for a call that finds no room. */
+    public void expire(Operation now, JournalRules rules) {
+        removeExpired(now, rules);
+        putTotals();
+    }
+
+    private void removeExpired(Operation now, JournalRules rules) {
+        long limitMillis = now.time().toEpochMilli() - rules.keptFor().toMillis();
+        long bytesLeft = (long) EXPIRED_BYTES + now.bytes().length();
+        while (first < next && oldestMillis < limitMillis && bytesLeft > 0) {
+            EntryBytes bytes = get(first);
+            JournalEntry oldest = bytes.decode(first);
+            oldestMillis = oldest.time().toEpochMilli();
+            if (oldestMillis < limitMillis) {
+                pieces(first++).forEach(piece -> map.delete(piece.key()));
+                charge(oldest.client(), -weight(bytes));
+                bytesLeft -= weight(bytes);
+            }
+        }
+    }
+
+    private static long weight(EntryBytes entry) {
+        return (long) OVERHEAD_BYTES + entry.own().length();
+    }
+
+    private void put(long number, EntryBytes entry) {
+        long id = Digest.sha256(entry.shared()).toBytes().unsafeBuffer().getLong();
+        if (map.get(key(SHARED, id)).isEmpty()) {
+            map.put(key(SHARED, id), entry.shared());
+        }
+        ByteBuffer rest = EntryBytes.join(longs(id), entry.own()).unsafeBuffer();
+        for (int piece = 0; rest.hasRemaining(); piece++) {
+            map.put(
+                    EntryBytes.join(key(ENTRY, number), longs(piece)),
+                    Bytes.read(rest, Math.min(rest.remaining(), StateMap.MAX_VALUE_BYTES)));
+        }
+    }
+
+    EntryBytes get(long number) {
+        ByteArrayOutputStream whole = new ByteArrayOutputStream();
+        pieces(number).forEach(piece -> whole.writeBytes(piece.value().unsafeArray()));
+        ByteBuffer in = ByteBuffer.wrap(whole.toByteArray());
+        return new EntryBytes(map.get(key(SHARED, in.getLong())).orElseThrow(), Bytes.read(in, in.remaining()));
+    }
+
+    private Iterable<StateMap.Entry> pieces(long number) {
+        return map.withPrefix(key(ENTRY, number));
+    }
+
+    private void putTotals() {
+        map.put(TOTALS, longs(first, next, unrecordedTimers, oldestMillis));
+    }
+
+    long first() {
+        return first;
+    }
+
+    long next() {
+        return next;
+    }
+
+    long unrecordedTimers() {
+        return unrecordedTimers;
+    }
+
+    private static Bytes key(byte kind, long number) {
+        return Bytes.wrap(ByteBuffer.allocate(2 + Long.BYTES)
+                .put(PREFIX)
+                .put(kind)
+                .putLong(number)
+                .array());
+    }
+
+    static Bytes longs(long... values) {
+        ByteBuffer out = ByteBuffer.allocate(values.length * Long.BYTES);
+        out.asLongBuffer().put(values);
+        return Bytes.wrap(out.array());
+    }
+}

@@ -1,0 +1,330 @@
+package dev.quorate.objects;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.AgreedValues;
+import dev.quorate.core.BftClient;
+import dev.quorate.core.CallKey;
+import dev.quorate.core.CallRules;
+import dev.quorate.core.ClientId;
+import dev.quorate.core.InvocationException;
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.Limits;
+import dev.quorate.core.Operation;
+import dev.quorate.core.OperationRefusedException;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Versions;
+import dev.quorate.core.receipt.Receipt;
+import dev.quorate.core.service.DueTimers;
+import dev.quorate.core.timer.TimerSource;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.junit.TestCluster;
+import dev.quorate.objects.evolution.Dropped;
+import dev.quorate.objects.evolution.KnownAs;
+import dev.quorate.objects.evolution.SinceVersion;
+import dev.quorate.objects.journal.Journal;
+import dev.quorate.objects.journal.JournalEntry;
+import dev.quorate.objects.journal.JournalRules;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class JournalTest {
+    private static final JournalRules RULES =
+            JournalRules.since(0).keptFor(Duration.ofDays(1)).readableBy(client -> client.value() == 0);
+
+    @Dropped("paid")
+    record Note(String text) {
+        Note {
+            text = text.strip();
+        }
+    }
+
+    interface Desk {
+        String file(Note note) throws IOException;
+
+        @ReadOnly
+        long filed();
+
+        @SinceVersion(5)
+        default void later() {}
+    }
+
+    /** What a client may make up. */
+    @KnownAs("Desk")
+    interface Forged {
+        @KnownAs("Note")
+        record Paid(String text, long paid) {}
+
+        String file(Paid note);
+    }
+
+    static final class Clerk implements Desk, Guarded {
+        private final StoredTimers<String> ticks = new StoredTimers<>(this::tick);
+        private long filed;
+
+        @Override
+        public boolean admits(ClientId client, String method) {
+            return client.value() != 9;
+        }
+
+        @Override
+        public String file(Note note) throws IOException {
+            filed++;
+            if (note.text().equals("no")) {
+                throw new IOException("denied");
+            } else if (note.text().equals("tick")) {
+                ticks.set("t", Instant.EPOCH);
+            }
+            return note.text().repeat(2);
+        }
+
+        private void tick(String key) {
+            filed++;
+            ticks.set(key, Instant.EPOCH);
+        }
+
+        @Override
+        public long filed() {
+            return filed;
+        }
+    }
+
+    private static final Signature FILE = Signature.of(Desk.class).get(0);
+
+    private static ObjectService service(JournalRules rules) {
+        return ObjectService.of(Desk.class, Clerk::new).withJournal(rules);
+    }
+
+    private static byte[] file(String text) {
+        return FILE.call(new Object[] {new Note(text)});
+    }
+
+    private static List<JournalEntry> entries(BftClient client) {
+        return Journal.read(client, 0).join().entries();
+    }
+
+    private static boolean runs(BftClient client, byte[] call) {
+        return !client.invoke(call).isCompletedExceptionally();
+    }
+
+    @Test
+    void everyOutcomeIsRecordedOnceButNoRead() throws Exception {
+        LocalClient client = LocalClient.of(service(RULES));
+        BftClient keyed = new CallKey("k").on(client.as(1, "bob"));
+        byte[] reply = keyed.invoke(file("a")).join();
+        runs(keyed, file("a"));
+        runs(client, file("no"));
+        runs(client, FILE.call(new Object[1]));
+        runs(client.as(9), file("a"));
+        runs(client, FILE.head().toArray());
+        runs(client, new byte[] {7});
+        ObjectClient.of(Desk.class, client).filed();
+        entries(client);
+        runs(client, file("tick"));
+
+        List<JournalEntry> all = entries(client);
+        assertThat(all)
+                .map(entry ->
+                        entry.number() + " " + entry.method() + " " + (entry.hasThrown() ? "threw" : entry.outcome()))
+                .containsExactly(
+                        "0 Desk.file RETURNED",
+                        "1 Desk.file threw",
+                        "2 Desk.file FAILED",
+                        "3 Desk.file REFUSED",
+                        "4 Desk.file REFUSED",
+                        "5  REFUSED",
+                        "6 Desk.file RETURNED",
+                        "7 Desk.ticks RETURNED");
+        assertThat(all.get(0))
+                .isEqualTo(new JournalEntry(
+                        0,
+                        new SequenceNumber(1),
+                        Instant.parse("2030-01-01T00:00:00Z"),
+                        new ClientId(1),
+                        Optional.of("bob"),
+                        0,
+                        false,
+                        "Desk.file",
+                        Bytes.wrap(file("a")),
+                        Bytes.EMPTY,
+                        CallKey.Outcome.Kind.RETURNED,
+                        Bytes.wrap(reply)));
+        assertThat(all.get(3).value().toArray()).asString().isEqualTo("client 9 may not call Desk.file");
+        assertThat(all.get(5).unread()).isEqualTo(Bytes.fromHex("07"));
+        assertThat(all.get(7).isTimer()).isTrue();
+        assertThat(all.get(7).operation().toArray())
+                .asString()
+                .contains("Desk.ticks(String)")
+                .endsWith("t");
+    }
+
+    @Test
+    void anEntryShowsWhatTheMethodGot() throws Exception {
+        LocalClient client = LocalClient.of(service(RULES));
+        byte[] forged = Signature.of(Forged.class).get(0).call(new Object[] {new Forged.Paid(" a ", 1000)});
+        runs(client, forged);
+        runs(client, FILE.firstFormat(new Object[] {new Note("a")}));
+        runs(client, FILE.firstFormat(new Object[] {new Note("no")}));
+        runs(client.as(9), forged);
+
+        List<JournalEntry> all = entries(client);
+        for (JournalEntry entry : all.subList(0, 2)) {
+            assertThat(entry.operation()).isEqualTo(Bytes.wrap(file("a")));
+            assertThat(FILE.answer(entry.value().toArray())).isEqualTo("aa");
+        }
+        assertThatThrownBy(() -> FILE.answer(all.get(2).value().toArray())).hasMessage("denied");
+        assertThat(all.get(3).operation()).isEqualTo(Bytes.EMPTY);
+        assertThat(all.get(3).unread()).isEqualTo(Bytes.wrap(forged));
+    }
+
+    @Test
+    void neitherReceiptsNorProofsShowTooMuch() throws Exception {
+        try (TestCluster cluster = TestCluster.of(() -> service(RULES).provingTo(client -> true))
+                .replicas(1)
+                .open()) {
+            BftClient signed = Receipt.collecting(cluster.client(1), receipt -> {});
+            assertThatThrownBy(() -> ObjectClient.of(Forged.class, signed).file(new Forged.Paid("a", 1000)))
+                    .hasMessageContaining("needs exactly the service's method");
+            assertThatThrownBy(() -> signed.invoke(FILE.firstFormat(new Object[] {new Note("a")}))
+                            .join())
+                    .hasMessageContaining("needs exactly");
+            byte[] stripped = file("ab");
+            stripped[stripped.length - 1] = ' ';
+            assertThatThrownBy(() -> signed.invoke(stripped).join()).hasMessageContaining("malformed");
+            PageRead hidden = new PageRead(KeyRange.withPrefix(Bytes.fromHex("05")), Bytes.EMPTY, 1);
+            assertThatThrownBy(() -> signed.invoke(hidden.encode()).join())
+                    .hasMessageContaining("may not read these keys");
+            assertThat(ObjectClient.of(Desk.class, signed).filed()).isZero();
+
+            Entries<String, Instant> ticks = Entries.ofTimers(Desk.class, "ticks", String.class);
+            ticks.prove(cluster.client(0), Span.all()).join();
+            assertThatThrownBy(() -> ticks.prove(cluster.client(1), Span.all()).join())
+                    .hasMessageContaining("may show entries of the journal");
+        }
+    }
+
+    @Test
+    void aFullShareRefusesOnlyItsClientUntilEntriesExpire() {
+        ObjectService service = service(RULES.bytesPerClient(1000));
+        LocalClient client = LocalClient.of(service);
+        BftClient keyed = new CallKey("k").on(client.as(1));
+        runs(keyed, file("first"));
+        long accepted = 1
+                + IntStream.range(0, 100)
+                        .filter(i -> runs(client.as(1), file("a")))
+                        .count();
+        assertThat(accepted).isBetween(10L, 20L);
+        assertThatThrownBy(() -> ObjectClient.of(Desk.class, client.as(1)).file(new Note("a")))
+                .matches(e -> Journal.isFull((InvocationException) e));
+        assertThat(runs(keyed, file("first"))).isTrue();
+        assertThat(ObjectClient.of(Desk.class, client.as(1)).filed()).isEqualTo(accepted);
+
+        client.advance(Duration.ofDays(1));
+        assertThat(runs(client.as(1), file("a"))).isFalse();
+        assertThat(runs(client, file("a"))).isTrue();
+        long size = service.state().size();
+        client.advance(Duration.ofMillis(1));
+        assertThat(runs(client.as(1), file("a"))).isTrue();
+
+        Journal.Page page = Journal.read(client, 1).join();
+        assertThat(page.missed()).isEqualTo(accepted - 1);
+        assertThat(page.entries()).map(JournalEntry::number).containsExactly(accepted, accepted + 1);
+        assertThat(service.state().size()).isEqualTo(size - accepted + 1);
+    }
+
+    @Test
+    void timersGoOnPastAShareWithoutFillingTheDisk() {
+        LocalClient client = LocalClient.of(service(RULES.bytesPerClient(1000)));
+        runs(client, file("tick"));
+        IntStream.range(0, 98).forEach(i -> client.advance(Duration.ofSeconds(1)));
+        Journal.Page page = Journal.read(client, 0).join();
+        assertThat(ObjectClient.of(Desk.class, client).filed()).isEqualTo(100);
+        assertThat(page.end()).isBetween(30L, 45L).isEqualTo(100 - page.unrecordedTimers());
+    }
+
+    @Test
+    void entriesMayBeLargerThanAValueAndAResult() throws Exception {
+        LocalClient client = LocalClient.of(service(RULES), new CallRules(Versions.newestLevel(), Limits.defaults()));
+        String large = "abcde".repeat(100_000);
+        List<String> texts = List.of("a", large, large + large, "b");
+        texts.forEach(text -> runs(client, file(text)));
+
+        List<JournalEntry> all = new ArrayList<>();
+        Journal.Page page;
+        do {
+            page = Journal.read(client, all.size()).join();
+            all.addAll(page.entries());
+        } while (page.hasMore());
+        assertThat(all)
+                .map(JournalEntry::operation)
+                .isEqualTo(texts.stream().map(text -> Bytes.wrap(file(text))).toList());
+        assertThat(FILE.answer(all.get(1).value().toArray())).isEqualTo(large + large);
+        assertThat(all.get(2).outcome()).isEqualTo(CallKey.Outcome.Kind.TOO_LARGE);
+        assertThat(Journal.read(client, Long.MAX_VALUE).join().entries()).isEmpty();
+    }
+
+    @Test
+    void whatADecisionRefusesIsRecordedOnce() throws Exception {
+        ObjectService service = service(RULES);
+        LocalClient client = LocalClient.of(service);
+        runs(client, file("tick"));
+        OperationRefusedException refusal = new OperationRefusedException("decided");
+        SequenceNumber at = new SequenceNumber(3);
+        BftClient refused = new CallKey("k")
+                .on(new SimulatedCalls.Direct(call -> LocalClient.answer(() -> service.answerRefused(
+                        new Operation(new ClientId(1), at, Bytes.wrap(call)).withRules(CallRules.newest()), refusal))));
+        runs(refused, file("a"));
+        runs(refused, file("a"));
+        TimerSource timers = service.timerSource().orElseThrow();
+        AgreedValues later = new AgreedValues(Instant.parse("2030-01-01T00:00:01Z"), Bytes.EMPTY, Bytes.EMPTY);
+        timers.onRefused(
+                DueTimers.next(timers, at, later, CallRules.newest(), 0).orElseThrow(), refusal);
+
+        assertThat(Journal.read(client, 2).join().entries())
+                .map(entry -> entry.method() + " " + entry.outcome())
+                .containsExactly("Desk.file REFUSED", "Desk.ticks REFUSED");
+    }
+
+    @Test
+    void nobodyReadsByDefault() {
+        assertThatThrownBy(() -> entries(LocalClient.of(service(JournalRules.since(0)))))
+                .hasMessageContaining("client 0 may not read the journal");
+    }
+
+    @Test
+    void newCodeActsLikeTheOldUntilItsVersion() {
+        ObjectService old = ObjectService.of(Desk.class, Clerk::new);
+        ObjectService next = service(JournalRules.since(1));
+        for (ObjectService each : List.of(old, next)) {
+            runs(LocalClient.of(each), file("a"));
+            assertThatThrownBy(() -> entries(LocalClient.of(each))).hasMessageContaining("keeps no journal");
+        }
+        assertThat(TwoReplicas.state(next)).isEqualTo(TwoReplicas.state(old));
+        assertThat(next.declarations(0)).isEqualTo(old.declarations(0));
+        assertThat(next.declarations(1)
+                        .entrySet()
+                        .containsAll(old.declarations(1).entrySet()))
+                .isFalse();
+        assertThatThrownBy(() -> service(RULES).requireSideBySideWith(old.description(), 0))
+                .hasMessageContaining("JournalRules.since(1)");
+        assertThatThrownBy(() -> old.requireCompatibleWith(next.description()))
+                .hasMessageContaining("call withJournal");
+
+        LocalClient client = LocalClient.of(
+                next.withJournal(JournalRules.since(2).readableBy(any -> true)).serviceVersions(0, 2));
+        assertThatThrownBy(ObjectClient.of(Desk.class, client)::later).hasMessageContaining("no such method");
+        assertThat(entries(client))
+                .as("code without that method writes the same")
+                .map(JournalEntry::method)
+                .containsExactly("");
+        assertThatThrownBy(() -> TwoReplicas.restore(old, TwoReplicas.state(next)))
+                .hasMessageContaining("call withJournal");
+    }
+}

@@ -1,0 +1,61 @@
+package dev.quorate.objects.testing;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.InvocationException;
+import dev.quorate.junit.TestCluster;
+import dev.quorate.objects.ObjectClient;
+import dev.quorate.objects.ObjectService;
+import dev.quorate.objects.StoredMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class SplitTest {
+    interface Stamps {
+        int stamp(String key);
+    }
+
+    static final class Stamper implements Stamps {
+        private final StoredMap<String, Integer> stamps = new StoredMap<>();
+        private final int own;
+
+        Stamper(int own) {
+            this.own = own;
+        }
+
+        @Override
+        public int stamp(String key) {
+            stamps.put(key, own);
+            return key.equals("told") ? own : 0;
+        }
+    }
+
+    private static void stamp(String key, Integer... ofReplicas) {
+        Iterator<Integer> stamps = List.of(ofReplicas).iterator();
+        Supplier<ObjectService> services = () -> {
+            int own = stamps.next();
+            return ObjectService.of(Stamps.class, () -> new Stamper(own));
+        };
+        try (TestCluster cluster = TestCluster.of(services).open()) {
+            ObjectClient.of(Stamps.class, cluster.client(0)).stamp(key);
+        }
+    }
+
+    @Test
+    void aSplitInTheLastCallFailsTheTest() {
+        assertThatThrownBy(() -> stamp("b", 1, 2, 3, 4))
+                .hasMessageContainingAll("have split", "Stamps.stamp by client 0", "Stamps.stamps[\"b\"]");
+    }
+
+    @Test
+    @Tag("long")
+    void aSplitEndsACallThatWaitsButOneFaultyReplicaIsTolerated() {
+        assertThatThrownBy(() -> stamp("told", 1, 2, 3, 4))
+                .hasStackTraceContaining("have split")
+                .matches(e -> ((InvocationException) e).reason() == InvocationException.Reason.CLOSED);
+        stamp("told", 1, 1, 2, 1);
+    }
+}
