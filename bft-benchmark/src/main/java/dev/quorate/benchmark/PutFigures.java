@@ -18,8 +18,8 @@ import java.util.concurrent.ThreadLocalRandom;
  * clusters run in this process. Each has one client with 64 puts of 100 bytes under way, among 8192 keys.
  */
 public final class PutFigures {
-    private static final int KEYS = 8192;
-    private static final int VALUE_BYTES = 100;
+    static final int KEYS = 8192;
+    static final int VALUE_BYTES = 100;
 
     private PutFigures() {}
 
@@ -62,7 +62,7 @@ public final class PutFigures {
         }
     }
 
-    private static long anyKey() {
+    static long anyKey() {
         return ThreadLocalRandom.current().nextLong(KEYS);
     }
 }

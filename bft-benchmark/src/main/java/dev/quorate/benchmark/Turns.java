@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Compares two ways to call a service: 64 threads call in one way, then in the other, again and again. */
-record Turns(Path directory, int seconds, int rounds) {
+record Turns(Path directory, int seconds, int rounds, int callers) {
     static final int CALLERS = 64;
 
     /** One thread's work. */
@@ -41,7 +41,13 @@ record Turns(Path directory, int seconds, int rounds) {
         return new Turns(
                 Path.of(args[0]),
                 args.length > 1 ? Integer.parseInt(args[1]) : 20,
-                args.length > 2 ? Integer.parseInt(args[2]) : 5);
+                args.length > 2 ? Integer.parseInt(args[2]) : 5,
+                CALLERS);
+    }
+
+    /** With one thread, a ratio of rates is the inverse ratio of the calls' durations. */
+    Turns alone() {
+        return new Turns(directory, seconds, rounds, 1);
     }
 
     /** A caller that makes one call after the other. */
@@ -99,11 +105,11 @@ record Turns(Path directory, int seconds, int rounds) {
     }
 
     private double rate(Caller caller) throws Exception {
-        ExecutorService threads = Executors.newFixedThreadPool(CALLERS);
+        ExecutorService threads = Executors.newFixedThreadPool(callers);
         try {
             long start = System.nanoTime();
             long end = start + TimeUnit.SECONDS.toNanos(seconds);
-            List<Callable<Long>> work = IntStream.range(0, CALLERS)
+            List<Callable<Long>> work = IntStream.range(0, callers)
                     .<Callable<Long>>mapToObj(number -> () -> caller.callsUntil(number, end))
                     .toList();
             long calls = 0;

@@ -16,10 +16,11 @@ class FiguresTest {
     private Path directory;
 
     @ParameterizedTest
-    @ValueSource(classes = {GatewayFigures.class, PutFigures.class})
+    @ValueSource(classes = {GatewayFigures.class, PutFigures.class, FirmFigures.class})
     void aComparisonEndsWithItsMedian(Class<?> program) throws Exception {
         Process run = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Dtimers=10000",
                         "-cp",
                         System.getProperty("java.class.path"),
                         program.getName(),

@@ -17,6 +17,8 @@ public abstract class MapService implements ReplicatedService {
     private final ServiceMap map =
             new ServiceMap(this::freezeFields, this::restoreFields, this::isMapInUse, this::mayProve, this::mayWatch);
 
+    private Optional<TimerSource> timers = Optional.empty();
+
     /** Null unless the service understands keys. */
     private KeyedCalls keyed;
 
@@ -112,7 +114,15 @@ public abstract class MapService implements ReplicatedService {
     /** The {@link dev.quorate.core.timer.MapTimers} that were made for this service, if any. */
     @Override
     public Optional<TimerSource> timerSource() {
-        return map.timers();
+        return timers;
+    }
+
+    /** Sets what {@link #timerSource} returns, before the replica starts. A {@code MapTimers} calls this by itself. */
+    public final void fireTimersWith(TimerSource source) {
+        if (timers.isPresent()) {
+            throw new IllegalStateException("a service has only one MapTimers: tell its timers apart by their keys");
+        }
+        timers = Optional.of(source);
     }
 
     /** Runs {@link #read(Operation, StateMap)}. */

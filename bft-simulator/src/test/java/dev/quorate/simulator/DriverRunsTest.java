@@ -17,9 +17,11 @@ final class DriverRunsTest {
         "MINBFT, false, 45, DECLARATIONS_NAMED SPLIT_NAMED",
         "PBFT, false, 1698, MISMATCHED_PEER_IGNORED FALSE_CHECKSUMS",
         "MINBFT, false, 31, USIG_BUDGET_SPENT",
-        "PBFT, false, 100, CALL_OVER_BUDGET WRAPPED_MAP_RESTORED",
+        "PBFT, false, 104, CALL_OVER_BUDGET WRAPPED_MAP_RESTORED",
         "PBFT, false, 156, ONLY_ONE_HEARS_ALL",
-        "PBFT, true, 110, REMOVED_WHILE_AWAY"
+        "PBFT, true, 110, REMOVED_WHILE_AWAY",
+        "PBFT, true, 53, TIMER_BEFORE_CALL TIMER_IN_PULSE RECEIPT RECEIPT_FOLLOWS_KEYS",
+        "MINBFT, true, 100, TIMER_BEFORE_CALL TIMER_IN_PULSE RECEIPT RECEIPT_FOLLOWS_KEYS"
     })
     void aSeedHoldsAndReachesItsSituations(Protocol protocol, boolean changes, long seed, String situations) {
         Simulation simulation = Simulation.ofRegisters().protocol(protocol);

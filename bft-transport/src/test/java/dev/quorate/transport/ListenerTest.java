@@ -161,6 +161,7 @@ class ListenerTest {
                 .limit(Limit.WINDOW, 2)
                 .limit(Limit.MAX_BATCH_REQUESTS, 1)
                 .open();
+        cluster.allowSplits();
         Replica right = start(0, new Words());
         cluster.start(1);
         cluster.start(2, new Wrong());

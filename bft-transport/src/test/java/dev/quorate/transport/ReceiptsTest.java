@@ -3,7 +3,6 @@ package dev.quorate.transport;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
@@ -24,6 +23,7 @@ import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.FirstCasesInGate;
+import dev.quorate.testing.Python;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -146,9 +146,9 @@ class ReceiptsTest {
     }
 
     private String script(ClusterConfig config, Receipt receipt) throws Exception {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/python3")), "needs Debian's python3");
+
         Process run = new ProcessBuilder(
-                        "/usr/bin/python3",
+                        Python.with("cryptography, yaml"),
                         "../docs/examples/check_receipt.py",
                         Files.writeString(files.resolve("cluster.yaml"), config.toYaml())
                                 .toString(),
@@ -157,7 +157,7 @@ class ReceiptsTest {
                 .redirectErrorStream(true)
                 .start();
         String printed = new String(run.getInputStream().readAllBytes(), UTF_8);
-        assumeTrue(!printed.contains("ModuleNotFoundError"), "needs Debian's python3-cryptography and python3-yaml");
+
         assertThat(run.waitFor()).as(printed).isEqualTo(printed.startsWith("valid") ? 0 : 1);
         return printed;
     }

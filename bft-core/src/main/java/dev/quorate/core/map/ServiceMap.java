@@ -17,7 +17,6 @@ import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
 import dev.quorate.core.Versions;
 import dev.quorate.core.storage.StoreException;
-import dev.quorate.core.timer.TimerSource;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -93,7 +92,6 @@ public final class ServiceMap {
     private volatile MapStore store = MapStore.inMemory();
     private RestoreCheck restoreCheck = state -> {};
     private Optional<EarlierCallWatcher> earlierCalls = Optional.empty();
-    private Optional<TimerSource> timers = Optional.empty();
     private Tree tree = Tree.empty(store::load);
 
     /** The tree's {@link Tree#changedBytes} when it was last handed to the store. */
@@ -334,18 +332,6 @@ public final class ServiceMap {
      */
     public void markUnwrapped() {
         isUnwrapped = true;
-    }
-
-    /** Sets the timers that the map holds. To be called before the replica starts. */
-    public void fireTimersWith(TimerSource source) {
-        if (timers.isPresent()) {
-            throw new IllegalStateException("a service has only one MapTimers: tell its timers apart by their keys");
-        }
-        timers = Optional.of(source);
-    }
-
-    public Optional<TimerSource> timers() {
-        return timers;
     }
 
     /** Sets how the log names a call. To be called before the first operation. */

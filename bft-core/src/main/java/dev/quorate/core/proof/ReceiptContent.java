@@ -21,7 +21,7 @@ public record ReceiptContent(
 
     private static final Container CONTAINER = new Container("receipt", MAX_BYTES);
 
-    /** @param replica the signer's number, which unlike its id is the same in every configuration */
+    /** One replica's signature. {@code replica} is the signer's number, which unlike its id is the same in every configuration */
     public record Signature(int replica, Bytes bytes) {}
 
     public Bytes encode() {

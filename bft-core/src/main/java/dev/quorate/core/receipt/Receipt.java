@@ -30,7 +30,7 @@ import java.util.function.Consumer;
  * <pre>{@code
  * List<Receipt> receipts = new CopyOnWriteArrayList<>();
  * ObjectClient.of(Accounts.class, Receipt.collecting(client, receipts::add)).balance("ann");
- * Files.writeString(file, receipts.get(0).toText());
+ * String text = receipts.get(0).toText(); // To save or to mail.
  *
  * ExecutedCall call = Receipt.read(file).check(ClusterConfig.load(clusterYaml));
  * }</pre>

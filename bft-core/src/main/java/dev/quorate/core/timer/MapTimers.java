@@ -42,7 +42,7 @@ public final class MapTimers implements TimerSource {
     /** What a timer does. It runs as a transaction, with the budget of a call. */
     @FunctionalInterface
     public interface Handler {
-        /** @param timer has the timer's key as its bytes */
+        /** Runs at the deadline. The operation has the timer's key as its bytes. */
         void fire(Operation timer, StateMap state) throws Exception;
     }
 
@@ -64,7 +64,7 @@ public final class MapTimers implements TimerSource {
         this.prefix = prefix;
         this.byDeadline = KeyRange.withPrefix(Bytes.wrap(entry(BY_DEADLINE, 0).array()));
         this.handler = Objects.requireNonNull(handler, "handler");
-        service.serviceMap().fireTimersWith(this);
+        service.fireTimersWith(this);
     }
 
     /**

@@ -16,9 +16,11 @@ class LinksAndSnippetsTest {
     private static final Pattern DEPENDENCY =
             Pattern.compile("<artifactId>(.*)</artifactId>\\s*<version>(.*)</version>");
     private static final Pattern PAGE = Pattern.compile("docs/[\\w/-]+\\.md");
-    /** TutorialTest and SpringBootGuideTest compile and run the code of these pages. */
-    private static final List<Path> PROJECTS =
-            List.of(Pages.ROOT.resolve("docs/tutorial.md"), Pages.ROOT.resolve("docs/guides/spring-boot.md"));
+    /** TutorialTest, FirmsGuideTest and SpringBootGuideTest compile and run the code of these pages. */
+    private static final List<Path> PROJECTS = List.of(
+            Pages.ROOT.resolve("docs/tutorial.md"),
+            Pages.ROOT.resolve("docs/guides/firms.md"),
+            Pages.ROOT.resolve("docs/guides/spring-boot.md"));
 
     static List<Path> pages() {
         return Pages.all();

@@ -39,6 +39,7 @@ public enum Invariant {
     ONE_HOLDER,
     RELEASED_IS_FREE,
     KEPT_LEASE_LASTS,
+    TRUE_JOURNAL,
 
     // Evidence
     MAKES_VALID,

@@ -44,7 +44,7 @@ class SpringBootGuideTest {
     static void build(@TempDir Path project, @TempDir Path repository) throws Exception {
         Programs.assumeInstalled("mvn");
         String page = Sources.read(Sources.ROOT.resolve("docs/guides/spring-boot.md"));
-        for (MatchResult block : TutorialTest.BLOCK.matcher(page).results().toList()) {
+        for (MatchResult block : GuideReader.BLOCK.matcher(page).results().toList()) {
             if (!block.group(2).isEmpty()) {
                 Path file = project.resolve(block.group(1));
                 Files.createDirectories(file.getParent());
@@ -72,8 +72,8 @@ class SpringBootGuideTest {
                 "--protocol",
                 protocol,
                 "--base-port",
-                "" + TutorialTest.firstOfConsecutivePorts(4)));
-        TutorialTest.makeClientsPatient(dir.resolve("data/cluster.yaml"));
+                "" + GuideReader.firstOfConsecutivePorts(4)));
+        GuideReader.makeClientsPatient(dir.resolve("data/cluster.yaml"));
         start(0);
         await("/readiness", "503 .*unavailable.*(no-quorum|stopped).*");
         assertThat(request("GET", "actuator/health/liveness")).as(log(0)).matches("200 .*clientLive.*replicaLive.*");

@@ -1,9 +1,12 @@
 package dev.quorate.simulatedapp;
 
+import dev.quorate.objects.Agreed;
 import dev.quorate.objects.Entries;
 import dev.quorate.objects.ReadOnly;
 import dev.quorate.objects.StoredMap;
+import dev.quorate.objects.StoredTimers;
 import dev.quorate.objects.WatchRule;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
 /** A replicated object that shows how often a call has run. */
@@ -31,10 +34,29 @@ public interface Ledger {
     /** The object at the replicas. */
     final class Book implements Ledger {
         private final StoredMap<Long, Integer> bookings = new StoredMap<>(WatchRule.anyone());
+        private final StoredTimers<Long> reminders = new StoredTimers<>(this::remind);
+        private final Agreed agreed;
         private long calls;
+
+        Book(Agreed agreed) {
+            this.agreed = agreed;
+        }
+
+        /** When the timer of an order fires. */
+        static Instant deadline(long order, Instant booked) {
+            return booked.plusMillis(700 * (order % 4));
+        }
+
+        private void remind(long order) throws DeniedException {
+            calls++;
+            if (order % 7 == 0) {
+                throw new DeniedException("no reminder");
+            }
+        }
 
         @Override
         public long book(long order) throws DeniedException {
+            reminders.set(order, deadline(order, agreed.time()));
             if ((calls + order) % 5 == 0) {
                 throw new DeniedException("denied after " + calls + " calls");
             }

@@ -23,6 +23,7 @@ final class Orders {
 
     private final Map<ClientId, List<Long>> placed = new TreeMap<>();
     private final Map<Long, String> outcomes = new TreeMap<>();
+    private final Audit audit = new Audit();
     private long lastOrder;
 
     /** Places a new order, or repeats a recent one. */
@@ -67,6 +68,9 @@ final class Orders {
                 .ifPresent(bookings -> process.violated(
                         Invariant.KEYS_RUN_ONCE,
                         "finds " + bookings + " bookings of order " + order + ", which was " + first));
+        if (order % 2 == 0) {
+            audit.check(process, order, first.startsWith(BOOKED));
+        }
     }
 
     /** Asks the ledger's method, or reads the entry. */

@@ -8,6 +8,7 @@ import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.RemoteMethod;
+import dev.quorate.objects.journal.JournalRules;
 import dev.quorate.objects.tools.SharedMap;
 import dev.quorate.objects.tools.Toolbox;
 import dev.quorate.objects.tools.ToolboxRules;
@@ -62,7 +63,9 @@ public final class Shop implements Application {
 
     @Override
     public ReplicatedService newService() {
-        return Toolbox.service(ToolboxRules.forNewCluster()).and(Ledger.class, Ledger.Book::new);
+        return Toolbox.service(ToolboxRules.forNewCluster())
+                .and(Ledger.class, Ledger.Book::new)
+                .withJournal(JournalRules.since(0).readableBy(client -> true));
     }
 
     @Override

@@ -1,0 +1,126 @@
+package dev.quorate.benchmark;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.receipt.Receipt;
+import dev.quorate.objects.ObjectClient;
+import dev.quorate.objects.ObjectService;
+import dev.quorate.objects.StoredMap;
+import dev.quorate.objects.StoredTimers;
+import dev.quorate.objects.journal.JournalRules;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Locale;
+import java.util.LongSummaryStatistics;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Measures what receipts, the journal and timers cost, in turns with a cluster that has none: {@code FirmFigures DIRECTORY [SECONDS
+ * [ROUNDS]]}. The load is that of {@link PutFigures}. {@code -Dtimers} says how many timers wait. A tenth as many become due at once.
+ */
+public final class FirmFigures {
+    private static final int TIMERS = Integer.getInteger("timers", 1_000_000);
+    private static final int SET_AT_ONCE = 1000;
+
+    private FirmFigures() {}
+
+    /** The service. */
+    public interface Values {
+        /** Returns how many timers wait. */
+        long put(long key, byte[] value);
+
+        void setTimers(long firstKey, Instant deadline);
+    }
+
+    private static final class Stored implements Values {
+        private final StoredMap<Long, byte[]> values = new StoredMap<>();
+        private final StoredTimers<Long> timers =
+                new StoredTimers<>(key -> put(key % PutFigures.KEYS, new byte[PutFigures.VALUE_BYTES]));
+
+        @Override
+        public long put(long key, byte[] value) {
+            values.put(key, value);
+            return timers.size();
+        }
+
+        @Override
+        public void setTimers(long firstKey, Instant deadline) {
+            for (int i = 0; i < SET_AT_ONCE; i++) {
+                timers.set(firstKey + i, deadline);
+            }
+        }
+    }
+
+    public static void main(String[] args) throws Exception {
+        Turns turns = Turns.of(FirmFigures.class, args);
+        Deque<AutoCloseable> open = new ArrayDeque<>();
+        try {
+            BftClient client = start(turns, false, open);
+            Turns.Caller plain = puts(client);
+            turns.compare("plain", plain, "journal", puts(start(turns, true, open)));
+            turns.alone().compare("receipt", puts(Receipt.collecting(client, receipt -> {})), "plain", plain);
+
+            BftClient withTimers = start(turns, false, open);
+            Values values = ObjectClient.of(Values.class, withTimers);
+            Instant began = Instant.now();
+            setTimers(values, 0, TIMERS, began.plus(Duration.ofDays(1)));
+            Duration setting = Duration.between(began, Instant.now());
+            turns.compare("plain", plain, "timers", puts(withTimers));
+            fireAtOnce(values, Instant.now().plus(setting.dividedBy(3)).plusSeconds(1));
+        } finally {
+            for (AutoCloseable each : open) {
+                each.close();
+            }
+        }
+    }
+
+    private static BftClient start(Turns turns, boolean hasJournal, Deque<AutoCloseable> open) throws IOException {
+        BftClient client = turns.start(() -> service(hasJournal), 1, open).connect(0);
+        open.push(client);
+        return client;
+    }
+
+    private static ObjectService service(boolean hasJournal) {
+        ObjectService service = ObjectService.of(Values.class, Stored::new);
+        return hasJournal ? service.withJournal(JournalRules.since(0)) : service;
+    }
+
+    private static Turns.Caller puts(BftClient client) {
+        Values values = ObjectClient.of(Values.class, client);
+        return Turns.repeating(caller -> put(values));
+    }
+
+    private static long put(Values values) {
+        return values.put(PutFigures.anyKey(), new byte[PutFigures.VALUE_BYTES]);
+    }
+
+    private static void setTimers(Values values, long firstKey, int count, Instant deadline) {
+        for (int i = 0; i < count; i += SET_AT_ONCE) {
+            values.setTimers(firstKey + i, deadline);
+        }
+    }
+
+    /** One caller keeps calling while the timers fire. */
+    private static void fireAtOnce(Values values, Instant deadline) throws InterruptedException {
+        long others = put(values);
+        setTimers(values, others, TIMERS / 10, deadline);
+        long due = put(values) - others;
+        TimeUnit.MILLISECONDS.sleep(Duration.between(Instant.now(), deadline).toMillis());
+        LongSummaryStatistics nanos = new LongSummaryStatistics();
+        for (long left = due; left > 0; ) {
+            long began = System.nanoTime();
+            left = put(values) - others;
+            nanos.accept(System.nanoTime() - began);
+        }
+        System.out.printf(
+                Locale.ROOT,
+                "%d timers fired in %.1f s, beside %d calls of %.0f ms on average, and at most %.0f ms%n",
+                due,
+                nanos.getSum() / 1e9,
+                nanos.getCount(),
+                nanos.getAverage() / 1e6,
+                nanos.getMax() / 1e6);
+    }
+}
