@@ -133,7 +133,7 @@ public record Party(Path path) {
                 .forEach((role, key) -> numbers.put(
                         role,
                         number(config, role, key).orElseThrow(() -> differs("does not list your " + role + " key"))));
-        if (config.epoch().isFirst()) {
+        if (config.epoch().isFirst() && config.versions().has(Versions.Feature.CLIENT_NAMES)) {
             requireOwnName(config, card);
         }
         if (card.address().isPresent()) {
@@ -153,7 +153,7 @@ public record Party(Path path) {
         return numbers;
     }
 
-    /** The assembler must not swap the founders' names. Later, the administrators decide on names. */
+    /** The assembler must not swap or omit the founders' names. Later, the administrators decide on names. */
     private void requireOwnName(ClusterConfig config, Card card) {
         for (ClusterConfig.ClientInfo client : config.clients()) {
             boolean isOwn = card.key(Role.CLIENT).equals(Optional.of(client.key()));
@@ -163,6 +163,9 @@ public record Party(Path path) {
                                 ? "gives your client the name " + client.name().orElseThrow()
                                 : "gives your name to another client");
             }
+        }
+        if (card.key(Role.CLIENT).isPresent() && config.clientNamed(card.name()).isEmpty()) {
+            throw differs("gives your client no name");
         }
     }
 

@@ -93,6 +93,9 @@ class ClientNamesTest {
 
         assertThatThrownBy(() -> alpha.numbers(moved)).hasMessageContaining("gives your name to another client");
         assertThatThrownBy(() -> beta.numbers(moved)).hasMessageContaining("gives your client the name alpha");
+        ClusterConfig omitted =
+                ClusterConfig.parse(founding.config(temporary).toYaml().replace("    name: \"alpha\"\n", ""));
+        assertThatThrownBy(() -> alpha.numbers(omitted)).hasMessageContaining("gives your client no name");
         assertThat(founding.versions(new Versions(3, 0)).config(temporary).clients())
                 .allMatch(client -> client.name().isEmpty());
     }
