@@ -19,6 +19,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Puts replicated objects into the simulator: whole clusters with crashes, partitions and lying replicas, on virtual time. Needs {@code
@@ -38,7 +39,8 @@ import java.util.random.RandomGenerator;
  *
  * <p>The simulation fails if replicas come to different states or results, if a client's result differs from the unreplicated object's,
  * if a {@link ReadOnly} method changes anything, if an assertion fails, or if a call ends differently in an object that was just restored.
- * Each {@code of} throws an {@link AssertionError} that names a method which reads the machine's clock or randomness: see {@link LocalEffectsOnly}.
+ * Each {@code of} throws an {@link AssertionError} that names a method which reads the machine's clock or randomness. If that method
+ * may need the value for a log or a metric, it is only named among the remarks: see {@link LocalEffectsOnly}.
  */
 public final class ObjectSimulation {
     /** One in so many calls may have hostile arguments. */
@@ -146,12 +148,10 @@ public final class ObjectSimulation {
             HostedObjects objects,
             Workload<?> workload,
             OperationGenerator operations) {
-        objects.all()
-                .forEach(object -> LocalSources.in(object.implementation()).ifPresent(chain -> {
-                    throw new AssertionError(chain
-                            + " reads the machine's clock or randomness, so replicas may differ. Ask Agreed instead."
-                            + " If only a log or a metric depends on it, mark that code with @LocalEffectsOnly");
-                }));
+        List<String> warnings = objects.all()
+                .flatMap(object -> LocalSources.in(object.implementation()).stream())
+                .map(ObjectSimulation::warningOrFailure)
+                .toList();
         Set<String> drawn = ConcurrentHashMap.newKeySet();
         OperationGenerator counted = random -> {
             Bytes operation = operations.next(random);
@@ -174,7 +174,17 @@ public final class ObjectSimulation {
         return Simulation.of(simulated, counted)
                 .atNewestLevel()
                 .reads(operation -> isRead(objects, operation))
-                .describedBy(new Calls(objects, drawn, succeeded));
+                .describedBy(new Calls(objects, drawn, succeeded, warnings));
+    }
+
+    private static String warningOrFailure(LocalSources.Use use) {
+        String words = use.chain()
+                + " reads the machine's clock or randomness, so replicas may differ. Ask Agreed instead."
+                + " If only a log or a metric depends on it, mark that code with @LocalEffectsOnly";
+        if (!use.mayStayLocal()) {
+            throw new AssertionError(words);
+        }
+        return words;
     }
 
     private static ObjectService objectService(ReplicatedService service) {
@@ -185,17 +195,19 @@ public final class ObjectSimulation {
     }
 
     /** Reports calls as they are written. */
-    private record Calls(HostedObjects objects, Set<String> drawn, Set<String> succeeded) implements ServiceWords {
+    private record Calls(HostedObjects objects, Set<String> drawn, Set<String> succeeded, List<String> warnings)
+            implements ServiceWords {
         @Override
         public List<String> remarks() {
-            return objects.signatures().stream()
+            Stream<String> untested = objects.signatures().stream()
                     .filter(method -> !method.isReadOnly() || drawn.contains(method.name()))
                     .map(Signature::name)
                     .distinct()
                     .filter(name -> !succeeded.contains(name))
-                    .map(name -> "No call of " + name
-                            + " has succeeded, so the code after its checks is untested. Draw calls that get past them")
-                    .toList();
+                    .map(
+                            name -> "No call of " + name
+                                    + " has succeeded, so the code after its checks is untested. Draw calls that get past them");
+            return Stream.concat(warnings.stream(), untested).toList();
         }
 
         @Override

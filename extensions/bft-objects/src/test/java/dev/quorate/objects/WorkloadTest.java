@@ -123,4 +123,37 @@ class WorkloadTest {
                 .hasMessageContaining("LateHandler.fire -> System.currentTimeMillis");
         ObjectSimulation.of(LongSupplier.class, Measured::new);
     }
+
+    static final class Logging implements Runnable {
+        @Override
+        public void run() {
+            System.getLogger("test").log(System.Logger.Level.TRACE, () -> "at " + Instant.now());
+        }
+    }
+
+    static class Timing implements Runnable {
+        transient long spentMillis;
+
+        @Override
+        public void run() {
+            long start = System.currentTimeMillis();
+            spentMillis += System.currentTimeMillis() - start;
+        }
+    }
+
+    static final class TimingAndLate extends Timing {
+        boolean tooLate() {
+            return Late.isOver(Instant.MAX);
+        }
+    }
+
+    @Test
+    void aClockThatMayServeALogOrAMetricIsOnlyNamedInAWarning() {
+        assertThat(ObjectSimulation.of(Runnable.class, Logging::new).remarks())
+                .anyMatch(remark -> remark.matches("Logging.run -> .*Instant.now reads .*"));
+        assertThat(ObjectSimulation.of(Runnable.class, Timing::new).remarks())
+                .anyMatch(remark -> remark.startsWith("Timing.run -> System.currentTimeMillis"));
+        assertThatThrownBy(() -> ObjectSimulation.of(Runnable.class, TimingAndLate::new))
+                .hasMessageStartingWith("TimingAndLate.tooLate");
+    }
 }
