@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class EqualArgumentsTest {
@@ -98,5 +99,17 @@ class EqualArgumentsTest {
                         .prove(LocalClient.of(service), Span.all())
                         .join())
                 .hasMessageContaining("TestCluster");
+    }
+
+    @Test
+    void noCallMakesTheReplicasSortWithoutBound() {
+        for (int elements : List.of(65_535, 65_536)) {
+            Set<String> many = new TreeSet<>(
+                    IntStream.range(0, elements).mapToObj(Integer::toString).toList());
+            Bytes call =
+                    Bytes.wrap(Signature.of(Lots.class).get(0).call(new Object[] {new Lot(Map.of("x", many), List.of())
+                    }));
+            assertThat(Call.normalForm(call).equals(call)).isEqualTo(elements == 65_536);
+        }
     }
 }

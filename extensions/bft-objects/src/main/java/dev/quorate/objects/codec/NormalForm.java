@@ -13,6 +13,10 @@ import java.util.List;
  * {@code Map} is in the order of its bytes. It goes by shapes alone, so none of the service's code runs. The length stays the same.
  */
 public final class NormalForm {
+    /** Any client can make the replicas sort, before a guard or a budget applies. */
+    private static final int MAX_SORTED = 1 << 16;
+
+    private int sorted;
     private final byte[] bytes;
     private final CodedInputStream in;
 
@@ -41,6 +45,9 @@ public final class NormalForm {
             int start = in.getTotalBytesRead();
             element.read(source);
             if (container.name().equals("Set") || container.name().equals("Map")) {
+                if (++sorted > MAX_SORTED) {
+                    throw new IOException("too many elements for a normal form");
+                }
                 unordered.add(Arrays.copyOfRange(bytes, start, in.getTotalBytesRead()));
             }
         }
