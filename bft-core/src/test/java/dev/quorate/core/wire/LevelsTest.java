@@ -207,10 +207,14 @@ class LevelsTest {
             ClusterConfig third = ClusterChange.of(first.withVersions(new Versions(3, 0)))
                     .removeClient(new ClientId(1))
                     .next();
-            for (ClusterConfig config : List.of(first, second, third, first.withVersions(new Versions(4, 0)))) {
+            ClusterConfig fourth = first.withVersions(new Versions(4, 0));
+            ClusterConfig named = ClusterChange.of(fourth)
+                    .clientName(new ClientId(1), Optional.of("ann"))
+                    .next();
+            for (ClusterConfig config : List.of(first, second, third, fourth, named)) {
                 String settings = config.toYaml().replaceAll("#.*", "").replaceAll("\\s+\n", "\n");
                 facts.add("configuration of " + protocol + " at level "
-                        + config.versions().level() + ": fingerprint "
+                        + config.versions().level() + (config.equals(named) ? " with a name" : "") + ": fingerprint "
                         + config.fingerprint().toHex() + ", file "
                         + Digest.sha256(settings.getBytes(StandardCharsets.UTF_8))
                                 .toHex());

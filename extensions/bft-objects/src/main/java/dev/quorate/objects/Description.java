@@ -132,7 +132,7 @@ final class Description {
         } else if (kind.equals("method")) {
             methods.requireServes(declaration);
         } else if (kind.equals("journal")) {
-            recorder.requireKept();
+            recorder.requireKept(Integer.MAX_VALUE);
         } else if (kind.equals("stored")) {
             tables.requireReadable(declaration);
         } else if (kind.equals("field") && parts.length == 3) {

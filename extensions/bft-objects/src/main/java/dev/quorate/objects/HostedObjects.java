@@ -452,9 +452,7 @@ final class HostedObjects {
     void requireReadable(StateMap state) throws IOException {
         try {
             description().requireReadable(Tables.declarationsInUse(state));
-            if (JournalStore.existsIn(state)) {
-                recorder.requireKept();
-            }
+            new JournalStore(state).lastVersion().ifPresent(recorder::requireKept);
         } catch (UnfitException e) {
             throw new IOException("this version cannot read what is stored: " + e.getMessage());
         }

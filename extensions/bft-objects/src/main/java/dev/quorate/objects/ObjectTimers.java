@@ -28,25 +28,34 @@ final class ObjectTimers implements TimerSource {
         objects.tables().scheduleWith(this);
     }
 
-    <K> void set(Table<K, Instant> table, K key, Instant deadline) {
-        table.put(key, deadline, at -> {
-            StateMap state = objects.tables().state();
-            Optional<Operation> call = objects.agreed().operation();
-            try {
-                if (call.isPresent()) {
-                    schedule.set(call.get(), state, at, deadline);
-                } else {
-                    schedule.put(state, new Timer(at, deadline, StoredTimers.MIGRATION));
-                }
-            } catch (OperationRefusedException e) {
-                throw new UnfitException(e.getMessage());
+    <K> void set(Table<K, Instant> table, K key, Instant wanted) {
+        Optional<Operation> call = objects.agreed().operation();
+        Instant deadline = call.map(own -> objects.recorder().deadlineWithRoom(wanted, own.client()))
+                .orElse(wanted);
+        objects.tables().writeWhole(() -> table.put(key, deadline, at -> schedule(call, at, deadline)));
+    }
+
+    private void schedule(Optional<Operation> call, Bytes at, Instant deadline) {
+        StateMap state = objects.tables().state();
+        try {
+            if (call.isPresent()) {
+                schedule.set(call.get(), state, at, deadline);
+            } else {
+                schedule.put(state, new Timer(at, deadline, StoredTimers.MIGRATION));
             }
-        });
+        } catch (OperationRefusedException e) {
+            throw new UnfitException(e.getMessage());
+        }
     }
 
     <K> boolean cancel(Table<K, Instant> table, K key) {
-        return table.remove(key)
-                && schedule.cancel(objects.tables().state(), table.layout().encodeKey(key));
+        boolean wasSet = table.remove(key);
+        if (wasSet) {
+            objects.tables()
+                    .writeWhole(() -> schedule.cancel(
+                            objects.tables().state(), table.layout().encodeKey(key)));
+        }
+        return wasSet;
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.quorate.objects;
 import dev.quorate.core.CallKey.Outcome.Kind;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyedCalls;
+import dev.quorate.core.NumberRanges;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.StateMap;
@@ -13,15 +14,22 @@ import dev.quorate.objects.journal.JournalRules;
 import dev.quorate.objects.journal.store.JournalRead;
 import dev.quorate.objects.journal.store.JournalStore;
 import dev.quorate.objects.journal.store.JournalStore.Subject;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 
 /** Decides what the journal records of a service's calls and timers, and who reads it. */
 final class Recorder {
+    /** Replicas cannot compare predicates, so they compare the readers among this many ids. */
+    private static final int COMPARED_CLIENTS = 4096;
+
     /** By their first service versions. Complete before the service starts. */
     private final NavigableMap<Integer, JournalRules> rules = new TreeMap<>();
 
@@ -32,6 +40,11 @@ final class Recorder {
     private Subject subject;
 
     private UnaryOperator<byte[]> presentReply;
+
+    /** The earliest deadline that the running handler may set. */
+    private Instant pausedUntil = Instant.MIN;
+
+    private final Set<ClientId> warnedOfPause = new TreeSet<>();
 
     Recorder(Methods methods, Tables tables) {
         this.tables = tables;
@@ -46,21 +59,33 @@ final class Recorder {
     }
 
     private Optional<JournalRules> rulesOf(Operation operation) {
-        return Optional.ofNullable(rules.floorEntry(operation.serviceVersion())).map(Map.Entry::getValue);
+        return rulesIn(operation.serviceVersion());
+    }
+
+    private Optional<JournalRules> rulesIn(int version) {
+        return Optional.ofNullable(rules.floorEntry(version)).map(Map.Entry::getValue);
     }
 
     /** The lines of a {@link Description}. */
     List<String> declarations(int version) {
         return rules.headMap(version, true).values().stream()
-                .map(each -> "journal since " + each.since() + ": "
-                        + each.keptFor().toMillis() + " ms, " + each.bytesPerClient() + " bytes for each client")
+                .map(each ->
+                        "journal since " + each.since() + ": " + each.keptFor().toMillis() + " ms, "
+                                + each.bytesPerClient() + " bytes for each client, readers " + readers(each))
                 .toList();
     }
 
-    /** For a service that has had a journal. Without rules, it would end unnoticed, and proofs would show it to anybody. */
-    void requireKept() {
-        if (rules.isEmpty()) {
-            throw new UnfitException("this version keeps no journal: call withJournal as before");
+    private static String readers(JournalRules rules) {
+        NumberRanges ids = NumberRanges.NONE.with(
+                LongStream.range(0, COMPARED_CLIENTS).filter(id -> rules.isReadableBy(new ClientId((int) id))));
+        return ids.isEmpty() ? "none" : ids.toString();
+    }
+
+    /** For a service that has had a journal in this version. Without rules, the journal would end unnoticed. */
+    void requireKept(int version) {
+        if (rulesIn(version).isEmpty()) {
+            throw new UnfitException(
+                    "this code would end the journal: call withJournal as before, also for earlier service versions");
         }
     }
 
@@ -78,11 +103,12 @@ final class Recorder {
                 page.answer(new JournalStore(map.view()), operation.rules().maxResultBytes()));
     }
 
-    /** A proof shows neighbouring entries, which may be the journal's. On any thread, so the newest rules decide. */
+    /** A proof shows neighbouring entries, which may be the journal's. The rules of the state's last entry decide. On any thread. */
     void requireMayProve(ClientId client, StateMap state) throws OperationRefusedException {
-        if (!rules.isEmpty()
-                && JournalStore.existsIn(state)
-                && !rules.lastEntry().getValue().isReadableBy(client)) {
+        Optional<JournalRules> last = rules.isEmpty()
+                ? Optional.empty()
+                : new JournalStore(state).lastVersion().flatMap(this::rulesIn);
+        if (last.isPresent() && !last.get().isReadableBy(client)) {
             throw new OperationRefusedException("A proof may show entries of the journal, which " + client
                     + " may not read: ask for a receipt, or see JournalRules.readableBy");
         }
@@ -99,8 +125,13 @@ final class Recorder {
         Optional<Subject> recorded = subjectOf(operation);
         if (recorded.isEmpty()) {
             return execution.execute(operation);
-        } else if (!operation.isTimer()) {
-            requireRoom(operation, map);
+        }
+        JournalRules inForce = rulesOf(operation).orElseThrow();
+        if (!findsRoom(operation, map, inForce)) {
+            if (!operation.isTimer()) {
+                throw new OperationRefusedException(JournalStore.FULL);
+            }
+            pausedUntil = operation.time().plus(inForce.keptFor()).plusMillis(1);
         }
         subject = recorded.get();
         presentReply = reply -> reply;
@@ -113,6 +144,8 @@ final class Recorder {
         } catch (Exception e) {
             append(operation, map, Kind.FAILED, new byte[0]);
             throw e;
+        } finally {
+            pausedUntil = Instant.MIN;
         }
         append(operation, map, Kind.RETURNED, reply);
         return reply;
@@ -180,14 +213,32 @@ final class Recorder {
                 call.last(call.length() - signature.head().length()));
     }
 
-    private void requireRoom(Operation call, ServiceMap map) throws Exception {
-        JournalRules inForce = rulesOf(call).orElseThrow();
-        if (!JournalStore.hasRoom(map.view(), call, inForce)) {
-            map.keepBooks(call.sequenceNumber(), state -> new JournalStore(state).expire(call, inForce));
-            if (!JournalStore.hasRoom(map.view(), call, inForce)) {
-                throw new OperationRefusedException(JournalStore.FULL);
-            }
+    private static boolean findsRoom(Operation operation, ServiceMap map, JournalRules inForce) throws Exception {
+        if (JournalStore.hasRoom(map.view(), operation, inForce)) {
+            return true;
         }
+        map.keepBooks(operation.sequenceNumber(), state -> new JournalStore(state).expire(operation, inForce));
+        return JournalStore.hasRoom(map.view(), operation, inForce)
+                || new JournalStore(map.view()).mayOverdraw(operation, inForce);
+    }
+
+    /**
+     * The deadline of a timer that is being set. If a handler has found no room, its timers wait until its client's entries have expired.
+     * A refusal would undo the handler, and nobody could repeat it.
+     */
+    Instant deadlineWithRoom(Instant wanted, ClientId client) {
+        if (!wanted.isBefore(pausedUntil)) {
+            return wanted;
+        } else if (warnedOfPause.add(client)) {
+            System.getLogger(Recorder.class.getName())
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "The handlers of " + client
+                                    + " have used twice its share of the journal, so the timers that they set wait until "
+                                    + pausedUntil
+                                    + " or later. Raise bytesPerClient in a new service version, and set the timers again");
+        }
+        return pausedUntil;
     }
 
     private void append(Operation operation, ServiceMap map, Kind kind, byte[] value) throws Exception {

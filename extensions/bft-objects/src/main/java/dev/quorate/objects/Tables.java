@@ -33,6 +33,8 @@ final class Tables {
     private boolean isWritable;
     private Thread caller;
     private ObjectTimers timers;
+    /** What has interrupted {@link #writeWhole} in this call, or null. */
+    private RuntimeException interruption;
 
     /** Makes the table of a field. Throws an {@link UnfitException} if its types cannot be stored. */
     Table<?, ?> add(String object, Field field) {
@@ -98,8 +100,22 @@ final class Tables {
         caller = Thread.currentThread();
     }
 
+    /** For writes that belong together. If they throw, the call fails, even if the service catches the exception. */
+    void writeWhole(Runnable writes) {
+        state();
+        try {
+            writes.run();
+        } catch (RuntimeException e) {
+            interruption = e;
+            throw e;
+        }
+    }
+
     /** Completes the writes of a call that has succeeded. This can still refuse it. */
     void flush() {
+        if (interruption != null) {
+            throw interruption;
+        }
         censuses.forEach((key, census) -> {
             if (census.isChanged()) {
                 state.put(key, census.encode());
@@ -110,6 +126,7 @@ final class Tables {
     void end() {
         state = null;
         caller = null;
+        interruption = null;
         censuses.clear();
         declarationsRead.clear();
     }

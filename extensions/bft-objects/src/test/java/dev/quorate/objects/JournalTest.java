@@ -240,13 +240,60 @@ class JournalTest {
     }
 
     @Test
-    void timersGoOnPastAShareWithoutFillingTheDisk() {
+    void aRepeatingTimerPausesAtTwiceTheShareAndLosesNoEntry() {
         LocalClient client = LocalClient.of(service(RULES.bytesPerClient(1000)));
+        Desk desk = ObjectClient.of(Desk.class, client);
         runs(client, file("tick"));
         IntStream.range(0, 98).forEach(i -> client.advance(Duration.ofSeconds(1)));
-        Journal.Page page = Journal.read(client, 0).join();
-        assertThat(ObjectClient.of(Desk.class, client).filed()).isEqualTo(100);
-        assertThat(page.end()).isBetween(30L, 45L).isEqualTo(100 - page.unrecordedTimers());
+        long paused = desk.filed();
+        assertThat(Journal.read(client, 0).join().end()).isBetween(30L, 45L).isEqualTo(paused);
+
+        client.advance(Duration.ofDays(1));
+        client.advance(Duration.ofSeconds(1));
+        assertThat(Journal.read(client, 0).join().end()).isEqualTo(desk.filed()).isEqualTo(paused + 2);
+    }
+
+    @Test
+    void aFullClientDoesNotWaitForTheRemovalOfOthersEntries() {
+        LocalClient client = LocalClient.of(service(RULES.bytesPerClient(40_000)));
+        byte[] large = file("a".repeat(15_000));
+        IntStream.rangeClosed(1, 8).forEach(id -> runs(client.as(id), large));
+        assertThat(runs(client.as(8), large)).isFalse();
+        client.advance(Duration.ofDays(2));
+        assertThat(runs(client.as(8), large)).isTrue();
+        assertThat(runs(client.as(8), large)).as("past two shares").isFalse();
+    }
+
+    @Test
+    void replicasCompareTheReaders() {
+        ObjectService other =
+                service(RULES.readableBy(client -> List.of(true, true).get(client.value())));
+        assertThat(other.declarations(0)).isNotEqualTo(service(RULES).declarations(0));
+        assertThatThrownBy(() -> other.requireSideBySideWith(service(RULES).description(), 0))
+                .hasMessageContaining("readers 0-1");
+    }
+
+    @Test
+    void proofsFollowNoRulesBeforeTheirVersion() throws Exception {
+        ObjectService service =
+                service(RULES).withJournal(JournalRules.since(1).readableBy(client -> client.value() == 1));
+        Recorder recorder = service.objects().recorder();
+        for (int version = 0; version < 2; version++) {
+            runs(LocalClient.of(service.serviceVersions(0, version)), file("a"));
+            ClientId other = new ClientId(1 - version);
+            assertThatThrownBy(() -> recorder.requireMayProve(other, service.state()))
+                    .hasMessageContaining("may not read");
+            recorder.requireMayProve(new ClientId(version), service.state());
+        }
+    }
+
+    @Test
+    void movingTheRulesToALaterVersionDoesNotSwitchTheJournalOff() {
+        ObjectService old = service(RULES);
+        runs(LocalClient.of(old), file("a"));
+        ObjectService moved = service(JournalRules.since(1));
+        assertThatThrownBy(() -> TwoReplicas.restore(moved, TwoReplicas.state(old)))
+                .hasMessageContaining("call withJournal");
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.quorate.objects;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
@@ -9,6 +10,7 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.evolution.KnownAs;
 import dev.quorate.objects.evolution.Migrating;
@@ -16,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -208,5 +211,34 @@ class StoredTimersTest {
         assertThatThrownBy(() -> ObjectSimulation.of(() -> ObjectService.of(Alarms.class, Bell::new), workload)
                         .requireHolds(3))
                 .hasMessageContaining("After the timer Alarms.alarms[\"forgetful\"], Bell.rings of Alarms differs");
+    }
+
+    interface Mover {
+        void after(int writes);
+    }
+
+    static final class Careless implements Mover {
+        private final StoredTimers<Integer> timers = new StoredTimers<>(key -> {});
+        private final StoredValue<Integer> other = new StoredValue<>();
+
+        @Override
+        public void after(int writes) {
+            IntStream.range(0, writes).forEach(other::set);
+            try {
+                timers.set(0, START.plusSeconds(writes));
+            } catch (RuntimeException e) {
+                // The mistake under test.
+            }
+        }
+    }
+
+    @Test
+    void aCallThatSwallowsTheEndOfItsWritesLosesNoTimer() {
+        ObjectService careless = ObjectService.of(Mover.class, Careless::new);
+        Mover move = ObjectClient.of(Mover.class, LocalClient.of(careless));
+        move.after(1);
+        Throwable refusal = catchThrowable(() -> move.after(StateMap.MAX_WRITES - 2));
+        assertThat(careless.timerSource().orElseThrow().earliest()).isPresent();
+        assertThat(refusal).hasMessageContaining("writes in one operation");
     }
 }

@@ -15,11 +15,15 @@ public final class Journal {
      * @param missed how many of the requested entries have expired. They came before {@code entries}
      * @param next the number from which to read on
      * @param end the number that the next call will get. If that is below {@code next}, the cluster may have been restored
-     * @param unrecordedTimers how many timers have ever fired without an entry, because their client had twice its share
      */
-    public record Page(List<JournalEntry> entries, long missed, long next, long end, long unrecordedTimers) {
+    public record Page(List<JournalEntry> entries, long missed, long next, long end) {
         public boolean hasMore() {
             return next < end;
+        }
+
+        /** Always 0: every timer gets an entry. */
+        public long unrecordedTimers() {
+            return 0;
         }
     }
 

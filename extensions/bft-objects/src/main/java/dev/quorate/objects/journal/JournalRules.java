@@ -62,6 +62,10 @@ public final class JournalRules {
     }
 
     public boolean isReadableBy(ClientId client) {
-        return readers.test(client);
+        try {
+            return readers.test(client);
+        } catch (RuntimeException e) {
+            return false; // Replicas also ask about ids that no client has.
+        }
     }
 }

@@ -59,7 +59,7 @@ class BoxOfficeTest {
             List<JournalEntry> archive = new ArrayList<>();
             assertThat(copy(cluster.client(3), 2, archive::add)).isEqualTo(4);
             assertThat(archive)
-                    .map(entry -> entry.clientName().orElse("ann") + " " + entry.method())
+                    .map(entry -> entry.clientName().orElseThrow() + " " + entry.method())
                     .containsExactly("ann Holds.buy", "ann Holds.expiries");
         }
     }

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <pre>
  * call    ID, from, offset (8 each)
- * reply   the number of its first entry, the journal's next number, the unrecorded timers (8 each); entries, or a part of one
+ * reply   the number of its first entry, the journal's next number (8 each); entries, or a part of one
  * entry   the lengths of the two parts of {@link EntryBytes} (8 each); these parts
  * </pre>
  *
@@ -28,13 +28,13 @@ public record JournalRead(long from, long offset) {
     /** Stands where other calls have their id. */
     private static final long ID = 0x514f52544a524e4cL;
 
-    private static final int HEADER_BYTES = 3 * Long.BYTES;
+    private static final int CALL_BYTES = 3 * Long.BYTES;
     private static final int PAGE_BYTES = 256 << 10;
 
     /** Empty for any other operation. */
     public static Optional<JournalRead> of(Bytes operation) {
         ByteBuffer in = operation.unsafeBuffer();
-        return operation.length() == HEADER_BYTES && in.getLong() == ID
+        return operation.length() == CALL_BYTES && in.getLong() == ID
                 ? Optional.of(new JournalRead(in.getLong(), in.getLong()))
                         .filter(read -> read.from >= 0 && read.offset >= 0)
                 : Optional.empty();
@@ -44,8 +44,7 @@ public record JournalRead(long from, long offset) {
     public byte[] answer(JournalStore store, int maxResultBytes) {
         long start = Math.max(from, store.first());
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.writeBytes(JournalStore.longs(start, store.next(), store.unrecordedTimers())
-                .unsafeArray());
+        out.writeBytes(JournalStore.longs(start, store.next()).unsafeArray());
         for (long number = start; number < store.next(); number++) {
             EntryBytes entry = store.get(number);
             Bytes lengths =
@@ -74,14 +73,13 @@ public record JournalRead(long from, long offset) {
                     ByteBuffer in = ByteBuffer.wrap(reply);
                     long start = in.getLong();
                     long end = in.getLong();
-                    long unrecordedTimers = in.getLong();
                     Bytes arrived =
                             EntryBytes.join(start == number ? begun : Bytes.EMPTY, Bytes.read(in, in.remaining()));
                     List<JournalEntry> entries = wholeEntries(start, arrived.unsafeBuffer());
                     return entries.isEmpty() && start < end
                             ? page(client, from, start, arrived)
-                            : CompletableFuture.completedFuture(new Journal.Page(
-                                    entries, start - from, start + entries.size(), end, unrecordedTimers));
+                            : CompletableFuture.completedFuture(
+                                    new Journal.Page(entries, start - from, start + entries.size(), end));
                 });
     }
 

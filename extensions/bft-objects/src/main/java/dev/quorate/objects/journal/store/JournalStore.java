@@ -10,6 +10,7 @@ import dev.quorate.objects.journal.JournalEntry;
 import dev.quorate.objects.journal.JournalRules;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /**
  * The journal in a service's map, for the time of one transaction. Numbers are big-endian, and their sizes are in parentheses.
@@ -17,7 +18,7 @@ import java.nio.ByteBuffer;
  * <pre>
  * 5, 0, id (8)                 the shared part of {@link EntryBytes}. The id begins its SHA-256
  * 5, 1, number (8), piece (8)  an id and the own part, in pieces that fit into a value
- * 5, 2                         the first number, the next one, the unrecorded timers, a time that no entry precedes (8 each)
+ * 5, 2                         the first number, the next one, the last entry's service version, a time that no entry precedes (8 each)
  * 5, 3, client (8)             what the client's entries weigh (8)
  * </pre>
  */
@@ -49,7 +50,7 @@ public final class JournalStore {
     private final StateMap map;
     private long first;
     private long next;
-    private long unrecordedTimers;
+    private long version;
     private long oldestMillis;
 
     public JournalStore(StateMap map) {
@@ -57,18 +58,34 @@ public final class JournalStore {
         map.get(TOTALS).map(Bytes::unsafeBuffer).ifPresent(in -> {
             first = in.getLong();
             next = in.getLong();
-            unrecordedTimers = in.getLong();
+            version = in.getLong();
             oldestMillis = in.getLong();
         });
     }
 
-    /** Whether a map has ever held an entry. */
-    public static boolean existsIn(StateMap map) {
-        return new JournalStore(map).next > 0;
+    /** The service version of the last entry; empty if the map has never held one. */
+    public Optional<Integer> lastVersion() {
+        return next > 0 ? Optional.of((int) version) : Optional.empty();
     }
 
-    public static boolean hasRoom(StateMap map, Operation call, JournalRules rules) {
-        return used(map, call.client()) + call.bytes().length() <= rules.bytesPerClient();
+    /** Whether an operation fits beside its client's entries. Timers have a second share, so that a client's calls do not slow them down. */
+    public static boolean hasRoom(StateMap map, Operation operation, JournalRules rules) {
+        long needed = used(map, operation.client()) + operation.bytes().length();
+        return (operation.isTimer() ? needed / 2 : needed) <= rules.bytesPerClient();
+    }
+
+    /**
+     * Whether an operation without room may go on after {@link #expire}, because its client's expired entries may wait behind those of
+     * others. A call may use the second share for that. A timer removes more than it adds.
+     */
+    public boolean mayOverdraw(Operation operation, JournalRules rules) {
+        long needed = used(map, operation.client()) + operation.bytes().length();
+        return mayHaveExpired(operation, rules) && (operation.isTimer() || needed / 2 <= rules.bytesPerClient());
+    }
+
+    private boolean mayHaveExpired(Operation now, JournalRules rules) {
+        return first < next
+                && oldestMillis < now.time().toEpochMilli() - rules.keptFor().toMillis();
     }
 
     private static long used(StateMap map, ClientId client) {
@@ -81,17 +98,14 @@ public final class JournalStore {
         map.put(key(USE, client.value()), longs(used(map, client) + bytes));
     }
 
-    /** Adds an entry. No timer can be refused, so one whose client has twice its share is only counted. */
+    /** Adds an entry, whether or not there is room. */
     public void append(
             Operation operation, Subject subject, CallKey.Outcome.Kind outcome, byte[] value, JournalRules rules) {
         removeExpired(operation, rules);
-        if (operation.isTimer() && used(map, operation.client()) / 2 >= rules.bytesPerClient()) {
-            unrecordedTimers++;
-        } else {
-            EntryBytes entry = EntryBytes.of(operation, subject, outcome, value);
-            put(next++, entry);
-            charge(operation.client(), weight(entry));
-        }
+        EntryBytes entry = EntryBytes.of(operation, subject, outcome, value);
+        put(next++, entry);
+        charge(operation.client(), weight(entry));
+        version = operation.serviceVersion();
         putTotals();
     }
 
@@ -102,13 +116,12 @@ public final class JournalStore {
     }
 
     private void removeExpired(Operation now, JournalRules rules) {
-        long limitMillis = now.time().toEpochMilli() - rules.keptFor().toMillis();
         long bytesLeft = (long) EXPIRED_BYTES + now.bytes().length();
-        while (first < next && oldestMillis < limitMillis && bytesLeft > 0) {
+        while (mayHaveExpired(now, rules) && bytesLeft > 0) {
             EntryBytes bytes = get(first);
             JournalEntry oldest = bytes.decode(first);
             oldestMillis = oldest.time().toEpochMilli();
-            if (oldestMillis < limitMillis) {
+            if (mayHaveExpired(now, rules)) {
                 pieces(first++).forEach(piece -> map.delete(piece.key()));
                 charge(oldest.client(), -weight(bytes));
                 bytesLeft -= weight(bytes);
@@ -145,7 +158,7 @@ public final class JournalStore {
     }
 
     private void putTotals() {
-        map.put(TOTALS, longs(first, next, unrecordedTimers, oldestMillis));
+        map.put(TOTALS, longs(first, next, version, oldestMillis));
     }
 
     long first() {
@@ -154,10 +167,6 @@ public final class JournalStore {
 
     long next() {
         return next;
-    }
-
-    long unrecordedTimers() {
-        return unrecordedTimers;
     }
 
     private static Bytes key(byte kind, long number) {
