@@ -75,9 +75,17 @@ final class Cluster {
     }
 
     Cluster(MinBftParts rules, Limits limits, int replicas, Collection<Integer> correct) {
+        this(
+                rules,
+                new Keys(
+                        replicas,
+                        limits.with(Limit.CHECKPOINT_INTERVAL, INTERVAL).with(Limit.WINDOW, WINDOW)),
+                correct);
+    }
+
+    Cluster(MinBftParts rules, Keys keys, Collection<Integer> correct) {
         this.rules = rules;
-        this.keys = new Keys(
-                replicas, limits.with(Limit.CHECKPOINT_INTERVAL, INTERVAL).with(Limit.WINDOW, WINDOW));
+        this.keys = keys;
         this.first = keys.config();
         correct.forEach(id -> machines.put(id, new Machine(this, id)));
         machines.values().forEach(machine -> machine.start(true));

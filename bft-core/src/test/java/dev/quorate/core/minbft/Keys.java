@@ -19,7 +19,11 @@ final class Keys {
     private final TestCluster cluster;
 
     Keys(int replicas, Limits limits) {
-        cluster = TestCluster.of(Protocol.MINBFT, replicas, 1, limits);
+        this(TestCluster.of(Protocol.MINBFT, replicas, 1, limits));
+    }
+
+    Keys(TestCluster cluster) {
+        this.cluster = cluster;
     }
 
     /** The first configuration. */

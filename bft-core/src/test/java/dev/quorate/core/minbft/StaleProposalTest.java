@@ -1,0 +1,40 @@
+package dev.quorate.core.minbft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.Limits;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.TestCluster;
+import dev.quorate.core.Versions;
+import dev.quorate.core.View;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.wire.Batches;
+import dev.quorate.crypto.Bytes;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A proposal that no later view has taken over does not wait for anything. */
+final class StaleProposalTest extends History {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLateProposalOfAnEarlierViewCostsNoPrimaryItsOffice(boolean hasTimers) {
+        Keys keys = new Keys(
+                TestCluster.of(Protocol.MINBFT, 5, 1, Limits.defaults()).at(Versions.newest()));
+        cluster = new Cluster(rules, keys, List.of(1, 2, 3, 4));
+        cluster.machines().forEach(machine -> machine.handle(new Event.Started(Bytes.EMPTY, hasTimers)));
+        var late = List.of(
+                prepare(0, 1, batch(1)),
+                prepare(0, 2, Batches.pulse(new SequenceNumber(2), Cluster.START, Bytes.EMPTY)));
+        cluster.execute(1);
+        cluster.tick(30);
+        assertThat(self().status().view()).isEqualTo(new View(1));
+        assertThat(self().executed).hasSize(1);
+
+        cluster.machines().forEach(machine -> cluster.tell(machine.id.value(), late));
+        cluster.tick(150);
+
+        assertThat(self().status().view()).as("%s", suspicions(2)).isEqualTo(new View(1));
+    }
+}

@@ -1,0 +1,69 @@
+package dev.quorate.core.pbft;
+
+import static dev.quorate.core.pbft.Steps.seq;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.Limit;
+import dev.quorate.core.map.ChangedKeys;
+import dev.quorate.core.message.ReqViewChange;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.wire.Batches;
+import dev.quorate.crypto.Bytes;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Whom a backup blames while due timers are left behind. */
+class TimerBacklogStepsTest {
+    private static final long DEADLINE = 1_000;
+    private static final int TICK_MILLIS = Limit.STATUS_INTERVAL.defaultValue();
+    private static final int TIMEOUT_TICKS = Limit.VIEW_TIMEOUT.defaultValue() / TICK_MILLIS;
+
+    private final Steps backup = Steps.withOrderedReads(1);
+    private long now = DEADLINE;
+
+    TimerBacklogStepsTest() {
+        backup.on(new Event.Started(Bytes.EMPTY, true)).whatever();
+        backup.commits(1, Steps.batch(backup.request(0, 1, "set"))).whatever();
+        backup.on(new Event.Executed(seq(1), List.of(Result.ok(Bytes.EMPTY)), ChangedKeys.NONE, false, false, DEADLINE))
+                .whatever()
+                .clock(now);
+    }
+
+    private void commitPulse(long at) {
+        backup.commits(at, Batches.pulse(seq(at), now, Bytes.EMPTY)).whatever();
+    }
+
+    private boolean suspectsWithin(int ticks) {
+        boolean suspects = false;
+        for (int tick = 0; tick < ticks; tick++) {
+            now += TICK_MILLIS;
+            suspects |=
+                    !backup.clock(now).on(Steps.TICK).sent(ReqViewChange.class).isEmpty();
+        }
+        return suspects;
+    }
+
+    @Test
+    void aTimerThatTheOwnServiceIsStillRunningDoesNotWaitForThePrimary() {
+        commitPulse(2);
+        assertThat(suspectsWithin(2 * TIMEOUT_TICKS)).isFalse();
+    }
+
+    @Test
+    void aPrimaryThatLeavesTheServiceIdleDuringABacklogIsReplaced() {
+        boolean suspects = false;
+        for (int at = 2; at < 60 && !suspects; at++) {
+            boolean fires = at % 3 == 2;
+            if (fires) {
+                commitPulse(at);
+            } else {
+                backup.commits(at, Batches.nullBatch()).whatever();
+            }
+            backup.on(new Event.Executed(seq(at), List.of(), ChangedKeys.NONE, false, fires, DEADLINE))
+                    .whatever();
+            suspects = suspectsWithin(TIMEOUT_TICKS - 1);
+        }
+        assertThat(suspects).as("after %d ms", now - DEADLINE).isTrue();
+    }
+}

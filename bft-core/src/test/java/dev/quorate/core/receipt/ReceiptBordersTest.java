@@ -1,0 +1,222 @@
+package dev.quorate.core.receipt;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterChange;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.Limits;
+import dev.quorate.core.Operation;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.TestCluster;
+import dev.quorate.core.Versions;
+import dev.quorate.core.message.Answer;
+import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.Origin;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.message.Statement;
+import dev.quorate.core.proof.KeyChange;
+import dev.quorate.core.proof.ReceiptContent;
+import dev.quorate.core.proof.ReplicaKeys;
+import dev.quorate.core.wire.EpochEndVote;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import dev.quorate.crypto.PublicKey;
+import dev.quorate.crypto.SignatureScheme;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Receipts in which one replica is faulty, in Java and in the manual's script. */
+class ReceiptBordersTest {
+    private static final SignatureScheme SCHEME = SignatureScheme.named(SignatureScheme.DEFAULT);
+    private static final Bytes CALL = Bytes.wrap("pay".getBytes(UTF_8));
+    private static final ClientId CLIENT = new ClientId(0);
+    private static final Result STATED = new Statement(
+                    Origin.of(new Operation(CLIENT, new SequenceNumber(5), CALL)),
+                    CLIENT,
+                    Digest.sha256(CALL),
+                    Result.ok(CALL))
+            .toResult();
+
+    private final TestCluster keys = TestCluster.pbft(4).at(Versions.newest());
+    private final ClusterConfig first = keys.config();
+
+    @TempDir
+    private Path files;
+
+    private byte[] signed(int epoch) {
+        return Statement.signedBytes(
+                first.clusterId(), epoch, Answer.whole(STATED).digest());
+    }
+
+    private Bytes sign(int key, byte[] message) throws Exception {
+        return Bytes.wrap(SCHEME.signer(keys.replica(key).key()).sign(message));
+    }
+
+    private PublicKey publicKey(int key) throws Exception {
+        return SCHEME.publicKey(keys.replica(key).key());
+    }
+
+    /** The signatures are those of the replicas from 0 on. */
+    private Receipt receipt(int epoch, List<KeyChange> changes, Bytes... signatures) throws Exception {
+        return Receipt.decode(new ReceiptContent(
+                        first.clusterId(),
+                        epoch,
+                        CALL,
+                        STATED.value(),
+                        IntStream.range(0, signatures.length)
+                                .mapToObj(i -> new ReceiptContent.Signature(i, signatures[i]))
+                                .toList(),
+                        changes)
+                .encode());
+    }
+
+    private Receipt sound(int epoch) throws Exception {
+        return receipt(epoch, List.of(), sign(0, signed(epoch)), sign(1, signed(epoch)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"minbft", "MinBFT"})
+    void oneSignatureIsTooFewHoweverTheProtocolIsSpelled(String protocol) throws Exception {
+        String yaml = TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults())
+                .config()
+                .toYaml()
+                .replace("protocol: minbft", "protocol: " + protocol);
+        assertThat(ClusterConfig.load(Files.writeString(files.resolve("java.yaml"), yaml))
+                        .f())
+                .isOne();
+        assertThat(script(yaml, receipt(0, List.of(), sign(0, signed(0))).toText()))
+                .startsWith("refused");
+    }
+
+    @Test
+    void theScriptAcceptsEverySignatureThatAClientCounts() throws Exception {
+        assertThat(script(first.toYaml(), sound(0).toText())).startsWith("valid");
+        Bytes odd = signWithTorsion(1, signed(0));
+        boolean counts = new ReplicaKeys(first).verifies(new ReplicaId(1), signed(0), odd);
+        assertThat(script(
+                        first.toYaml(),
+                        receipt(0, List.of(), sign(0, signed(0)), odd).toText()))
+                .startsWith(counts ? "valid" : "refused");
+    }
+
+    @Test
+    void bothRefuseAFileWithTwoReceipts() throws Exception {
+        String both = sound(0).toText() + receipt(0, List.of()).toText();
+        assertThatThrownBy(() -> Receipt.decode(Bytes.wrap(both.getBytes(UTF_8))))
+                .hasMessageContaining("several");
+        assertThat(script(first.toYaml(), both)).startsWith("refused");
+    }
+
+    @Test
+    void aLargerClusterRefusesAnEarlierReceiptAlthoughItHasTheSignersKeys() throws Exception {
+        Receipt early = sound(0);
+        assertThatThrownBy(() -> early.check(TestCluster.pbft(7).config())).hasMessageContaining("but 3 have to");
+    }
+
+    /** In a split, replicas vote for a change that a recovery may then give up. Replica 0 is faulty, and has kept the votes. */
+    @Test
+    void aChangeThatNeverTookEffectLetsNoReplicaSignAlone() throws Exception {
+        KeyChange givenUp =
+                voted(ClusterChange.of(first).removeReplica(new ReplicaId(3)).next());
+        Receipt forged = receipt(1, List.of(givenUp), sign(0, signed(1)));
+        assertThatThrownBy(() -> forged.check(first)).isInstanceOf(InvalidProofException.class);
+    }
+
+    private KeyChange voted(ClusterConfig next) throws Exception {
+        Bytes yaml = Bytes.wrap(next.toYaml().getBytes(UTF_8));
+        return new KeyChange((int) next.epoch().number(), yaml, List.of(vote(0, yaml), vote(1, yaml)));
+    }
+
+    /** Each replica vouches for another state, so these votes end no epoch. */
+    private EpochEndVote vote(int replica, Bytes yaml) throws Exception {
+        byte[] payload = keys.replicaSealer(replica)
+                .seal(new Checkpoint(new ReplicaId(replica), new SequenceNumber(128), Digest.sha256(new byte[replica]))
+                        .endingWith(Digest.sha256(yaml)))
+                .envelope()
+                .payload()
+                .toArray();
+        byte[] vote = ByteBuffer.allocate(43 + payload.length)
+                .put("quorate-v1\0".getBytes(UTF_8))
+                .put(first.clusterId().toArray())
+                .putInt(6)
+                .putInt(replica)
+                .putLong(0)
+                .put(payload)
+                .array();
+        return new EpochEndVote(Bytes.wrap(vote), sign(replica, vote));
+    }
+
+    /** Adds the point of order 2 to R. RFC 8032, section 5.1.7, lets a verifier accept or refuse that. */
+    private Bytes signWithTorsion(int key, byte[] message) throws Exception {
+        BigInteger prime = BigInteger.TWO.pow(255).subtract(BigInteger.valueOf(19));
+        BigInteger order = BigInteger.TWO.pow(252).add(new BigInteger("27742317777372353535851937790883648493"));
+        int nonce = 77;
+        BigInteger point = number(publicKey(nonce).encoded().toArray());
+        BigInteger y = prime.subtract(point.clearBit(255));
+        byte[] r = bytes(point.testBit(255) ? y : y.setBit(255));
+        MessageDigest hash = MessageDigest.getInstance("SHA-512");
+        hash.update(r);
+        hash.update(publicKey(key).encoded().toArray());
+        BigInteger s = number(hash.digest(message))
+                .multiply(scalar(key))
+                .add(scalar(nonce))
+                .mod(order);
+        return Bytes.wrap(ByteBuffer.allocate(64).put(r).put(bytes(s)).array());
+    }
+
+    private BigInteger scalar(int key) throws Exception {
+        byte[] hash = MessageDigest.getInstance("SHA-512")
+                .digest(keys.replica(key).key().encoded().toArray());
+        return number(Arrays.copyOf(hash, 32))
+                .andNot(BigInteger.valueOf(7))
+                .clearBit(255)
+                .setBit(254);
+    }
+
+    private static BigInteger number(byte[] littleEndian) {
+        BigInteger number = BigInteger.ZERO;
+        for (int i = littleEndian.length - 1; i >= 0; i--) {
+            number = number.shiftLeft(8).add(BigInteger.valueOf(littleEndian[i] & 0xff));
+        }
+        return number;
+    }
+
+    private static byte[] bytes(BigInteger number) {
+        byte[] littleEndian = new byte[32];
+        for (int i = 0; i < littleEndian.length; i++) {
+            littleEndian[i] = number.shiftRight(8 * i).byteValue();
+        }
+        return littleEndian;
+    }
+
+    private String script(String yaml, String receipt) throws Exception {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/python3")), "needs Debian's python3");
+        Process run = new ProcessBuilder(
+                        "/usr/bin/python3",
+                        "../docs/examples/check_receipt.py",
+                        Files.writeString(files.resolve("cluster.yaml"), yaml).toString(),
+                        Files.writeString(files.resolve("receipt"), receipt).toString())
+                .redirectErrorStream(true)
+                .start();
+        String printed = new String(run.getInputStream().readAllBytes(), UTF_8);
+        assumeTrue(!printed.contains("ModuleNotFoundError"), "needs Debian's python3-cryptography and python3-yaml");
+        return printed;
+    }
+}

@@ -1,0 +1,39 @@
+package dev.quorate.core.smr.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.Operation;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.TestCluster;
+import dev.quorate.core.Versions;
+import dev.quorate.core.message.Origin;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.message.Statement;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import org.junit.jupiter.api.Test;
+
+/** A client that repeats its request needs the kept statement. */
+class KeptStatementTest {
+    @Test
+    void theSmallestRoomKeepsTheStatementOfTheLargestResult() {
+        int largest = Limit.MAX_RESULT_BYTES.defaultValue();
+        Limits limits = Limits.defaults().with(Limit.KEPT_RESULT_BYTES, largest + Limits.RESULT_OVERHEAD);
+        KeptResults kept = new KeptResults(TestCluster.of(Protocol.PBFT, 4, 1, limits)
+                .at(Versions.newest())
+                .config()
+                .limits());
+        RequestId id = new RequestId(new ClientId(0), 1, 1);
+        Origin origin = Origin.of(new Operation(id.client(), new SequenceNumber(1), Bytes.EMPTY));
+        kept.add(
+                id,
+                new Statement(origin, id.client(), Digest.sha256(), Result.ok(Bytes.wrap(new byte[largest])))
+                        .toResult());
+        assertThat(kept.find(id)).isNotNull();
+    }
+}

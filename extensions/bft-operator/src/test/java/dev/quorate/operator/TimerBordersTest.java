@@ -1,0 +1,142 @@
+package dev.quorate.operator;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.CallKey;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
+import dev.quorate.core.MapService;
+import dev.quorate.core.Operation;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.StateMap;
+import dev.quorate.core.receipt.ExecutedCall;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.junit.TestCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Timers and receipts that meet changes, lost stores, slow handlers and recoveries. */
+@Tag("long")
+class TimerBordersTest {
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
+    void aTimerOutlastsAChangeARejoinAndAnOrderlyStop(Protocol protocol) throws Exception {
+        try (TestCluster cluster =
+                TestCluster.of(Reminders::new).protocol(protocol).open()) {
+            ClusterConfig first = cluster.config();
+            Notebook.call(cluster.client(0), "first").get();
+            Notebook.call(cluster.client(0), "the second one").get();
+            cluster.change(change -> change.limit(Limit.PIPELINE_DEPTH, 3));
+            cluster.awaitCaughtUp();
+            cluster.kill(2);
+            Files.move(cluster.folder().storeDirectory(2), directory.resolve("lost"));
+            cluster.start(2);
+            cluster.await(
+                    "the rejoin", () -> cluster.replica(2).cluster().epoch().renewals() > 0);
+            cluster.awaitCaughtUp();
+            cluster.advance(Duration.ofMinutes(5));
+            Reminders.awaitFired(cluster, 2);
+            cluster.stopAll();
+            cluster.startAll();
+            cluster.advance(Duration.ofMinutes(10));
+            Reminders.awaitFired(cluster, 2);
+            assertThat(cluster.client(0)
+                            .invokeWithReceipt(new byte[0])
+                            .get()
+                            .check(first)
+                            .value()
+                            .toArray())
+                    .asString(UTF_8)
+                    .isEqualTo("the second one");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
+    void aSlowHandlerChangesNoView(Protocol protocol) throws Exception {
+        try (TestCluster cluster = TestCluster.of(Reminders::new)
+                .protocol(protocol)
+                .limit(Limit.VIEW_TIMEOUT, 1_000)
+                .open()) {
+            Notebook.call(cluster.client(0), "slow").get();
+            var before = cluster.replica(1).status().view();
+            cluster.advance(Duration.ofMinutes(4));
+            Reminders.awaitFired(cluster, 1);
+            assertThat(cluster.replica(1).status().view()).isEqualTo(before);
+        }
+    }
+
+    @Test
+    void aRevokedClientHaltsTheClusterNoMore() throws Exception {
+        try (TestCluster cluster = TestCluster.of(Reminders::new)
+                .clients(2)
+                .limit(Limit.MAX_CLOCK_SKEW, 3_600_000)
+                .open()) {
+            Path backup = directory.resolve("all.backup");
+            Notebook.call(cluster.client(1), "halt").get();
+            Notebook.call(cluster.client(1), "halt again").get();
+            Notebook.call(cluster.client(0), "a much later one").get();
+            String timer = TimerRecoveryTest.halt(cluster, backup);
+            TimerRecoveryTest.run(
+                    0, "recover", cluster.folder().path(), backup, "--refuse", timer + "-", "--revoke", 1);
+            cluster.startAll();
+            Reminders service = (Reminders) cluster.service(1);
+            cluster.advance(Duration.ofMinutes(16));
+            cluster.await(
+                    "a timer or a halt",
+                    () -> service.fired.get() > 0 || cluster.replicas().size() < 4);
+            assertThat(cluster.replicas().size()).as("running replicas").isEqualTo(4);
+        }
+    }
+
+    @Test
+    void aRecoverySaysThatItGivesUpATimerThatHasFired() throws Exception {
+        try (TestCluster cluster = TestCluster.of(Reminders::new).open()) {
+            Path backup = directory.resolve("all.backup");
+            Notebook.call(cluster.client(0), "first").get();
+            cluster.awaitCaughtUp();
+            long set = cluster.replica(1).status().executed().value();
+            cluster.advance(Duration.ofMinutes(5));
+            Reminders.awaitFired(cluster, 1);
+            cluster.awaitCaughtUp();
+            cluster.killAll();
+            TimerRecoveryTest.run(0, "backup", cluster.folder().path(), backup, "--stores");
+            assertThat(TimerRecoveryTest.run(
+                            0, "recover", cluster.folder().path(), backup, "--up-to", set, "--accept-changes", "1-999"))
+                    .doesNotContain("No result changes");
+        }
+    }
+
+    /** Knows nothing of call keys. */
+    private static final class Debts extends MapService {
+        @Override
+        protected byte[] execute(Operation operation, StateMap state) {
+            return (operation.bytes().equals(Bytes.wrap("ann".getBytes(UTF_8))) ? "owes 100" : "owes nothing")
+                    .getBytes(UTF_8);
+        }
+    }
+
+    @Test
+    void aReceiptShowsTheOperationThatTheServiceHasSeen() throws Exception {
+        try (TestCluster cluster = TestCluster.of(Debts::new).open()) {
+            ExecutedCall shown = new CallKey("any")
+                    .on(cluster.client(0))
+                    .invokeWithReceipt("ann".getBytes(UTF_8))
+                    .get()
+                    .check(cluster.config());
+            assertThat(new String(shown.operation().toArray(), UTF_8) + " "
+                            + new String(shown.value().toArray(), UTF_8))
+                    .isNotEqualTo("ann owes nothing");
+        }
+    }
+}
