@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
 """Checks a Quorate receipt with Ed25519 signatures: check_receipt.py cluster.yaml RECEIPT
 
-Needs the packages cryptography and PyYAML. The exit code is 0 for a valid receipt, and 1 for any other.
+Needs the packages ecdsa and PyYAML. The exit code is 0 for a valid receipt, and 1 for any other.
 """
 import base64, datetime, hashlib, io, re, sys
 
 import yaml
-from cryptography.exceptions import InvalidSignature
-from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
+from ecdsa import Ed25519, MalformedPointError
+from ecdsa.ellipticcurve import PointEdwards
 
 MAGIC = b"quorate-receipt\0"
 KEYED = bytes.fromhex("e7a41c90d35b6f28b1c4097e5ad2f38601")
@@ -21,6 +21,17 @@ def require(holds, otherwise):
 
 def sha256(data):
     return hashlib.sha256(data).digest()
+
+
+def verifies(key, signed, signature):
+    """RFC 8032, section 5.1.7, with the factor 8. Without it, a faulty replica could sign so that only Quorate accepts."""
+    try:
+        a, r = (PointEdwards.from_bytes(Ed25519.curve, point) for point in (key, signature[:32]))
+    except MalformedPointError:
+        return False
+    s = int.from_bytes(signature[32:], "little")
+    k = int.from_bytes(hashlib.sha512(signature[:32] + key + signed).digest(), "little")
+    return len(signature) == 64 and s < Ed25519.order and a * (8 * k) + r * 8 == Ed25519.generator * (8 * s)
 
 
 class Reader(io.BytesIO):
@@ -50,35 +61,32 @@ class Cluster:
         file = yaml.load(text, yaml.BaseLoader)
         self.id = bytes.fromhex(file["clusterId"])
         self.epoch = int(file.get("epoch", {}).get("number", 0))
-        self.by_id = {int(r["id"]): r["key"] for r in file["replicas"]}
-        self.by_number = {int(r.get("number", r["id"])): r["key"] for r in file["replicas"]}
-        self.f = (len(self.by_id) - 1) // (2 if file["protocol"] == "minbft" else 3)
+        self.by_id = {int(r["id"]): bytes.fromhex(r["key"]) for r in file["replicas"]}
+        self.by_number = {int(r.get("number", r["id"])): bytes.fromhex(r["key"]) for r in file["replicas"]}
+        n, protocol = len(self.by_id), file["protocol"].lower()
+        self.f = (n - 1) // {"pbft": 3, "minbft": 2}[protocol]
+        self.quorum = (n + (self.f if protocol == "pbft" else 0)) // 2 + 1
 
-    def vouches(self, signatures):
-        """Whether more than f different keys have signed. Takes (key or None, signed bytes, signature)."""
-        signers = set()
-        for key, signed, signature in signatures:
+    def vouches(self, signed, signatures):
+        """Whether more than f different replicas have signed."""
+        return len({n for n, s in signatures if n in self.by_number and verifies(self.by_number[n], signed, s)}) > self.f
+
+    def hands_over(self, configuration, votes):
+        """Whether a quorum has signed CHECKPOINTs with one root that name this configuration."""
+        voters = {}
+        for signed, signature in votes:
+            vote, fields = Reader(signed), {}
             try:
-                if key is not None:
-                    Ed25519PublicKey.from_public_bytes(bytes.fromhex(key)).verify(signature, signed)
-                    signers.add(key)
-            except InvalidSignature:
-                pass
-        return len(signers) > self.f
-
-    def voter(self, signed, configuration):
-        """The key of a vote's replica, if the vote is a CHECKPOINT that names this configuration."""
-        vote = Reader(signed)
-        try:
-            require(vote.take(31) == b"quorate-v1\0" + self.id + b"\0\0\0\6", "not a CHECKPOINT")
-            replica, _epoch = vote.number(), vote.number(8)
-            while True:  # Protobuf: field 4 has the digest.
-                tag, value = vote.varint(), vote.varint()
-                content = vote.take(value) if tag & 7 == 2 else None
-                if tag >> 3 == 4:
-                    return self.by_id.get(replica) if content == sha256(configuration) else None
-        except (ValueError, OverflowError, RecursionError):
-            return None  # A faulty replica may have added it.
+                require(vote.take(31) == b"quorate-v1\0" + self.id + b"\0\0\0\6", "not a CHECKPOINT")
+                replica, _epoch = vote.number(), vote.number(8)
+                while vote.tell() < len(signed):  # Protobuf.
+                    tag, value = vote.varint(), vote.varint()
+                    fields[tag >> 3] = vote.take(value) if tag & 7 == 2 else value
+                if fields[4] == sha256(configuration) and verifies(self.by_id[replica], signed, signature):
+                    voters.setdefault(fields[2], set()).add(replica)
+            except (ValueError, KeyError, OverflowError, RecursionError):
+                pass  # A faulty replica may have added this vote.
+        return any(len(each) >= self.quorum for each in voters.values())
 
 
 def binary(file):
@@ -104,14 +112,13 @@ def check(cluster, data):
     trusted = [cluster]
     for number, configuration, votes in changes:
         last = trusted[-1]
-        if number > last.epoch and last.vouches((last.voter(vote[0], configuration), *vote) for vote in votes):
+        if number > last.epoch and last.hands_over(configuration, votes):
             try:
                 trusted += [later for later in [Cluster(configuration)] if later.epoch == number]
             except (yaml.YAMLError, KeyError, TypeError):
                 pass  # A renewal is no configuration.
     signed = b"quorate-statement\0" + cluster.id + epoch + sha256(b"\7" + statement)
-    require(any(each.vouches((each.by_number.get(n), signed, s) for n, s in signatures) for each in trusted),
-            "too few signatures match the replicas' keys")
+    require(any(each.vouches(signed, signatures) for each in trusted), "too few signatures match the replicas' keys")
 
     stated = Reader(statement)
     facts = {"position": stated.number(8), "index": stated.number()}

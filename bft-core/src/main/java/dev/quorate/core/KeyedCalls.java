@@ -132,7 +132,8 @@ public final class KeyedCalls {
         }
     }
 
-    private static boolean hasKey(Operation operation) {
+    /** Whether {@link #withoutKey} takes a key off this operation. */
+    public static boolean hasKey(Operation operation) {
         return request(operation).flatMap(KeyedFormat.Request::call).isPresent();
     }
 
@@ -157,9 +158,10 @@ public final class KeyedCalls {
         if (kept.isPresent()) {
             return repeat(call, kept.get());
         } else if (isFull(id, room)) {
-            call.redirectReceipt(Optional.empty()); // The call may still run under this key.
+            // Without a receipt, because the call may still run under this key.
             throw new OperationRefusedException(OVER_QUOTA);
         }
+        call.redirectReceipt(Optional.of(Origin.of(call)));
         return executeFirst(call, id, execution);
     }
 
@@ -262,7 +264,6 @@ public final class KeyedCalls {
         Bytes exact = Digest.sha256(call.bytes()).toBytes();
         Bytes known = Bytes.wrap(kept.unsafeArray(), 0, Digest.LENGTH);
         if (!known.equals(exact) && !known.equals(normalDigest(call))) {
-            call.redirectReceipt(Optional.empty());
             throw new OperationRefusedException(CONFLICT);
         }
         // A receipt shows the repetition's bytes, so they must be those that the service has seen.

@@ -119,13 +119,13 @@ public final class Operation {
     /**
      * How a replica marks an operation whose client has asked for a receipt. Not for programs.
      *
-     * @param origins is told if the operation does not run now because of its call key: gets the execution that it repeats, or nothing
+     * @param origins for an operation with a call key: gets the first execution under that key, if a receipt may name it
      */
     public Operation withReceipt(Consumer<Optional<Origin>> origins) {
         return new Operation(client, sequenceNumber, bytes, agreed, index, serviceVersion, rules, clientName, origins);
     }
 
-    /** Says that a receipt must name another execution than this one, or that there must be no receipt. */
+    /** Says which execution the receipt of a call with a key names. Otherwise that call has no receipt. */
     void redirectReceipt(Optional<Origin> origin) {
         if (needsReceipt()) {
             receipt.accept(origin);

@@ -52,9 +52,10 @@ final class Quiet {
      *
      * @param runUntil runs the world up to a time
      * @param timers each batch in which they fire renews the patience
+     * @param timersEnd whether the timers die out. Those of a user's service may repeat for ever
      * @return what went wrong, if anything
      */
-    Optional<Violation> run(LongConsumer runUntil, TimerWatch timers) {
+    Optional<Violation> run(LongConsumer runUntil, TimerWatch timers, boolean timersEnd) {
         world.note("idle cluster", "the cluster", "is left alone");
         List<Peer> correct =
                 cluster.correctReplicas().stream().map(SimReplica::peer).toList();
@@ -66,7 +67,7 @@ final class Quiet {
         lastNanos = world.now();
         while (world.violation().isEmpty()
                 && world.now() < lastNanos + silence
-                && timers.batches() < firedBefore + BUSY_BATCHES) {
+                && (timersEnd || timers.batches() < firedBefore + BUSY_BATCHES)) {
             if (lastNanos > Math.max(began, timers.firedNanos()) + PATIENCE_NANOS) {
                 return Optional.of(Invariant.QUIET.violated(
                         "after " + PATIENCE_NANOS / SECOND + " s without calls or faulty members, correct replicas"

@@ -128,7 +128,9 @@ final class Run {
                 || world.seed().stream("idle cluster").chance(SHARE_LEFT_IDLE)) {
             cluster.stopLiars();
             injector.mendLinks(); // A replica that keeps losing its primary rightly keeps asking for another one.
-            new Quiet(world, cluster).run(this::runUntil, timers).ifPresent(this::complain);
+            new Quiet(world, cluster)
+                    .run(this::runUntil, timers, plan.service().servesFirms())
+                    .ifPresent(this::complain);
             if (SpentBudgets.isIn(plan) && !outlastsSpentBudgets(patience)) {
                 complain(this::unfinished);
             }

@@ -148,7 +148,7 @@ class ReceiptsTest {
     private String script(ClusterConfig config, Receipt receipt) throws Exception {
 
         Process run = new ProcessBuilder(
-                        Python.with("cryptography, yaml"),
+                        Python.with("ecdsa, yaml"),
                         "../docs/examples/check_receipt.py",
                         Files.writeString(files.resolve("cluster.yaml"), config.toYaml())
                                 .toString(),

@@ -44,6 +44,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Executes a tail on a service, with the code that replicas use, and takes the state with which an epoch begins. */
 final class Replay {
@@ -77,6 +78,9 @@ final class Replay {
     private final List<NamedCall> repeated = new ArrayList<>();
     private BiPredicate<ClientId, SequenceNumber> refusals = (client, at) -> false;
 
+    /** Those of the batch that is being executed. */
+    private final List<NamedCall> timers = new ArrayList<>();
+
     /** Empty if the tail is that of a replica's own store. */
     private final Optional<BackupSet> backups;
 
@@ -100,13 +104,22 @@ final class Replay {
         this.tail = tail;
         this.parts = OfflineParts.execution(config);
         this.service = new ServiceRunner(service, config);
+        this.service.whenTimerIsDue(this::noteTimer);
+    }
+
+    private void noteTimer(Operation timer) {
+        NamedCall named = service.named(timer, false);
+        timers.add(named);
+        if (refusals.test(timer.client(), timer.sequenceNumber())) {
+            refused.add(named);
+        }
     }
 
     /** See {@link Execution#refuse}. */
     void refuse(BiPredicate<ClientId, SequenceNumber> requests, boolean keepsOutcomes) {
         refusals = requests;
         service.refuse(requests, keepsOutcomes);
-        service.whenTimerIsRefused(refused::add);
+
         parts.execution().refuse((request, at) -> {
             // A session that stayed open could evict another one, whose calls were acknowledged.
             boolean isRefused = request.kind() != Request.Kind.CLOSE && requests.test(request.client(), at);
@@ -265,11 +278,14 @@ final class Replay {
             backups.ifPresent(files -> files.machine().replays(effect));
             if (effect instanceof Effect.Execute execute) {
                 List<Digest> digests = new ArrayList<>(List.of(ReplayCheck.NONE));
+                timers.clear();
                 call(execute, event -> {
                     Event.Executed executed = requireExecuted(event);
-                    for (Result result : executed.results()) {
+                    for (Result result : executed.outcomes()) {
                         int index = digests.size() - 1;
-                        noteIfRepeated(execute.operations().get(index), result);
+                        if (index < execute.operations().size()) {
+                            noteIfRepeated(execute.operations().get(index), result);
+                        }
                         digests.add(ReplayCheck.extend(digests.get(index), result));
                     }
                     parts.execution().complete(executed, View.ZERO).ifPresent(atCheckpoint::add);
@@ -318,9 +334,11 @@ final class Replay {
         if (!unmet.isEmpty()) {
             noteChange(
                     at,
-                    batch.requests().stream()
-                            .filter(Request::isForService)
-                            .map(request -> named(request, at))
+                    Stream.concat(
+                                    timers.stream(),
+                                    batch.requests().stream()
+                                            .filter(Request::isForService)
+                                            .map(request -> named(request, at)))
                             .toList(),
                     unmet);
         }

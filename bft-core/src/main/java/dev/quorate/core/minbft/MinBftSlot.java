@@ -78,4 +78,8 @@ final class MinBftSlot {
     Optional<Batch> committedBatch() {
         return decided == null ? Optional.empty() : batch(decided);
     }
+
+    boolean isProposedIn(View view) {
+        return views.containsKey(view) && in(view).proposal != null;
+    }
 }

@@ -8,18 +8,20 @@ import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Statement;
 import dev.quorate.core.wire.EpochEndVote;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Checks a receipt by one rule: whatever more than {@code f} replicas of a trusted configuration have signed is true, because one of
- * them is correct. That holds for the statement, and for a later configuration, which is then trusted in turn. So epochs do not matter
- * as long as the signers keep their keys.
+ * Checks a receipt. A statement is true if more than {@code f} replicas of a trusted configuration have signed it, because one of them is
+ * correct. A later configuration is trusted in turn if a quorum has ended an epoch with it, in one state: a recovery can give up a change
+ * with fewer votes. So epochs do not matter as long as the signers keep their keys.
  */
 public final class ReceiptChecker {
     private ReceiptChecker() {}
@@ -45,8 +47,9 @@ public final class ReceiptChecker {
             // Never backwards: the keys of an earlier configuration may have been replaced because they were stolen.
             if (valid.size() <= config.f() && change.epoch() > config.epoch().number()) {
                 Collection<EpochEndVote> votes = validVotes(change, config);
-                Optional<ClusterConfig> next =
-                        votes.size() > config.f() ? KeyChange.parse(config, change.configuration()) : Optional.empty();
+                Optional<ClusterConfig> next = votes.size() >= config.protocol().quorum(config.n())
+                        ? KeyChange.parse(config, change.configuration())
+                        : Optional.empty();
                 if (next.isPresent() && next.get().epoch().number() == change.epoch()) {
                     config = next.get();
                     followed.add(change.withVotes(votes));
@@ -76,14 +79,19 @@ public final class ReceiptChecker {
     private static Collection<EpochEndVote> validVotes(KeyChange change, ClusterConfig config) {
         ReplicaKeys keys = new ReplicaKeys(config);
         Digest next = Digest.sha256(change.configuration());
-        Map<Integer, EpochEndVote> byVoter = new TreeMap<>();
+        Map<Bytes, Map<Integer, EpochEndVote>> byRoot = new TreeMap<>();
         for (EpochEndVote vote : change.votes()) {
-            vote.voterFor(config.clusterId(), next).stream()
-                    .filter(voter -> config.hasReplica(voter)
-                            && keys.verifies(new ReplicaId(voter), vote.signed().unsafeArray(), vote.signature()))
-                    .forEach(voter -> byVoter.put(voter, vote));
+            vote.claimFor(config.clusterId(), next)
+                    .filter(claim -> config.hasReplica(claim.voter())
+                            && keys.verifies(
+                                    new ReplicaId(claim.voter()), vote.signed().unsafeArray(), vote.signature()))
+                    .ifPresent(claim -> byRoot.computeIfAbsent(claim.root(), root -> new TreeMap<>())
+                            .put(claim.voter(), vote));
         }
-        return byVoter.values();
+        return byRoot.values().stream()
+                .max(Comparator.comparingInt(Map::size))
+                .orElse(Map.of())
+                .values();
     }
 
     private static InvalidProofException tooFew(int valid, int epoch, ClusterConfig config) {

@@ -5,6 +5,7 @@ import dev.quorate.core.CallRules;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Operation;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.smr.Effect;
 import dev.quorate.core.timer.TimerSource;
 import dev.quorate.crypto.Bytes;
 import java.util.Optional;
@@ -15,9 +16,14 @@ public final class DueTimers {
 
     private DueTimers() {}
 
-    /** Few, so that calls are served during a backlog. One more for each call, so that timers keep up with the calls that set them. */
-    static int mostIn(int calls, CallRules rules) {
-        return calls + Math.min(MOST_WITHOUT_CALLS, rules.limits().get(Limit.MAX_BATCH_REQUESTS));
+    /** A batch fires few timers, so that calls are served during a backlog. One more for each call, so that timers keep up with the calls that set them. */
+    static Optional<Operation> next(TimerSource timers, Effect.Execute batch, int fired) {
+        Effect.Execute.TimerTurn turn = batch.timers().orElseThrow();
+        int most = batch.operations().size()
+                + Math.min(MOST_WITHOUT_CALLS, turn.rules().limits().get(Limit.MAX_BATCH_REQUESTS));
+        return fired < most
+                ? next(timers, batch.sequenceNumber(), turn.agreed(), turn.rules(), fired)
+                : Optional.empty();
     }
 
     /**

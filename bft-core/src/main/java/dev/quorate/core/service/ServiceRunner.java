@@ -3,6 +3,7 @@ package dev.quorate.core.service;
 import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.KeyedCalls;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.MapChanges.Change;
@@ -88,7 +89,7 @@ public final class ServiceRunner {
     private BiPredicate<ClientId, SequenceNumber> isRefused = (client, at) -> false;
 
     private boolean tellsOfRefusals;
-    private Consumer<NamedCall> onRefusedTimer = timer -> {};
+    private Consumer<Operation> onTimer = timer -> {};
 
     /** For a service in version 0. */
     public ServiceRunner(ReplicatedService service, Limits limits) {
@@ -143,9 +144,9 @@ public final class ServiceRunner {
         tellsOfRefusals = tellsService;
     }
 
-    /** From now on, the listener gets each timer that is {@linkplain #refuse refused}. */
-    public void whenTimerIsRefused(Consumer<NamedCall> listener) {
-        onRefusedTimer = listener;
+    /** From now on, the listener gets each timer that fires or is {@linkplain #refuse refused}. */
+    public void whenTimerIsDue(Consumer<Operation> listener) {
+        onTimer = listener;
     }
 
     /** Whether the service may set timers. */
@@ -274,15 +275,10 @@ public final class ServiceRunner {
     public Event.Executed execute(Effect.Execute effect, Consumer<Event.Executed> first) {
         List<Result> results = new ArrayList<>();
         long bytes = 0;
-        int mostTimers = timers.flatMap(any -> effect.timers())
-                .map(turn -> DueTimers.mostIn(effect.operations().size(), turn.rules()))
-                .orElse(0);
+
         CallLog.Entry logged = new CallLog.Entry(effect.operations().size());
         checkMap(effect.sequenceNumber());
-        int fired = 0;
-        while (fired < mostTimers && fireNext(effect, fired, logged)) {
-            fired++;
-        }
+        List<Result> fired = timers.isPresent() && effect.timers().isPresent() ? fireDue(effect, logged) : List.of();
         for (Operation operation : effect.operations()) {
             if (bytes >= PORTION_BYTES) {
                 first.accept(new Event.Executed(effect.sequenceNumber(), results));
@@ -302,17 +298,20 @@ public final class ServiceRunner {
                 results,
                 map.map(own -> own.history().keysAt(executed)).orElse(ChangedKeys.NONE),
                 isUndone,
-                fired > 0,
+                fired,
                 deadlineMillis());
     }
 
-    /** Returns whether a timer was due. */
-    private boolean fireNext(Effect.Execute batch, int fired, CallLog.Entry logged) {
-        Effect.Execute.TimerTurn turn = batch.timers().orElseThrow();
-        Optional<Operation> timer =
-                DueTimers.next(timers.orElseThrow(), batch.sequenceNumber(), turn.agreed(), turn.rules(), fired);
-        timer.ifPresent(due -> run(due, logged));
-        return timer.isPresent();
+    /** Returns the outcomes of the timers. */
+    private List<Result> fireDue(Effect.Execute batch, CallLog.Entry logged) {
+        List<Result> fired = new ArrayList<>();
+        while (true) {
+            Optional<Operation> timer = DueTimers.next(timers.orElseThrow(), batch, fired.size());
+            if (timer.isEmpty()) {
+                return fired;
+            }
+            fired.add(run(timer.get(), logged));
+        }
     }
 
     private long deadlineMillis() {
@@ -347,6 +346,7 @@ public final class ServiceRunner {
     }
 
     private Result fire(Operation timer) {
+        onTimer.accept(timer);
         try {
             timers.orElseThrow().remove(timer);
         } catch (Exception e) {
@@ -357,7 +357,7 @@ public final class ServiceRunner {
         try {
             if (isRefused.test(timer.client(), timer.sequenceNumber())) {
                 Result refusal = Result.refusedByDecision(rules.maxResultBytes());
-                onRefusedTimer.accept(named(timer, false));
+
                 timers.orElseThrow()
                         .onRefused(
                                 timer,
@@ -376,9 +376,17 @@ public final class ServiceRunner {
         }
     }
 
+    /** Checkers show a call without its key. So such a call has a receipt only if {@link KeyedCalls} says that it has taken the key off. */
     private Result executeForReceipt(Operation call) {
-        AtomicReference<Optional<Origin>> origin = new AtomicReference<>(Optional.of(Origin.of(call)));
+        AtomicReference<Optional<Origin>> origin =
+                new AtomicReference<>(KeyedCalls.hasKey(call) ? Optional.empty() : Optional.of(Origin.of(call)));
         Result result = execute(call.withReceipt(origin::set));
+        if (origin.get().isEmpty() && result.outcome() == Result.Outcome.OK) {
+            return failed(
+                    call,
+                    new IllegalStateException(
+                            "a call key was taken for data, so there is no receipt: add KeyedCalls to the service"));
+        }
         return origin.get()
                 .map(first -> new Statement(first, call.client(), Digest.sha256(call.bytes()), result).toResult())
                 .orElse(result);

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** What happens to a replica. */
 public sealed interface Event {
@@ -161,7 +162,7 @@ public sealed interface Event {
      *
      * @param changed what the whole batch has changed in the service's map; only in its last event
      * @param isMigrationUndone whether the migration after the batch has failed, so that the service is still in its version
-     * @param hasFiredTimers whether any timer has fired in the batch; only in its last event
+     * @param timers the outcomes of the timers that have fired in the batch; only in its last event
      * @param deadlineMillis that of the earliest timer after the batch; only in its last event
      */
     record Executed(
@@ -169,12 +170,12 @@ public sealed interface Event {
             List<Result> results,
             ChangedKeys changed,
             boolean isMigrationUndone,
-            boolean hasFiredTimers,
+            List<Result> timers,
             long deadlineMillis)
             implements Event {
         public Executed(
                 SequenceNumber sequenceNumber, List<Result> results, ChangedKeys changed, boolean isMigrationUndone) {
-            this(sequenceNumber, results, changed, isMigrationUndone, false, NO_DEADLINE);
+            this(sequenceNumber, results, changed, isMigrationUndone, List.of(), NO_DEADLINE);
         }
 
         public Executed(SequenceNumber sequenceNumber, List<Result> results, ChangedKeys changed) {
@@ -187,6 +188,17 @@ public sealed interface Event {
 
         public Executed {
             results = List.copyOf(results);
+        }
+
+        public boolean hasFiredTimers() {
+            return !timers.isEmpty();
+        }
+
+        /** What a replay has to give again. */
+        public List<Result> outcomes() {
+            return timers.isEmpty()
+                    ? results
+                    : Stream.concat(results.stream(), timers.stream()).toList();
         }
     }
 

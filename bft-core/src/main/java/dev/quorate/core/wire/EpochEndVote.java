@@ -9,7 +9,7 @@ import dev.quorate.crypto.Digest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.OptionalInt;
+import java.util.Optional;
 
 /**
  * A CHECKPOINT that ends an epoch, as a receipt quotes it: outside of its envelope, so that checking it takes little code.
@@ -37,24 +37,28 @@ public record EpochEndVote(Bytes signed, Bytes signature) {
         }
     }
 
-    /** The id of the replica that has supposedly signed; empty unless this is a CHECKPOINT of the cluster that names {@code next}. */
-    public OptionalInt voterFor(Bytes clusterId, Digest next) {
+    /** The id of the replica that has supposedly signed, and the root of the state with which the epoch ends. */
+    public record Claim(int voter, Bytes root) {}
+
+    /** Empty unless this is a CHECKPOINT of the cluster that names {@code next}. */
+    public Optional<Claim> claimFor(Bytes clusterId, Digest next) {
         Bytes prefix = Envelope.prefix(clusterId);
         ByteBuffer in = signed.unsafeBuffer();
         if (in.remaining() < prefix.length() + Envelope.NUMBERS
                 || !Bytes.read(in, prefix.length()).equals(prefix)
                 || in.getInt() != MessageType.CHECKPOINT.code()) {
-            return OptionalInt.empty();
+            return Optional.empty();
         }
         int voter = in.getInt();
         Bytes payload = signed.last(in.remaining() - Long.BYTES);
         try {
             Shapes.payload(MessageType.CHECKPOINT).check(payload, ClusterConfig.MAX_REPLICAS);
-            Bytes named = MessageCodec.own(
-                    Wire.Checkpoint.parseFrom(MessageCodec.input(payload)).getNext());
-            return named.equals(next.toBytes()) ? OptionalInt.of(voter) : OptionalInt.empty();
+            Wire.Checkpoint vote = Wire.Checkpoint.parseFrom(MessageCodec.input(payload));
+            return MessageCodec.own(vote.getNext()).equals(next.toBytes())
+                    ? Optional.of(new Claim(voter, MessageCodec.own(vote.getRoot())))
+                    : Optional.empty();
         } catch (RejectedException | IOException e) {
-            return OptionalInt.empty();
+            return Optional.empty();
         }
     }
 }

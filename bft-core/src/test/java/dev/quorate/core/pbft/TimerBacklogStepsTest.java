@@ -25,7 +25,8 @@ class TimerBacklogStepsTest {
     TimerBacklogStepsTest() {
         backup.on(new Event.Started(Bytes.EMPTY, true)).whatever();
         backup.commits(1, Steps.batch(backup.request(0, 1, "set"))).whatever();
-        backup.on(new Event.Executed(seq(1), List.of(Result.ok(Bytes.EMPTY)), ChangedKeys.NONE, false, false, DEADLINE))
+        backup.on(new Event.Executed(
+                        seq(1), List.of(Result.ok(Bytes.EMPTY)), ChangedKeys.NONE, false, List.of(), DEADLINE))
                 .whatever()
                 .clock(now);
     }
@@ -60,7 +61,13 @@ class TimerBacklogStepsTest {
             } else {
                 backup.commits(at, Batches.nullBatch()).whatever();
             }
-            backup.on(new Event.Executed(seq(at), List.of(), ChangedKeys.NONE, false, fires, DEADLINE))
+            backup.on(new Event.Executed(
+                            seq(at),
+                            List.of(),
+                            ChangedKeys.NONE,
+                            false,
+                            fires ? List.of(Result.ok(Bytes.EMPTY)) : List.of(),
+                            DEADLINE))
                     .whatever();
             suspects = suspectsWithin(TIMEOUT_TICKS - 1);
         }

@@ -53,7 +53,7 @@ class TimerStepsTest {
         Verified<Request> call = replica.request(0, 1, "set");
         replica.on(call).whatever().commits(1, batch(call)).whatever();
         return replica.on(new Event.Executed(
-                        seq(1), List.of(Result.ok(Bytes.EMPTY)), ChangedKeys.NONE, false, false, DEADLINE))
+                        seq(1), List.of(Result.ok(Bytes.EMPTY)), ChangedKeys.NONE, false, List.of(), DEADLINE))
                 .whatever();
     }
 
@@ -62,7 +62,13 @@ class TimerStepsTest {
     }
 
     private static Event executed(long at, boolean hasFired, long nextDeadline) {
-        return new Event.Executed(seq(at), List.of(), ChangedKeys.NONE, false, hasFired, nextDeadline);
+        return new Event.Executed(
+                seq(at),
+                List.of(),
+                ChangedKeys.NONE,
+                false,
+                hasFired ? List.of(Result.ok(Bytes.EMPTY)) : List.of(),
+                nextDeadline);
     }
 
     private static List<Batch> proposals(Steps primary) {
@@ -122,9 +128,9 @@ class TimerStepsTest {
     void aBusyPrimaryStaysOnlyIfTimersFire(boolean fire) {
         Steps backup = withTimer(1).clock(DEADLINE + SKEW);
         boolean suspects = false;
-        for (int at = 2; at < 12 && !suspects; at++) {
+        for (int at = 2; at < 24 && !suspects; at++) {
             backup.commits(at, fire ? pulse(at, DEADLINE) : Batches.nullBatch()).whatever();
-            suspects = suspectsWithin(backup.on(executed(at, fire, DEADLINE)).whatever(), TIMEOUT_TICKS / 2);
+            suspects = suspectsWithin(backup.on(executed(at, fire, DEADLINE)).whatever(), TIMEOUT_TICKS / 4);
         }
         assertThat(suspects).isEqualTo(!fire);
     }

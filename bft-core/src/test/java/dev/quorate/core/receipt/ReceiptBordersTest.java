@@ -116,6 +116,17 @@ class ReceiptBordersTest {
                 .startsWith(counts ? "valid" : "refused");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"pbft", "minbft"})
+    void theScriptFollowsTheChangesInAStoredReceipt(String name) throws Exception {
+        Path samples = Path.of("src/test/resources/receipts");
+
+        assertThat(script(
+                        Files.readString(samples.resolve(name + ".yaml")),
+                        Files.readString(samples.resolve(name + ".receipt"))))
+                .startsWith("valid");
+    }
+
     @Test
     void bothRefuseAFileWithTwoReceipts() throws Exception {
         String both = sound(0).toText() + receipt(0, List.of()).toText();
@@ -137,17 +148,19 @@ class ReceiptBordersTest {
                 voted(ClusterChange.of(first).removeReplica(new ReplicaId(3)).next());
         Receipt forged = receipt(1, List.of(givenUp), sign(0, signed(1)));
         assertThatThrownBy(() -> forged.check(first)).isInstanceOf(InvalidProofException.class);
+        assertThat(script(first.toYaml(), forged.toText())).startsWith("refused");
     }
 
     private KeyChange voted(ClusterConfig next) throws Exception {
         Bytes yaml = Bytes.wrap(next.toYaml().getBytes(UTF_8));
-        return new KeyChange((int) next.epoch().number(), yaml, List.of(vote(0, yaml), vote(1, yaml)));
+        return new KeyChange(
+                (int) next.epoch().number(), yaml, List.of(vote(0, 0, yaml), vote(1, 0, yaml), vote(2, 1, yaml)));
     }
 
-    /** Each replica vouches for another state, so these votes end no epoch. */
-    private EpochEndVote vote(int replica, Bytes yaml) throws Exception {
+    /** Votes for different states end no epoch. */
+    private EpochEndVote vote(int replica, int state, Bytes yaml) throws Exception {
         byte[] payload = keys.replicaSealer(replica)
-                .seal(new Checkpoint(new ReplicaId(replica), new SequenceNumber(128), Digest.sha256(new byte[replica]))
+                .seal(new Checkpoint(new ReplicaId(replica), new SequenceNumber(128), Digest.sha256(new byte[state]))
                         .endingWith(Digest.sha256(yaml)))
                 .envelope()
                 .payload()
@@ -216,7 +229,7 @@ class ReceiptBordersTest {
                 .redirectErrorStream(true)
                 .start();
         String printed = new String(run.getInputStream().readAllBytes(), UTF_8);
-        assumeTrue(!printed.contains("ModuleNotFoundError"), "needs Debian's python3-cryptography and python3-yaml");
+        assumeTrue(!printed.contains("ModuleNotFoundError"), "needs Debian's python3-ecdsa and python3-yaml");
         return printed;
     }
 }

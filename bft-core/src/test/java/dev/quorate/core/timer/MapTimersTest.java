@@ -126,7 +126,7 @@ class MapTimersTest {
         at(0, "halt 1");
         List<NamedCall> refused = new ArrayList<>();
         runner.refuse((client, any) -> client.equals(SETTER), true);
-        runner.whenTimerIsRefused(refused::add);
+        runner.whenTimerIsDue(timer -> refused.add(runner.named(timer, false)));
         assertThat(at(1).deadlineMillis()).isEqualTo(Event.NO_DEADLINE);
         assertThat(refused).containsExactly(new NamedCall(position, SETTER, "a timer", false));
     }

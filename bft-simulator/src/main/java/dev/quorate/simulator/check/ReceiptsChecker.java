@@ -3,6 +3,7 @@ package dev.quorate.simulator.check;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.Operation;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.receipt.ExecutedCall;
@@ -12,15 +13,21 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Each receipt that a correct client gets verifies, and names the place and the time at which a correct replica has executed that call.
  * {@link ReplayChecker} judges its result, like any other.
  */
 public final class ReceiptsChecker implements Checker {
-    private record Execution(SequenceNumber position, int index, Instant time, ClientId client, Bytes call) {}
+    private record Execution(
+            SequenceNumber position, int index, Instant time, ClientId client, Bytes call, int serviceVersion) {}
+
+    /** The service version of the epoch in which each replica is. */
+    private final Map<ReplicaId, Integer> versions = new TreeMap<>();
 
     /** Looked up only, never iterated over. */
     private final Set<Execution> executed = new HashSet<>();
@@ -30,11 +37,19 @@ public final class ReceiptsChecker implements Checker {
 
     @Override
     public Optional<Violation> observe(Observation observation) {
-        if (observation instanceof Observation.Executed batch) {
+        if (observation instanceof Observation.Began began) {
+            versions.put(began.replica(), began.config().versions().service());
+        } else if (observation instanceof Observation.Executed batch) {
             for (int i = 0; i < batch.given().size(); i++) {
                 Operation call = batch.given().get(i);
                 if (call.needsReceipt()) {
-                    executed.add(new Execution(batch.sequenceNumber(), i, call.time(), call.client(), call.bytes()));
+                    executed.add(new Execution(
+                            batch.sequenceNumber(),
+                            i,
+                            call.time(),
+                            call.client(),
+                            call.bytes(),
+                            versions.getOrDefault(batch.replica(), 0)));
                 }
             }
         } else if (observation instanceof Observation.ClientHandled step) {
@@ -48,7 +63,8 @@ public final class ReceiptsChecker implements Checker {
                                 call.index(),
                                 call.time(),
                                 call.client(),
-                                done.receipt().call()));
+                                done.receipt().call(),
+                                call.serviceVersion()));
                     }
                 }
             } catch (InvalidProofException e) {

@@ -9,6 +9,7 @@ import dev.quorate.core.message.Statement;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
+import dev.quorate.core.timer.TimerSource;
 import dev.quorate.simulator.check.ReplayChecker.Answer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ final class Replay {
     private static final int SHOWN = 8;
 
     private final ServiceRunner service;
+    private final Optional<TimerSource> timers;
     private final Migrations migrations;
     private final ServiceWords words;
     /** In their order; of each what every correct replica did. */
@@ -60,6 +62,7 @@ final class Replay {
             Map<RequestId, Answer> ordered,
             List<Answer> reads) {
         this.service = migrations.runner(service, limits);
+        this.timers = service.timerSource();
         this.migrations = migrations;
         this.words = words;
         this.batches = batches;
@@ -141,6 +144,13 @@ final class Replay {
         Effect.Execute execute = migrations.execute(batch.work());
         Event.Executed rest = service.execute(execute, first -> results.addAll(first.results()));
         results.addAll(rest.results());
+        long deadline = timers.flatMap(TimerSource::earliest)
+                .map(timer -> timer.deadline().toEpochMilli())
+                .orElse(Event.NO_DEADLINE);
+        if (deadline != rest.deadlineMillis()) {
+            return Optional.of(
+                    "After " + batch.sequenceNumber() + ", the replicas are not told the service's earliest deadline.");
+        }
         for (int i = 0; i < results.size(); i++) {
             Operation operation = batch.given().get(i);
             Result result = Statement.plain(results.get(i));

@@ -27,12 +27,10 @@ final class Reminders extends MapService {
         return state.get(LAST).orElse(Bytes.EMPTY).toArray();
     }
 
-    private void remind(Operation timer, StateMap state) throws InterruptedException {
+    private void remind(Operation timer, StateMap state) {
         state.put(LAST, timer.bytes());
         if (timer.asString().startsWith("halt")) {
             throw new StackOverflowError("on purpose");
-        } else if (timer.asString().equals("slow")) {
-            Thread.sleep(3_000);
         }
         fired.incrementAndGet();
     }

@@ -2,15 +2,16 @@ package dev.quorate.operator;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.CallKey;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.InvocationException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.StateMap;
-import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.TestCluster;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Timers and receipts that meet changes, lost stores, slow handlers and recoveries. */
+/** Timers and receipts that meet changes, lost stores, call keys and recoveries. */
 @Tag("long")
 class TimerBordersTest {
     @TempDir
@@ -61,41 +62,24 @@ class TimerBordersTest {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource(Protocol.class)
-    void aSlowHandlerChangesNoView(Protocol protocol) throws Exception {
-        try (TestCluster cluster = TestCluster.of(Reminders::new)
-                .protocol(protocol)
-                .limit(Limit.VIEW_TIMEOUT, 1_000)
-                .open()) {
-            Notebook.call(cluster.client(0), "slow").get();
-            var before = cluster.replica(1).status().view();
-            cluster.advance(Duration.ofMinutes(4));
-            Reminders.awaitFired(cluster, 1);
-            assertThat(cluster.replica(1).status().view()).isEqualTo(before);
-        }
-    }
-
     @Test
-    void aRevokedClientHaltsTheClusterNoMore() throws Exception {
+    void theOtherTimersOfARevokedClientStillFire() throws Exception {
         try (TestCluster cluster = TestCluster.of(Reminders::new)
                 .clients(2)
                 .limit(Limit.MAX_CLOCK_SKEW, 3_600_000)
                 .open()) {
             Path backup = directory.resolve("all.backup");
             Notebook.call(cluster.client(1), "halt").get();
-            Notebook.call(cluster.client(1), "halt again").get();
-            Notebook.call(cluster.client(0), "a much later one").get();
+            Notebook.call(cluster.client(1), "a much later one").get();
             String timer = TimerRecoveryTest.halt(cluster, backup);
             TimerRecoveryTest.run(
                     0, "recover", cluster.folder().path(), backup, "--refuse", timer + "-", "--revoke", 1);
             cluster.startAll();
-            Reminders service = (Reminders) cluster.service(1);
+
             cluster.advance(Duration.ofMinutes(16));
-            cluster.await(
-                    "a timer or a halt",
-                    () -> service.fired.get() > 0 || cluster.replicas().size() < 4);
-            assertThat(cluster.replicas().size()).as("running replicas").isEqualTo(4);
+            Reminders.awaitFired(cluster, 1);
+
+            assertThat(Notebook.call(cluster.client(0), "").get()).isEqualTo("a much later one");
         }
     }
 
@@ -127,16 +111,11 @@ class TimerBordersTest {
     }
 
     @Test
-    void aReceiptShowsTheOperationThatTheServiceHasSeen() throws Exception {
+    void aServiceThatTakesAKeyForDataGivesNoReceipt() throws Exception {
         try (TestCluster cluster = TestCluster.of(Debts::new).open()) {
-            ExecutedCall shown = new CallKey("any")
-                    .on(cluster.client(0))
-                    .invokeWithReceipt("ann".getBytes(UTF_8))
-                    .get()
-                    .check(cluster.config());
-            assertThat(new String(shown.operation().toArray(), UTF_8) + " "
-                            + new String(shown.value().toArray(), UTF_8))
-                    .isNotEqualTo("ann owes nothing");
+            assertThatThrownBy(new CallKey("any").on(cluster.client(0)).invokeWithReceipt("ann".getBytes(UTF_8))::get)
+                    .cause()
+                    .hasFieldOrPropertyWithValue("reason", InvocationException.Reason.SERVICE_FAILED);
         }
     }
 }

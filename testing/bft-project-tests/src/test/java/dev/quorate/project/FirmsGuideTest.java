@@ -26,7 +26,7 @@ class FirmsGuideTest {
             Files.writeString(reader.project.resolve("pom.xml"), pom.replace("visits", "auction"));
             Files.copy(
                     Sources.ROOT.resolve("docs/examples/check_receipt.py"), reader.project.resolve("check_receipt.py"));
-            reader.type("python3() { command " + Python.with("cryptography, yaml") + " \"$@\"; }\n");
+            reader.type("python3() { command " + Python.with("ecdsa, yaml") + " \"$@\"; }\n");
 
             reader.follow("docs/guides/firms.md");
 

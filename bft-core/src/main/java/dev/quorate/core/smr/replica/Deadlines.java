@@ -41,7 +41,11 @@ final class Deadlines {
     /** The service has executed a whole batch. */
     void onExecuted(Event.Executed batch) {
         earliestMillis = batch.deadlineMillis();
-        dueTicks = batch.hasFiredTimers() ? 0 : dueTicks;
+    }
+
+    /** Each batch that fires timers earns the primary the time of a call. So a primary that drags out a backlog falls behind. */
+    void onFired(long earnedTicks) {
+        dueTicks = Math.max(0, dueTicks - earnedTicks);
     }
 
     void onInstalled(Event.StateInstalled state) {
@@ -80,7 +84,7 @@ final class Deadlines {
         return hasTimers && earliestMillis <= Math.max(millis, execution.timeMillis());
     }
 
-    /** For how many status intervals a timer has been due while none has fired. */
+    /** For how many status intervals timers have been due, less the time that the primary has earned. */
     long dueTicks() {
         return dueTicks;
     }
