@@ -3,7 +3,7 @@
 
 Needs the packages ecdsa and PyYAML. The exit code is 0 for a valid receipt, and 1 for any other.
 """
-import base64, datetime, hashlib, io, re, sys
+import base64, datetime, hashlib, io, json, re, sys
 
 import yaml
 from ecdsa import Ed25519, MalformedPointError
@@ -92,10 +92,15 @@ class Cluster:
 def binary(file):
     if file.startswith(MAGIC):
         return file
-    text = file.decode("utf-16" if file[:2] in (b"\xff\xfe", b"\xfe\xff") else "latin-1")
-    body, end, _ = text.partition("BEGIN-QUORATE-RECEIPT")[2].partition("END-QUORATE-RECEIPT")
-    require(end, "this is not a whole receipt")
-    return base64.b64decode(re.sub(r"\\n|[^A-Za-z0-9+/]", "", body) + "==")
+    text = file.decode("utf-16" if file[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig", "replace").strip()
+    answer = text[text.find("\n{") + 1:] if text.startswith("HTTP/") else text
+    if re.match(r'\{\s*"', answer):  # A gateway's answer, whose result may look like a receipt, too.
+        text = str(json.loads(answer).get("receipt"))
+    blocks = [block.partition("END-QUORATE-RECEIPT") for block in text.split("BEGIN-QUORATE-RECEIPT")[1:]]
+    require(blocks and all(end for _, end, _ in blocks), "this is not a whole receipt")
+    bodies = {re.sub(r"\\n|[^A-Za-z0-9+/]", "", body) for body, _, _ in blocks}
+    require(len(bodies) == 1, "this holds several receipts; save each in a file of its own")
+    return base64.b64decode(bodies.pop() + "==")
 
 
 def check(cluster, data):
@@ -130,6 +135,8 @@ def check(cluster, data):
     facts["call"] = call[49:] if call.startswith(KEYED) and len(call) >= 49 else call
     facts["outcome"] = OUTCOMES[stated.number(1)]
     facts["result"] = stated.read()
+    if facts["outcome"] == "returned" and facts["call"].startswith(b"QORTCALL") and facts["result"].startswith(b"\1"):
+        facts["outcome"] = "threw"  # An object's declared exception: the call was undone.
     return facts
 
 

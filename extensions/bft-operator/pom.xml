@@ -28,6 +28,14 @@
       <groupId>dev.quorate</groupId>
       <artifactId>bft-monitor</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>bft-objects</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
     <!-- For clusters that sign by native code: whoever asks them has to do so, too. -->
     <dependency>
       <groupId>dev.quorate</groupId>

@@ -2,10 +2,12 @@ package dev.quorate.core.map;
 
 import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
@@ -197,6 +199,22 @@ public final class Node {
             }
         }
         return ids;
+    }
+
+    /** Gives the nodes of a tree: each before its children, and these from left to right. */
+    public interface Preorder {
+        Bytes next() throws IOException;
+    }
+
+    /** Hands on the keys and values in and below this node, in their order. */
+    public void forEachEntry(Preorder following, BiConsumer<Bytes, Bytes> action) throws IOException {
+        for (int entry = 0; entry < count(); entry++) {
+            if (isChild(entry)) {
+                parse(following.next()).forEachEntry(following, action);
+            } else {
+                action.accept(key(entry), value(entry, null));
+            }
+        }
     }
 
     /** Whether an entry of this node equals one of {@code that}. Both have to be nodes that were read. */

@@ -82,12 +82,13 @@ public final class EntryProof {
         }
     }
 
-    SortedSet<String> declarations() {
-        return declarations;
+    /** The names and types with which the values were written. They are unverified until the proof is checked. */
+    public SortedSet<String> declarations() {
+        return new TreeSet<>(declarations);
     }
 
-    /** Verifies the entries, and that the declarations are exactly theirs. */
-    ProvenEntries check(ClusterConfig cluster) throws InvalidProofException {
+    /** Verifies the entries, and that the declarations are exactly theirs. Returns bytes: {@link Entries#check} gives objects. */
+    public ProvenEntries check(ClusterConfig cluster) throws InvalidProofException {
         ProvenEntries proven = proof.check(cluster);
         Set<Bytes> versions = new TreeSet<>();
         for (StateMap.Entry entry : proven.entries()) {

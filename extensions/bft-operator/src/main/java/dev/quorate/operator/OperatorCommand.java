@@ -3,6 +3,7 @@ package dev.quorate.operator;
 import dev.quorate.core.HostNames;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.operator.backup.BackupCommand;
+import dev.quorate.operator.backup.DumpBackupCommand;
 import dev.quorate.operator.backup.RecoverCommand;
 import dev.quorate.operator.backup.RestoreCommand;
 import dev.quorate.operator.backup.SeedCommand;
@@ -23,6 +24,9 @@ import dev.quorate.operator.found.FingerprintCommand;
 import dev.quorate.operator.found.FoundCommand;
 import dev.quorate.operator.found.InitCommand;
 import dev.quorate.operator.found.JoinCommand;
+import dev.quorate.operator.inspect.CheckProofCommand;
+import dev.quorate.operator.inspect.CheckReceiptCommand;
+import dev.quorate.operator.inspect.ExportJournalCommand;
 import dev.quorate.operator.replica.ReplicaCommand;
 import dev.quorate.operator.status.DashCommand;
 import dev.quorate.operator.status.MayStopCommand;
@@ -30,6 +34,7 @@ import dev.quorate.operator.status.StatusCommand;
 import dev.quorate.operator.status.TopCommand;
 import dev.quorate.operator.usig.UsigCommand;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import picocli.CommandLine;
@@ -86,7 +91,11 @@ import picocli.CommandLine.Spec;
             VerifyBackupCommand.class,
             RestoreCommand.class,
             RecoverCommand.class,
-            SeedCommand.class
+            SeedCommand.class,
+            DumpBackupCommand.class,
+            CheckReceiptCommand.class,
+            CheckProofCommand.class,
+            ExportJournalCommand.class
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
@@ -95,6 +104,10 @@ import picocli.CommandLine.Spec;
             "2:invalid arguments or input file"
         })
 public final class OperatorCommand implements Runnable {
+    /** Programs that are older than these commands may have given their names to others. */
+    private static final Set<Class<?>> OFFERED = Set.of(
+            DumpBackupCommand.class, CheckReceiptCommand.class, CheckProofCommand.class, ExportJournalCommand.class);
+
     @Spec
     private CommandSpec spec;
 
@@ -125,20 +138,27 @@ public final class OperatorCommand implements Runnable {
      */
     public static int execute(
             String name, Supplier<? extends ReplicatedService> service, List<?> more, String... args) {
-        IFactory factory = new IFactory() {
+        IFactory factory = knowing(service);
+        return offer(commandLine(factory, more), ReplicaCommand.class, factory)
+                .setCommandName(name)
+                .execute(args);
+    }
+
+    private static IFactory knowing(Supplier<? extends ReplicatedService> service) {
+        Map<Class<?>, Supplier<?>> makers = Map.of(
+                ReplicaCommand.class, () -> new ReplicaCommand(service),
+                RecoverCommand.class, () -> new RecoverCommand(service),
+                RestoreCommand.class, () -> new RestoreCommand(service),
+                CheckProofCommand.class, () -> new CheckProofCommand(service),
+                ExportJournalCommand.class, () -> new ExportJournalCommand(service));
+        return new IFactory() {
             @Override
             public <K> K create(Class<K> type) throws Exception {
-                if (type == RecoverCommand.class) {
-                    return type.cast(new RecoverCommand(service));
-                }
-                return type == RestoreCommand.class
-                        ? type.cast(new RestoreCommand(service))
+                return makers.containsKey(type)
+                        ? type.cast(makers.get(type).get())
                         : CommandLine.defaultFactory().create(type);
             }
         };
-        return offerReplica(commandLine(factory, more), service)
-                .setCommandName(name)
-                .execute(args);
     }
 
     static CommandLine commandLine() {
@@ -147,21 +167,20 @@ public final class OperatorCommand implements Runnable {
 
     private static CommandLine commandLine(IFactory factory, List<?> more) {
         CommandLine program = new CommandLine(new OperatorCommand(), factory);
-        more.forEach(program::addSubcommand);
+        for (Object command : more) {
+            CommandLine own = command instanceof CommandLine made ? made : new CommandLine(command, factory);
+            if (program.getSubcommands().containsKey(own.getCommandName())) {
+                program.getCommandSpec().removeSubcommand(own.getCommandName());
+            }
+            program.addSubcommand(own);
+        }
         // The name of a folder may begin with @.
         return OneLineErrors.in(program.setExpandAtFiles(false));
     }
 
     /** Adds to a program those of the commands whose names it has not given to others. Returns the program. */
     public static CommandLine addTo(CommandLine program) {
-        Set<String> taken = Set.copyOf(program.getSubcommands().keySet());
-        for (Class<?> command :
-                OperatorCommand.class.getAnnotation(Command.class).subcommands()) {
-            if (!taken.contains(command.getAnnotation(Command.class).name())) {
-                program.addSubcommand(command);
-            }
-        }
-        return program;
+        return addAll(program, CommandLine.defaultFactory());
     }
 
     /**
@@ -173,15 +192,34 @@ public final class OperatorCommand implements Runnable {
         if (!program.getSubcommands().containsKey("recover")) {
             program.addSubcommand(new RecoverCommand(service));
         }
-        return offerReplica(addTo(program.addSubcommand(new RestoreCommand(service))), service);
+        IFactory factory = knowing(service);
+        return offer(
+                addAll(program.addSubcommand(new RestoreCommand(service)), factory), ReplicaCommand.class, factory);
     }
 
-    /** Adds {@code replica} only when the arguments are parsed: until then, the program may add its own command of that name. */
-    private static CommandLine offerReplica(CommandLine program, Supplier<? extends ReplicatedService> service) {
+    private static CommandLine addAll(CommandLine program, IFactory factory) {
+        for (Class<?> command :
+                OperatorCommand.class.getAnnotation(Command.class).subcommands()) {
+            if (OFFERED.contains(command)) {
+                offer(program, command, factory);
+            } else if (lacks(program, command)) {
+                program.addSubcommand(command);
+            }
+        }
+        return program;
+    }
+
+    private static boolean lacks(CommandLine program, Class<?> command) {
+        return !program.getSubcommands()
+                .containsKey(command.getAnnotation(Command.class).name());
+    }
+
+    /** Adds a command only when the arguments are parsed: until then, the program may add its own command of that name. */
+    private static CommandLine offer(CommandLine program, Class<?> offered, IFactory factory) {
         CommandLine.IParameterPreprocessor own = program.getCommandSpec().preprocessor();
         program.getCommandSpec().preprocessor((args, command, argument, info) -> {
-            if (!program.getSubcommands().containsKey("replica")) {
-                program.addSubcommand(new CommandLine(new ReplicaCommand(service))
+            if (lacks(program, offered)) {
+                program.addSubcommand(new CommandLine(offered, factory)
                         .setOut(program.getOut())
                         .setErr(program.getErr()));
             }

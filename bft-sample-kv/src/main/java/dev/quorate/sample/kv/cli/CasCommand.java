@@ -21,6 +21,9 @@ final class CasCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client;
 
+    @Mixin
+    private ReceiptOption receipt;
+
     @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
     private String key;
 
@@ -48,7 +51,7 @@ final class CasCommand implements Callable<Integer> {
         Bytes keyBytes = client.parse(key);
         Bytes update = client.parse(value);
         Optional<Bytes> expected = condition.absent ? Optional.empty() : Optional.of(client.parse(condition.expected));
-        if (!client.call(kv -> kv.compareAndSet(keyBytes, expected, update))) {
+        if (!receipt.call(client, kv -> kv.compareAndSet(keyBytes, expected, update))) {
             throw CliException.notThere(
                     condition.absent
                             ? "not set: there is a key " + key + " already"

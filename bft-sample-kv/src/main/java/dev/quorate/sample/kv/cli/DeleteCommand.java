@@ -13,13 +13,16 @@ final class DeleteCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client;
 
+    @Mixin
+    private ReceiptOption receipt;
+
     @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
     private String key;
 
     @Override
     public Integer call() throws Exception {
         Bytes keyBytes = client.parse(key);
-        if (!client.call(kv -> kv.delete(keyBytes))) {
+        if (!receipt.call(client, kv -> kv.delete(keyBytes))) {
             throw CliException.notThere("there is no key " + key);
         }
         return 0;

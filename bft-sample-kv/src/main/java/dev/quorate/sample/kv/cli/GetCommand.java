@@ -23,6 +23,9 @@ final class GetCommand implements Callable<Integer> {
     private ClientOptions client;
 
     @Mixin
+    private ReceiptOption receipt;
+
+    @Mixin
     private ProofOptions proof;
 
     @Option(names = "--raw", description = "Print the bytes only, without a line end.")
@@ -33,12 +36,15 @@ final class GetCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (proof.isWanted() && receipt.isWanted()) {
+            throw CliException.mistake("choose either --proof or --receipt");
+        }
         Bytes keyBytes = client.parse(key);
         Optional<Bytes> value = proof.isWanted()
                 ? proof.fetch(client, () -> ProvenRange.queryOfKey(keyBytes)).entries().stream()
                         .map(KvResult.Entry::value)
                         .findFirst()
-                : client.call(kv -> kv.get(keyBytes));
+                : receipt.call(client, kv -> kv.get(keyBytes));
         if (value.isEmpty()) {
             throw CliException.notThere("there is no key " + key);
         }

@@ -3,6 +3,7 @@ package dev.quorate.sample.kv.cli;
 import dev.quorate.operator.OperatorCommand;
 import dev.quorate.operator.found.FoundCommand;
 import dev.quorate.operator.found.InitCommand;
+import dev.quorate.operator.inspect.CheckProofCommand;
 import dev.quorate.sample.kv.cli.bench.BenchCommand;
 import dev.quorate.sample.kv.cli.demo.DemoCommand;
 import dev.quorate.sample.kv.cli.demo.PlayCommand;
@@ -37,8 +38,13 @@ import picocli.CommandLine.Spec;
         })
 final class KvCommand extends KvProgram implements Runnable {
     /** The operators' commands that the store extends. */
-    private static final Map<Class<?>, Class<?>> EXTENDED =
-            Map.of(InitCommand.class, KvInitCommand.class, FoundCommand.class, KvFoundCommand.class);
+    private static final Map<Class<?>, Class<?>> EXTENDED = Map.of(
+            InitCommand.class,
+            KvInitCommand.class,
+            FoundCommand.class,
+            KvFoundCommand.class,
+            CheckProofCommand.class,
+            KvCheckProofCommand.class);
 
     /** All commands, in the order of the help. */
     static final List<Class<?>> COMMANDS = Stream.<Stream<Class<?>>>of(
@@ -53,7 +59,6 @@ final class KvCommand extends KvProgram implements Runnable {
                             CasCommand.class,
                             ScanCommand.class,
                             WatchCommand.class,
-                            CheckProofCommand.class,
                             SizeCommand.class,
                             ShellCommand.class,
                             KvGatewayCommand.class,

@@ -1,12 +1,12 @@
 package dev.quorate.sample.kv.cli;
 
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.StateProof;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Text;
+import dev.quorate.operator.inspect.Evidence;
 import dev.quorate.sample.kv.ProvenRange;
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,7 +60,7 @@ final class ProofOptions {
         if (!isPrinted()) {
             requireReplaceable();
         }
-        Optional<ClusterConfig> checker = since == null ? Optional.empty() : Optional.of(configuration(since));
+        Optional<ClusterConfig> checker = since == null ? Optional.empty() : Optional.of(Evidence.configuration(since));
         record Fetched(StateProof proof, ClusterConfig cluster) {}
         Fetched fetched = client.call(kv -> kv.prove(query.get(), checker)
                 .thenApply(proof -> new Fetched(proof, kv.bft().cluster())));
@@ -100,10 +100,5 @@ final class ProofOptions {
                 }
             }
         }
-    }
-
-    /** Reads a cluster.yaml, or the one in a folder. */
-    static ClusterConfig configuration(Path path) throws IOException {
-        return Files.isDirectory(path) ? new ClusterFolder(path).config() : ClusterConfig.load(path);
     }
 }

@@ -12,6 +12,9 @@ final class PutCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client;
 
+    @Mixin
+    private ReceiptOption receipt;
+
     @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
     private String key;
 
@@ -22,7 +25,7 @@ final class PutCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Bytes keyBytes = client.parse(key);
         Bytes valueBytes = client.parse(value);
-        client.call(kv -> kv.put(keyBytes, valueBytes));
+        receipt.call(client, kv -> kv.put(keyBytes, valueBytes));
         return 0;
     }
 }

@@ -16,9 +16,12 @@ final class SizeCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client;
 
+    @Mixin
+    private ReceiptOption receipt;
+
     @Override
     public Integer call() throws Exception {
-        spec.commandLine().getOut().println(client.call(KvClient::size));
+        spec.commandLine().getOut().println(receipt.call(client, KvClient::size));
         return 0;
     }
 }

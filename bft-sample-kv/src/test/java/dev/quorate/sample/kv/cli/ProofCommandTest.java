@@ -94,6 +94,22 @@ class ProofCommandTest {
 
     @Test
     @Tag("long")
+    void callsGiveReceiptsAndNoneIsOverwritten() throws Exception {
+        create(Protocol.PBFT, 4);
+        start(0, 1, 2, 3);
+        ends(0, "put", dir, "color", "blue", "--receipt", proof);
+        assertThat(ends(0, "check-receipt", founding, proof).out()).contains("callBytes", "answered");
+        assertThat(ends(2, "delete", dir, "color", "--receipt", proof).err()).contains("name a new file");
+        Files.writeString(
+                Path.of(proof),
+                ends(3, "cas", dir, "color", "red", "--expect-absent", "--receipt", "-")
+                        .out());
+        ends(0, "check-receipt", founding, proof);
+        assertThat(ends(1, "export-journal", dir, proof).err()).contains("keeps no journal");
+    }
+
+    @Test
+    @Tag("long")
     void aProofCoversTheLastWriteAndOutlivesChangesInMinBft() throws Exception {
         aProofCoversTheLastWriteAndOutlivesChanges(Protocol.MINBFT, 3);
     }

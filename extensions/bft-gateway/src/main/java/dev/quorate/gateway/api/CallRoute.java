@@ -4,19 +4,25 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.receipt.Receipt;
 import dev.quorate.gateway.json.Json;
 import dev.quorate.gateway.json.Mapping;
 import dev.quorate.gateway.json.Mappings;
 import dev.quorate.gateway.json.Mistake;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Calls one method. */
+/** Calls one method, with or without a receipt. */
 final class CallRoute {
     static final String KEY = "Idempotency-Key";
+    static final String RECEIPT = "receipt";
 
     /** Bare, or a string in quotes as the IETF's draft has it. Neither form has escapes, so a key has one spelling inside. */
     private static final Pattern KEY_FORM = Pattern.compile("(\"?)([ -~&&[^\"\\\\]]{1," + CallKey.MAX_BYTES + "})\\1");
@@ -37,12 +43,21 @@ final class CallRoute {
         this.exceptions = mappings.exceptions(call.exceptions());
     }
 
-    Route route() {
-        ObjectNode operation = OpenApi.operation(
-                path,
-                call.isReadOnly() ? "Reads, and changes nothing" : "Calls the method",
-                OpenApi.JSON,
-                result.schema());
+    List<Route> routes() {
+        String summary = call.isReadOnly() ? "Reads, and changes nothing" : "Calls the method";
+        ObjectNode both = Json.schema("object");
+        both.putObject("properties")
+                .setAll(new TreeMap<>(Map.of("result", result.schema(), RECEIPT, Json.schema("string"))));
+        both.putArray("required").add("result").add(RECEIPT);
+        // A suffix would clash with a method book_receipt, and in generated clients with bookReceipt.
+        ObjectNode withReceipt =
+                OpenApi.operation("/receiptOf" + path, summary + ". The answer has a receipt", OpenApi.JSON, both);
+        return List.of(
+                route(path, OpenApi.operation(path, summary, OpenApi.JSON, result.schema()), false),
+                route(path + "/" + RECEIPT, withReceipt, true));
+    }
+
+    private Route route(String at, ObjectNode operation, boolean withReceipt) {
         if (!call.parameters().isEmpty()) {
             OpenApi.content(operation.putObject("requestBody").put("required", true), OpenApi.JSON, arguments.schema());
         }
@@ -61,7 +76,11 @@ final class CallRoute {
             problem.putArray("allOf").add(Json.reference(OpenApi.PROBLEM)).add(thrown);
             OpenApi.response(operation, "409", "A declared exception, or a refusal", Problem.MEDIA_TYPE, problem);
         }
-        return new Route(call.isReadOnly() ? Route.Kind.READ : Route.Kind.WRITE, path, operation, this::answer);
+        return new Route(
+                call.isReadOnly() ? Route.Kind.READ : Route.Kind.WRITE,
+                at,
+                operation,
+                request -> answer(request, withReceipt));
     }
 
     static Optional<CallKey> key(Route.Request request) {
@@ -75,23 +94,51 @@ final class CallRoute {
         });
     }
 
-    private CompletableFuture<Route.Reply> answer(Route.Request request) {
+    private CompletableFuture<Route.Reply> answer(Route.Request request, boolean withReceipt) {
         Optional<CallKey> key = key(request);
         byte[] body = request.body().takeAll();
         Object values = arguments.reader().apply(body.length == 0 ? Json.object() : Json.read(body));
         byte[] operation = call.encoder().apply((Object[]) values);
+        BftClient keyed = key.filter(any -> !call.isReadOnly())
+                .map(once -> once.on(client))
+                .orElse(client);
+        boolean isRepeatable = call.isReadOnly() || key.isPresent();
+        if (withReceipt) {
+            return Futures.then(
+                    keyed.invokeWithReceipt(operation),
+                    (receipt, failure) -> failure == null
+                            ? CompletableFuture.completedFuture(reply(request, () -> resultWith(receipt), isRepeatable))
+                            // The client cannot know that a dropped receipt was only that of a read.
+                            : CompletableFuture.failedFuture(
+                                    failure instanceof Problem && call.isReadOnly()
+                                            ? Problem.resultDropped()
+                                            : failure));
+        }
         return Futures.map(
-                call.isReadOnly()
-                        ? client.read(operation)
-                        : key.map(once -> once.on(client)).orElse(client).invoke(operation),
-                answer -> reply(request, answer, call.isReadOnly() || key.isPresent()));
+                call.isReadOnly() ? client.read(operation) : keyed.invoke(operation),
+                answer -> reply(request, () -> decode(answer), isRepeatable));
     }
 
-    private Route.Reply reply(Route.Request request, byte[] answer, boolean isRepeatable) {
+    private Json.Content resultWith(Receipt receipt) {
         try {
-            return request.reply(decode(answer));
+            Json.Content value = decode(receipt.result());
+            return out -> {
+                out.writeStartObject();
+                out.writeFieldName("result");
+                value.writeTo(out);
+                out.writeStringField(RECEIPT, receipt.toText());
+                out.writeEndObject();
+            };
+        } catch (InvocationException | Problem e) {
+            throw Problem.of(e).with(RECEIPT, out -> out.writeString(receipt.toText()));
+        }
+    }
+
+    private static Route.Reply reply(Route.Request request, Supplier<Json.Content> answer, boolean isRepeatable) {
+        try {
+            return request.reply(answer.get());
         } catch (Problem e) {
-            if (e.kind() == Problem.Kind.EXCEPTION) {
+            if (e.hasMore()) {
                 return thrown(request, e);
             }
             throw e.kind() == Problem.Kind.RESULT_DROPPED && !isRepeatable
@@ -102,12 +149,15 @@ final class CallRoute {
         }
     }
 
-    /** A declared exception needs memory like a result. Its call was undone, whether or not it gets that memory. */
+    /** A declared exception or a receipt needs memory like a result. The outcome is the same, whether or not it gets that memory. */
     private static Route.Reply thrown(Route.Request request, Problem exception) {
         try {
             return new Route.Reply(
                     request.answers().get().add(exception::writeTo), Optional.of(exception), Optional.empty());
         } catch (Problem e) {
+            if (exception.kind() == Problem.Kind.NO_RESULT) {
+                throw new Problem(Problem.Kind.NO_RESULT, exception.getMessage());
+            }
             throw e.kind() == Problem.Kind.RESULT_DROPPED
                     ? Problem.full()
                     : new Problem(Problem.Kind.REFUSED, exception.getMessage());
@@ -124,7 +174,7 @@ final class CallRoute {
         } catch (Exception e) {
             if (call.exceptions().containsKey(e.getClass())) {
                 String detail = Objects.toString(e.getMessage(), e.getClass().getSimpleName());
-                throw new Problem(Problem.Kind.EXCEPTION, detail, Optional.of(out -> exceptions.write(e, out)), null);
+                throw new Problem(Problem.Kind.EXCEPTION, detail).with("exception", out -> exceptions.write(e, out));
             }
             throw unreadable(e);
         }

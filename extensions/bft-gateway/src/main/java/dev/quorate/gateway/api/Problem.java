@@ -7,7 +7,8 @@ import dev.quorate.core.InvocationException;
 import dev.quorate.gateway.json.Json;
 import java.io.IOException;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** An error as in RFC 9457. Its member {@code outcome} tells whether the request has taken effect. */
@@ -67,17 +68,27 @@ public final class Problem extends RuntimeException {
     }
 
     private final Kind kind;
-    private final transient Optional<Json.Content> exception;
+
+    /** Further members, which may be large. */
+    private final transient Map<String, Json.Content> more = new TreeMap<>();
 
     public Problem(Kind kind, String detail) {
-        this(kind, detail, Optional.empty(), null);
+        this(kind, detail, null);
     }
 
-    /** @param exception a declared one */
-    Problem(Kind kind, String detail, Optional<Json.Content> exception, Throwable cause) {
+    private Problem(Kind kind, String detail, Throwable cause) {
         super(detail.length() > MAX_DETAIL ? detail.substring(0, MAX_DETAIL) + "..." : detail, cause, false, false);
         this.kind = kind;
-        this.exception = exception;
+    }
+
+    /** Adds a member, and returns this problem. */
+    Problem with(String name, Json.Content member) {
+        more.put(name, member);
+        return this;
+    }
+
+    boolean hasMore() {
+        return !more.isEmpty();
     }
 
     /** The cluster has answered, but the gateway has no memory for the result now. */
@@ -106,7 +117,7 @@ public final class Problem extends RuntimeException {
         } else if (cause.getCause() instanceof InvocationException invocation) {
             return of(invocation, cause.getMessage());
         }
-        return new Problem(Kind.GATEWAY_FAILED, "The gateway failed: " + cause, Optional.empty(), cause);
+        return new Problem(Kind.GATEWAY_FAILED, "The gateway failed: " + cause, cause);
     }
 
     private static Problem of(InvocationException failure, String why) {
@@ -145,9 +156,9 @@ public final class Problem extends RuntimeException {
         out.writeNumberField("status", kind.status);
         out.writeStringField("outcome", kind.outcome);
         out.writeStringField("detail", getMessage());
-        if (exception.isPresent()) {
-            out.writeFieldName("exception");
-            exception.get().writeTo(out);
+        for (Map.Entry<String, Json.Content> member : more.entrySet()) {
+            out.writeFieldName(member.getKey());
+            member.getValue().writeTo(out);
         }
         out.writeEndObject();
     }
@@ -166,6 +177,7 @@ public final class Problem extends RuntimeException {
                 .forEach(members.putObject("outcome").put("type", "string").putArray("enum")::add);
         members.set("detail", Json.schema("string"));
         members.fieldNames().forEachRemaining(schema.putArray("required")::add);
+        members.set(CallRoute.RECEIPT, Json.schema("string"));
         return schema;
     }
 }

@@ -31,7 +31,7 @@ public final class Routes {
             for (Api.Call call : api.calls()) {
                 CallRoute route = new CallRoute(client, parent + call.name(), call, mappings);
                 call.keptAs().ifPresent(name -> kept.put(name, route));
-                add(route.route());
+                route.routes().forEach(this::add);
             }
             api.collections()
                     .forEach((name, collection) -> new CollectionRoutes<>(client, collection, mappings)

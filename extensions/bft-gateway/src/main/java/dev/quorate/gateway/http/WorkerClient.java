@@ -11,6 +11,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateProof;
+import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.gateway.api.Futures;
 import dev.quorate.gateway.api.Problem;
@@ -43,9 +44,21 @@ final class WorkerClient implements BftClient {
 
     @Override
     public CompletableFuture<byte[]> invoke(byte[] operation) {
-        return CallKey.isKeyed(Bytes.wrap(operation))
-                ? repeatable(() -> client.invoke(operation), result -> result.length)
-                : handOver(client.invoke(operation), result -> result.length, false);
+        return ordered(operation, () -> client.invoke(operation), result -> result.length);
+    }
+
+    @Override
+    public CompletableFuture<Receipt> invokeWithReceipt(byte[] operation) {
+        // A receipt holds both its encoding and its parts.
+        return ordered(
+                operation,
+                () -> client.invokeWithReceipt(operation),
+                receipt -> 2L * receipt.encode().length());
+    }
+
+    private <T> CompletableFuture<T> ordered(
+            byte[] operation, Supplier<CompletableFuture<T>> send, ToLongFunction<T> size) {
+        return CallKey.isKeyed(Bytes.wrap(operation)) ? repeatable(send, size) : handOver(send.get(), size, false);
     }
 
     @Override

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.objects.codec.ArgumentLimits;
+import dev.quorate.objects.codec.Untyped;
 import java.lang.invoke.MethodType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -18,12 +19,10 @@ import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.Period;
 import java.time.YearMonth;
-import java.time.format.DateTimeFormatter;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -52,62 +51,33 @@ final class Scalars {
         floating(Float.class, Float::valueOf, (value, out) -> out.writeNumber((Float) value));
         floating(Double.class, Double::valueOf, (value, out) -> out.writeNumber((Double) value));
 
-        text(String.class, "a string", text -> text, text -> text);
-        text(Character.class, "a string of one UTF-16 character", Scalars::character, String::valueOf);
-        text(
-                        byte[].class,
-                        "a string of bytes in Base64",
-                        Base64.getDecoder()::decode,
-                        Base64.getEncoder()::encodeToString)
+        text(String.class, "a string", text -> text);
+        text(Character.class, "a string of one UTF-16 character", Scalars::character);
+        text(byte[].class, "a string of bytes in Base64", Base64.getDecoder()::decode)
                 .put("contentEncoding", "base64");
-        matching(
-                Long.class,
-                "an integer of 64 bits in a string, such as \"12\"",
-                INTEGER,
-                Long::valueOf,
-                String::valueOf);
-        matching(BigInteger.class, "an integer in a string, such as \"12\"", INTEGER, BigInteger::new, String::valueOf);
+        matching(Long.class, "an integer of 64 bits in a string, such as \"12\"", INTEGER, Long::valueOf);
+        matching(BigInteger.class, "an integer in a string, such as \"12\"", INTEGER, BigInteger::new);
         matching(
                 BigDecimal.class,
                 "a decimal in a string, such as \"12.50\"",
                 "^-?[0-9]+(\\.[0-9]+)?([eE][-+]?[0-9]+)?$",
-                BigDecimal::new,
-                Scalars::decimal);
+                BigDecimal::new);
         matching(
                 UUID.class,
                 "a UUID with its hyphens",
                 "^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$",
-                UUID::fromString,
-                String::valueOf);
+                UUID::fromString);
 
-        text(Instant.class, "a time such as \"2030-01-31T12:00:00Z\"", spaced(Instant::parse), String::valueOf)
+        text(Instant.class, "a time such as \"2030-01-31T12:00:00Z\"", spaced(Instant::parse))
                 .put("format", "date-time");
-        text(
-                        OffsetDateTime.class,
-                        "a time such as \"2030-01-31T12:00:00+01:00\"",
-                        spaced(OffsetDateTime::parse),
-                        DateTimeFormatter.ISO_OFFSET_DATE_TIME::format)
+        text(OffsetDateTime.class, "a time such as \"2030-01-31T12:00:00+01:00\"", spaced(OffsetDateTime::parse))
                 .put("format", "date-time");
-        text(LocalDate.class, "a date such as \"2030-01-31\"", LocalDate::parse, String::valueOf)
-                .put("format", "date");
-        text(
-                LocalTime.class,
-                "a time such as \"12:00:00\"",
-                LocalTime::parse,
-                DateTimeFormatter.ISO_LOCAL_TIME::format);
-        text(
-                LocalDateTime.class,
-                "a time such as \"2030-01-31T12:00:00\"",
-                spaced(LocalDateTime::parse),
-                DateTimeFormatter.ISO_LOCAL_DATE_TIME::format);
-        // Unlike toString, the formatter writes the sign that parse needs after the year 9999.
-        text(
-                YearMonth.class,
-                "a month such as \"2030-01\"",
-                YearMonth::parse,
-                DateTimeFormatter.ofPattern("uuuu-MM", Locale.ROOT)::format);
-        text(Duration.class, "a duration such as \"PT1H30M\"", Duration::parse, String::valueOf);
-        text(Period.class, "a period such as \"P1Y2M3D\"", Period::parse, String::valueOf);
+        text(LocalDate.class, "a date such as \"2030-01-31\"", LocalDate::parse).put("format", "date");
+        text(LocalTime.class, "a time such as \"12:00:00\"", LocalTime::parse);
+        text(LocalDateTime.class, "a time such as \"2030-01-31T12:00:00\"", spaced(LocalDateTime::parse));
+        text(YearMonth.class, "a month such as \"2030-01\"", YearMonth::parse);
+        text(Duration.class, "a duration such as \"PT1H30M\"", Duration::parse);
+        text(Period.class, "a period such as \"P1Y2M3D\"", Period::parse);
     }
 
     private Scalars() {}
@@ -155,11 +125,6 @@ final class Scalars {
         return text.charAt(0);
     }
 
-    /** Both forms keep the scale. The plain one would be huge for an extreme exponent. */
-    private static String decimal(BigDecimal value) {
-        return value.scale() >= 0 && value.scale() <= 100 ? value.toPlainString() : value.toString();
-    }
-
     private static <T> void integer(Class<T> type, int min, int max, IntFunction<T> narrow) {
         String expected = "an integer from " + min + " to " + max + ", without quotes";
         ALL.put(
@@ -193,20 +158,18 @@ final class Scalars {
                         writer));
     }
 
-    private static <T> void matching(
-            Class<T> type, String expected, String regex, Function<String, T> parse, Function<T, String> print) {
+    private static <T> void matching(Class<T> type, String expected, String regex, Function<String, T> parse) {
         Pattern pattern = Pattern.compile(regex);
         Function<String, T> checked = text -> {
             require(text.length() <= MAX_DIGITS && pattern.matcher(text).matches(), expected);
             return parse.apply(text);
         };
-        text(type, expected, checked, print).put("pattern", regex).put("maxLength", MAX_DIGITS);
+        text(type, expected, checked).put("pattern", regex).put("maxLength", MAX_DIGITS);
     }
 
     /** Returns its schema. */
     @SuppressWarnings("UnusedException") // The parsers' messages repeat the input, which may be huge.
-    private static <T> ObjectNode text(
-            Class<T> type, String expected, Function<String, T> parse, Function<T, String> print) {
+    private static <T> ObjectNode text(Class<T> type, String expected, Function<String, T> parse) {
         ObjectNode schema = type == String.class
                 ? Json.schema("string")
                 : Json.schema("string").put("description", expected);
@@ -226,7 +189,7 @@ final class Scalars {
                             Exponents.charge(json, value);
                             return value;
                         },
-                        (value, out) -> out.writeString(print.apply(type.cast(value)))));
+                        (value, out) -> out.writeString(Untyped.text(value))));
         return schema;
     }
 }

@@ -214,7 +214,7 @@ class RoutesTest {
         assertThat(document.get("openapi").asText()).isEqualTo("3.1.0");
         assertThat(document.get("paths").fieldNames())
                 .toIterable()
-                .hasSize(17)
+                .hasSize(21)
                 .contains("/outcome", "/Bank/balances/proof");
         assertThat(document.findValuesAsText("$ref"))
                 .isNotEmpty()

@@ -31,7 +31,7 @@ final class Loopback implements AutoCloseable {
                 Optional.empty(),
                 client,
                 List.of(Api.of(type)),
-                new Guard(List.of("secret"), List.of()),
+                new Guard(List.of("secret", "reader read-only"), List.of()),
                 capacity);
     }
 
@@ -47,7 +47,11 @@ final class Loopback implements AutoCloseable {
 
     /** The whole answer to a call. Apostrophes stand for quotes, in both directions. */
     String post(String path, String body) throws IOException {
-        String headers = TOKEN + "Connection: close\r\nContent-Length: " + body.length() + "\r\n";
+        return post(path, TOKEN, body);
+    }
+
+    String post(String path, String given, String body) throws IOException {
+        String headers = given + "Connection: close\r\nContent-Length: " + body.length() + "\r\n";
         Socket socket = send("POST " + path, headers, body.replace('\'', '"'));
         return new String(socket.getInputStream().readAllBytes(), UTF_8).replace('"', '\'');
     }

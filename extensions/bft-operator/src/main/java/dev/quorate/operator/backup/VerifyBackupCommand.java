@@ -1,25 +1,13 @@
 package dev.quorate.operator.backup;
 
 import dev.quorate.core.Backup;
-import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.ClusterFolder;
-import dev.quorate.core.Fingerprint;
-import dev.quorate.core.InvalidBackupException;
 import dev.quorate.core.backup.BackupReader;
-import dev.quorate.core.backup.Trust;
-import dev.quorate.operator.cli.CliException;
-import dev.quorate.operator.cli.FingerprintArgument;
-import dev.quorate.operator.cli.Text;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code verify-backup}. */
@@ -41,41 +29,14 @@ public final class VerifyBackupCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "The backup, or - for standard input.")
-    private Path file;
-
-    @Option(
-            names = "--cluster",
-            paramLabel = "CLUSTER",
-            description = "A cluster.yaml that you trust, or its folder. It may be of an earlier or a later epoch.")
-    private Path cluster;
-
-    @Option(
-            names = "--fingerprint",
-            paramLabel = "FINGERPRINT",
-            converter = FingerprintArgument.class,
-            preprocessor = FingerprintArgument.Groups.class,
-            description = "The fingerprint that the cluster's folder had when the backup was taken.")
-    private Fingerprint fingerprint;
+    @Mixin
+    private TrustedBackup file;
 
     @Override
     public Integer call() throws IOException {
-        if ((cluster == null) == (fingerprint == null)) {
-            throw CliException.mistake("name what you trust: either --cluster with a cluster.yaml, or --fingerprint");
-        } else if (Files.isDirectory(file)) {
-            throw CliException.mistake(
-                    Text.quote(file) + " is a folder: name the backup, and the folder with --cluster");
-        } else if (!Pipes.isStandard(file) && Files.notExists(file)) {
-            throw CliException.mistake("there is no backup " + Text.quote(file));
-        }
-        Backup backup;
-        try (InputStream in = Pipes.open(file)) {
-            backup = BackupReader.verify(in, trust());
-        } catch (InvalidBackupException e) {
-            throw CliException.mistake(Text.quote(file) + ": " + e.getMessage(), e);
-        }
+        Backup backup = file.read(BackupReader::verify);
         PrintWriter out = spec.commandLine().getOut();
-        out.println(Text.quote(file) + " is whole.");
+        out.println(file.name() + " is whole.");
         BackupSummary.print(out, backup);
         if (backup.config().epoch().begin().isAfter(backup.checkpoint())) {
             out.println(
@@ -84,15 +45,6 @@ public final class VerifyBackupCommand implements Callable<Integer> {
         }
         explain(out, backup);
         return backup.isConfigProven() ? 0 : PARTLY_PROVEN;
-    }
-
-    private Trust trust() throws IOException {
-        if (fingerprint != null) {
-            return Trust.inFingerprint(fingerprint);
-        }
-        return Files.isDirectory(cluster)
-                ? Trust.in(new ClusterFolder(cluster).config()).withUsigOf(cluster)
-                : Trust.in(ClusterConfig.load(cluster));
     }
 
     private void explain(PrintWriter out, Backup backup) {
@@ -113,7 +65,7 @@ public final class VerifyBackupCommand implements Callable<Integer> {
                     backup.position().equals(backup.checkpoint()) ? "" : " and the batches after the checkpoint",
                     backup.config().epoch());
         }
-        if (fingerprint == null) {
+        if (!file.hasFingerprint()) {
             out.println("Not proven: the settings and the replicas' addresses. --fingerprint covers these, too.");
         }
         out.println("Not proven: that this is the newest backup. Compare its position and SHA-256 with your records.");

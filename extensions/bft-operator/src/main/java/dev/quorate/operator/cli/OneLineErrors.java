@@ -20,6 +20,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
  * where the error arose, too.
  */
 public final class OneLineErrors implements IParameterExceptionHandler, IExecutionExceptionHandler {
+    public static final String INCOMPLETE =
+            "the output is incomplete: its disk is full, or its reader has closed the pipe";
+
     private static final String VERBOSE = "--verbose";
 
     private final List<Class<?>> expected;
@@ -48,7 +51,7 @@ public final class OneLineErrors implements IParameterExceptionHandler, IExecuti
     /** Java's writers swallow errors. Without this, a command whose output hit a full disk or a closed pipe would succeed. */
     private static int requireOutput(CommandLine program, int exitCode) {
         if (exitCode == 0 && (program.getOut().checkError() || System.out.checkError())) {
-            print(program, "the output is incomplete: its disk is full, or its reader has closed the pipe");
+            print(program, INCOMPLETE);
             return CliException.FAILURE;
         }
         return exitCode;

@@ -11,20 +11,19 @@ import dev.quorate.crypto.TextFiles;
 import dev.quorate.gateway.json.Json;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Text;
+import dev.quorate.operator.inspect.CheckProofCommand;
+import dev.quorate.operator.inspect.Evidence;
 import dev.quorate.sample.kv.ProvenRange;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code kv check-proof}. */
@@ -32,28 +31,44 @@ import picocli.CommandLine.Spec;
         name = "check-proof",
         description = {
             "Check a proof from 'kv get --proof' or 'kv scan --proof', and print what it shows. Needs no key and no connection.",
+            "The proof of a replicated object is printed as JSON. Other programs print every proof like that.",
             "The exit code is 2 if the proof is refused, and 3 if it shows that its key is not there.",
             "A proof does not show that its values are the newest."
         })
-final class CheckProofCommand implements Callable<Integer> {
+final class KvCheckProofCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "CLUSTER", description = "A cluster.yaml that you trust, or its folder.")
-    private Path cluster;
-
-    @Parameters(
-            index = "1",
-            paramLabel = "FILE",
-            description = "The proof, binary, as text, or in a gateway's answer; - for standard input.")
-    private Path file;
+    @Mixin
+    private Evidence evidence;
 
     @Option(names = "--hex", description = "Show keys and values in hexadecimal digits.")
     private boolean hex;
 
     @Override
     public Integer call() throws IOException {
-        ProvenRange proven = check();
+        byte[] given = evidence.read("proof", ProofText.MAX_BYTES);
+        try {
+            Optional<JsonNode> answer = gatewayAnswer(given);
+            Bytes proof =
+                    Bytes.wrap(answer.map(json -> json.get("proof").asText().getBytes(UTF_8))
+                            .orElse(given));
+            if (CheckProofCommand.isOfObjects(proof)) {
+                return new CheckProofCommand().check(evidence, given);
+            }
+            ProvenRange proven = ProvenRange.check(StateProof.decode(proof), evidence.cluster());
+            if (answer.isPresent() && !KvApi.agrees(answer.get(), proven)) {
+                throw evidence.refused(
+                        "the answer differs from what its proof shows. Check the text of 'proof' alone to see that",
+                        null);
+            }
+            return print(proven);
+        } catch (InvalidProofException e) {
+            throw evidence.refused(e.getMessage(), e);
+        }
+    }
+
+    private int print(ProvenRange proven) {
         PrintWriter out = spec.commandLine().getOut();
         out.println("valid at position " + proven.position().value() + " in " + proven.epoch());
         if (!proven.isSingleKey() || proven.more()) {
@@ -66,35 +81,6 @@ final class CheckProofCommand implements Callable<Integer> {
             out.println("value: " + show(proven.entries().get(0).value()));
         }
         return 0;
-    }
-
-    private ProvenRange check() throws IOException {
-        if (Files.isDirectory(file)) {
-            throw CliException.mistake(Text.quote(file) + " is a folder; name the cluster first, and then the proof");
-        }
-        boolean isPiped = file.toString().equals("-");
-        if (!isPiped && Files.notExists(file)) {
-            throw CliException.mistake("there is no proof " + Text.quote(file));
-        }
-        byte[] given;
-        try (InputStream in = isPiped ? null : Files.newInputStream(file)) {
-            given = (isPiped ? System.in : in).readNBytes(ProofText.MAX_BYTES + 1);
-        }
-        try {
-            Optional<JsonNode> answer = gatewayAnswer(given);
-            byte[] proof = answer.map(json -> json.get("proof").asText().getBytes(UTF_8))
-                    .orElse(given);
-            ProvenRange proven =
-                    ProvenRange.check(StateProof.decode(Bytes.wrap(proof)), ProofOptions.configuration(cluster));
-            if (answer.isPresent() && !KvApi.agrees(answer.get(), proven)) {
-                throw CliException.mistake(
-                        Text.quote(file)
-                                + ": the answer differs from what its proof shows. Check the text of 'proof' alone to see that");
-            }
-            return proven;
-        } catch (InvalidProofException e) {
-            throw CliException.mistake(Text.quote(file) + ": " + e.getMessage(), e);
-        }
     }
 
     /** Empty for a proof in any other form. */

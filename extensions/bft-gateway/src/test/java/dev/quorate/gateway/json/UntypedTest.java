@@ -1,0 +1,109 @@
+package dev.quorate.gateway.json;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.CodedInputStream;
+import dev.quorate.core.CallKey;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.codec.Codec;
+import dev.quorate.objects.codec.Codecs;
+import dev.quorate.objects.codec.HostileRandom;
+import dev.quorate.objects.codec.Shape;
+import dev.quorate.objects.codec.Untyped;
+import dev.quorate.objects.inspect.Calls;
+import dev.quorate.operator.cli.JsonText;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.Period;
+import java.time.YearMonth;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** The commands have only shapes, and a gateway has classes. */
+class UntypedTest {
+    sealed interface Pay {}
+
+    record Card(String number, Optional<Optional<Long>> limit) implements Pay {}
+
+    enum Cash implements Pay {
+        COINS,
+        NOTES
+    }
+
+    record Numbers(boolean a, byte b, Short c, char d, int e, long f, float g, Double h, BigInteger i, BigDecimal j) {}
+
+    record Times(
+            Instant a,
+            Duration b,
+            LocalDate c,
+            LocalTime d,
+            LocalDateTime e,
+            OffsetDateTime f,
+            YearMonth g,
+            Period h) {}
+
+    record All(
+            Numbers numbers,
+            Times times,
+            List<Pay> pays,
+            SortedMap<String, byte[]> named,
+            Map<UUID, Set<Cash>> keyed) {}
+
+    @Test
+    void bothWriteTheSameJson() throws IOException {
+        Codec<All> codec = Codecs.of(All.class);
+        Mapping mapping = new Mappings().of(All.class);
+        for (int seed = 0; seed < 100; seed++) {
+            All value = codec.sample(seed % 2 == 0 ? new Random(seed) : new HostileRandom(seed));
+            if (value != null && value.named() != null) {
+                value.named().keySet().removeIf(key -> !UTF_8.newEncoder().canEncode(key));
+            }
+            StringWriter text = new StringWriter();
+            JsonText.write(
+                    Untyped.read(
+                            Shape.parse(codec.shape()),
+                            new Codec.Source(CodedInputStream.newInstance(codec.encode(value)), false)),
+                    text);
+            assertThat(Json.read(text.toString())).isEqualTo(Json.read(Json.write(out -> mapping.write(value, out))));
+        }
+    }
+
+    @Test
+    void aMapWhoseKeysCannotBeNamesIsAnArray() {
+        for (String key : Arrays.asList(null, "\ud800", "twice")) {
+            assertThat(Untyped.containerOf(
+                            Shape.parse("Map<String, int>"), List.of(Arrays.asList(key, 1), List.of("twice", 2))))
+                    .isInstanceOf(List.class);
+        }
+    }
+
+    @Test
+    void aHostileDescriptionLeavesTheCallAsBytes() {
+        for (String shape : List.of("List<>", "List<int>", "R(" + "x".repeat(256) + " int, y int)", "int", "S{}")) {
+            byte[] call = Codec.bytesOf(out -> {
+                out.writeRawBytes("QORTCALL".getBytes(UTF_8));
+                out.writeStringNoTag("A.b(" + shape + ")");
+                out.writeRawBytes(new byte[] {1, 0});
+                out.writeUInt32NoTag(Integer.MAX_VALUE);
+            });
+            assertThat(Calls.show(Bytes.wrap(call), CallKey.Outcome.Kind.FAILED, Bytes.EMPTY))
+                    .containsOnlyKeys("callBytes", "outcome");
+        }
+    }
+}

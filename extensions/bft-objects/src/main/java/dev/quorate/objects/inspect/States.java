@@ -1,0 +1,104 @@
+package dev.quorate.objects.inspect;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.quorate.core.ProvenEntries;
+import dev.quorate.core.SnapshotReader;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.codec.Codec;
+import dev.quorate.objects.codec.Shape;
+import dev.quorate.objects.codec.Untyped;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Shows the parts of one verified state as {@link Untyped} values, or as bytes if they are not of replicated objects. Not thread-safe. */
+public final class States {
+    private static final String MAP_IN_USE = "(stored collections)";
+
+    private final Map<Bytes, Declared> versions = new TreeMap<>();
+    private boolean hasCollections;
+
+    /** The plain fields in a snapshot, by name; empty for the snapshot of another kind of service. */
+    public Optional<Map<String, Object>> fields(SnapshotReader in) {
+        Map<String, Object> fields = Untyped.object();
+        List<String> objects = new ArrayList<>();
+        try {
+            in.readLong(); // The position of the last change.
+            for (int left = in.readInt(); left > 0; left--) {
+                String object = in.readString();
+                objects.add(object);
+                for (int count = object.equals(MAP_IN_USE) ? 0 : in.readInt(); count > 0; count--) {
+                    fields.put(object + "." + in.readString(), field(Shape.parse(in.readString()), in));
+                }
+            }
+            Calls.require(in.read() < 0);
+        } catch (IOException | RuntimeException e) {
+            return Optional.empty();
+        }
+        hasCollections = objects.contains(MAP_IN_USE);
+        return hasCollections || !fields.isEmpty() ? Optional.of(fields) : Optional.empty();
+    }
+
+    private static Object field(Shape shape, SnapshotReader in) throws IOException {
+        if (shape.kind() != Shape.Kind.GENERIC || Untyped.isOptional(shape)) {
+            Codec.Source source = Calls.source(in.readByteArray());
+            Object value = Untyped.read(shape, source);
+            Calls.require(source.in().isAtEnd());
+            return value;
+        }
+        Calls.require(!shape.parts().isEmpty());
+        List<List<Object>> elements = new ArrayList<>();
+        for (byte[] run = in.readByteArray(); run.length > 0; run = in.readByteArray()) {
+            for (Codec.Source source = Calls.source(run); !source.in().isAtEnd(); ) {
+                elements.add(Untyped.readAll(shape.parts(), source));
+            }
+        }
+        return Untyped.containerOf(shape, elements);
+    }
+
+    /** The next entry of the map, in the order of keys and after {@link #fields}; empty for what the library keeps for itself. */
+    public Optional<Map<String, Object>> entry(Bytes key, Bytes value) {
+        if (!hasCollections) {
+            return Optional.of(Declared.bytes(key, value));
+        } else if (key.at(0) == Declared.DECLARATION) {
+            learn(new String(value.unsafeArray(), UTF_8));
+        } else if (key.at(0) == Declared.ENTRY) {
+            Declared declared = versions.get(Declared.version(value));
+            Map<String, Object> shown = Untyped.object("collection", declared.name());
+            shown.putAll(declared.entry(key, value));
+            return Optional.of(shown);
+        }
+        return Optional.empty();
+    }
+
+    /** A declaration needs no trust, because keys and values name their own by its digest. */
+    public void learn(String declaration) {
+        versions.put(Declared.version(Declared.digest(declaration)), Declared.parse(declaration));
+    }
+
+    /** The collection, the range and the entries of a proof. They are bytes unless the declarations are known. */
+    public Map<String, Object> proven(ProvenEntries proven) {
+        Bytes from = proven.query().from();
+        Bytes to = proven.completeUpTo().orElse(null);
+        Optional<Declared> collection = versions.values().stream()
+                .filter(each -> to != null && each.holds(from, to))
+                .findAny();
+        Map<String, Object> shown = collection
+                .map(declared -> Untyped.object("collection", declared.name(), "range", declared.range(from, to)))
+                .orElseGet(() -> Untyped.object("range", Untyped.object("fromBytes", from, "toBytes", to)));
+        shown.put(
+                "entries",
+                proven.entries().stream()
+                        .map(entry -> collection
+                                .map(any -> versions.get(Declared.version(entry.value())))
+                                .map(declared -> declared.entry(entry.key(), entry.value()))
+                                .orElseGet(() -> Declared.bytes(entry.key(), entry.value())))
+                        .toList());
+        shown.put("complete", proven.rest().isEmpty());
+        return shown;
+    }
+}

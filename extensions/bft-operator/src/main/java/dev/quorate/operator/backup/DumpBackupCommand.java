@@ -1,0 +1,97 @@
+package dev.quorate.operator.backup;
+
+import dev.quorate.core.Backup;
+import dev.quorate.core.SnapshotReader;
+import dev.quorate.core.backup.BackupReader;
+import dev.quorate.core.backup.Tails;
+import dev.quorate.core.backup.Trust;
+import dev.quorate.core.map.Node;
+import dev.quorate.core.smr.state.StateImage;
+import dev.quorate.objects.codec.Untyped;
+import dev.quorate.objects.inspect.States;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.JsonText;
+import dev.quorate.operator.cli.OneLineErrors;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** {@code dump-backup}. */
+@Command(
+        name = "dump-backup",
+        description = {
+            "Print the state in a backup as JSON Lines: the fields and collections of objects, or else bytes. Needs no key and no connection.",
+            "Each line is verified before it is printed. The last one has the position, and appears only if the file is whole."
+        })
+public final class DumpBackupCommand implements Callable<Integer> {
+    private static final int PIECE_BYTES = 48 << 10;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private TrustedBackup file;
+
+    @Override
+    public Integer call() throws IOException {
+        try {
+            Backup backup = file.read(this::dump);
+            long later = backup.position().value() - backup.checkpoint().value();
+            print(Untyped.object("position", backup.checkpoint().value(), "laterBatches", later));
+            if (later > 0) {
+                spec.commandLine()
+                        .getErr()
+                        .println(spec.root().name() + ": warning: the output lacks the effects of " + later
+                                + " later batches. To see them, restore the backup, and back up that cluster");
+            }
+            return 0;
+        } finally {
+            spec.commandLine().getOut().flush();
+        }
+    }
+
+    private Backup dump(InputStream in, Trust trust) throws IOException {
+        BackupReader reader = new BackupReader(in, trust);
+        States state = new States();
+        Optional<StateImage> image = reader.readImage();
+        if (image.isPresent()) {
+            printFields(image.get(), state);
+        }
+        if (image.flatMap(StateImage::map).isPresent()) {
+            Node.Preorder nodes = () -> {
+                if (spec.commandLine().getOut().checkError() || System.out.checkError()) {
+                    throw CliException.failure(OneLineErrors.INCOMPLETE);
+                }
+                return reader.nextNode().orElseThrow().content();
+            };
+            Node.parse(nodes.next())
+                    .forEachEntry(nodes, (key, value) -> state.entry(key, value).ifPresent(this::print));
+        }
+        return reader.finish(new Tails(trust));
+    }
+
+    private void printFields(StateImage image, States state) throws IOException {
+        Optional<Map<String, Object>> fields = state.fields(new SnapshotReader(image.service()));
+        if (fields.isPresent()) {
+            fields.get().forEach((name, value) -> print(Untyped.object("field", name, "value", value)));
+            return;
+        }
+        InputStream in = image.service();
+        for (byte[] piece = in.readNBytes(PIECE_BYTES); piece.length > 0; piece = in.readNBytes(PIECE_BYTES)) {
+            print(Map.of("snapshotBytes", piece));
+        }
+    }
+
+    private void print(Map<String, Object> line) {
+        PrintWriter out = spec.commandLine().getOut();
+        JsonText.write(line, out);
+        out.write('\n');
+    }
+}

@@ -1,0 +1,75 @@
+package dev.quorate.operator.backup;
+
+import dev.quorate.core.Backup;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.Fingerprint;
+import dev.quorate.core.InvalidBackupException;
+import dev.quorate.core.backup.Trust;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.FingerprintArgument;
+import dev.quorate.operator.cli.Text;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The arguments that name one backup, and what its reader trusts. */
+final class TrustedBackup {
+    @Parameters(index = "0", paramLabel = "FILE", description = "The backup, or - for standard input.")
+    private Path file;
+
+    @Option(
+            names = "--cluster",
+            paramLabel = "CLUSTER",
+            description = "A cluster.yaml that you trust, or its folder. It may be of an earlier or a later epoch.")
+    private Path cluster;
+
+    @Option(
+            names = "--fingerprint",
+            paramLabel = "FINGERPRINT",
+            converter = FingerprintArgument.class,
+            preprocessor = FingerprintArgument.Groups.class,
+            description = "The fingerprint that the cluster's folder had when the backup was taken.")
+    private Fingerprint fingerprint;
+
+    /** Reads a backup to its end. */
+    interface Reading {
+        Backup read(InputStream in, Trust trust) throws IOException;
+    }
+
+    Backup read(Reading reading) throws IOException {
+        if ((cluster == null) == (fingerprint == null)) {
+            throw CliException.mistake("name what you trust: either --cluster with a cluster.yaml, or --fingerprint");
+        } else if (Files.isDirectory(file)) {
+            throw CliException.mistake(
+                    Text.quote(file) + " is a folder: name the backup, and the folder with --cluster");
+        } else if (!Pipes.isStandard(file) && Files.notExists(file)) {
+            throw CliException.mistake("there is no backup " + Text.quote(file));
+        }
+        try (InputStream in = Pipes.open(file)) {
+            return reading.read(in, trust());
+        } catch (InvalidBackupException e) {
+            throw CliException.mistake(name() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private Trust trust() throws IOException {
+        if (fingerprint != null) {
+            return Trust.inFingerprint(fingerprint);
+        }
+        return Files.isDirectory(cluster)
+                ? Trust.in(new ClusterFolder(cluster).config()).withUsigOf(cluster)
+                : Trust.in(ClusterConfig.load(cluster));
+    }
+
+    String name() {
+        return Text.quote(file);
+    }
+
+    boolean hasFingerprint() {
+        return fingerprint != null;
+    }
+}

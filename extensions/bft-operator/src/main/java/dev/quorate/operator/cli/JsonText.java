@@ -1,0 +1,111 @@
+package dev.quorate.operator.cli;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.codec.Untyped;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.Writer;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Writes {@link Untyped} values as JSON. The text is ASCII, so that no value can steer a terminal or break a line. */
+public final class JsonText {
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            // The text is in memory already.
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .maxNameLength(Integer.MAX_VALUE)
+                    .build())
+            .build();
+
+    private JsonText() {}
+
+    /** Writes a value without a line break, and without flushing. */
+    public static void write(Object value, Writer to) {
+        try (JsonGenerator out = JSON.createGenerator(to)
+                .disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET)
+                .disable(JsonGenerator.Feature.FLUSH_PASSED_TO_STREAM)) {
+            generate(value, out);
+        } catch (IOException e) {
+            throw CliException.failure("the output is incomplete: " + e.getMessage(), e);
+        }
+    }
+
+    /** Prints an object with one member in each line. */
+    public static void print(Map<String, Object> members, PrintWriter out) {
+        String before = "{";
+        for (Map.Entry<String, Object> member : members.entrySet()) {
+            out.printf("%s%n  \"%s\": ", before, member.getKey());
+            write(member.getValue(), out);
+            before = ",";
+        }
+        out.printf("%n}%n").flush();
+    }
+
+    private static void generate(Object value, JsonGenerator out) throws IOException {
+        if (value instanceof Map<?, ?> members) {
+            out.writeStartObject();
+            for (Map.Entry<?, ?> member : members.entrySet()) {
+                out.writeFieldName((String) member.getKey());
+                generate(member.getValue(), out);
+            }
+            out.writeEndObject();
+        } else if (value instanceof List<?> elements) {
+            out.writeStartArray();
+            for (Object element : elements) {
+                generate(element, out);
+            }
+            out.writeEndArray();
+        } else if (value instanceof Long || value instanceof Instant) {
+            out.writeString(Untyped.text(value));
+        } else {
+            out.writeObject(value instanceof Bytes bytes ? bytes.unsafeArray() : value);
+        }
+    }
+
+    /** The members of the one object in a text: strings as they are, and others as JSON. Empty for any other text. */
+    public static Map<String, String> members(String text) {
+        Map<String, String> members = new TreeMap<>();
+        try (JsonParser in = JSON.createParser(text)) {
+            boolean isObject = in.nextToken() == JsonToken.START_OBJECT;
+            while (isObject && in.nextToken() == JsonToken.FIELD_NAME) {
+                members.put(in.currentName(), in.nextToken().isScalarValue() ? in.getText() : copy(in));
+            }
+            return in.nextToken() == null ? members : Map.of();
+        } catch (IOException e) {
+            return Map.of();
+        }
+    }
+
+    /** Whether not even the first value in a text is whole. */
+    public static boolean isCut(String text) {
+        try (JsonParser in = JSON.createParser(text)) {
+            in.nextToken();
+            in.skipChildren();
+            return false;
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    private static String copy(JsonParser in) throws IOException {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator out = JSON.createGenerator(text)) {
+            out.copyCurrentStructure(in);
+        }
+        return text.toString();
+    }
+}

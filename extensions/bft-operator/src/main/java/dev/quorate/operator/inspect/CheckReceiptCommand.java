@@ -1,0 +1,46 @@
+package dev.quorate.operator.inspect;
+
+import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.receipt.ExecutedCall;
+import dev.quorate.core.receipt.Receipt;
+import dev.quorate.objects.codec.Untyped;
+import dev.quorate.objects.inspect.Calls;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code check-receipt}. */
+@Command(
+        name = "check-receipt",
+        description = {
+            "Check a receipt, and print its call and outcome as JSON. Needs no key and no connection.",
+            "The exit code is 2 if the receipt is refused. A valid receipt may show a call that has failed, so read its outcome."
+        })
+public final class CheckReceiptCommand implements Callable<Integer> {
+    @Mixin
+    private Evidence evidence;
+
+    @Override
+    public Integer call() throws IOException {
+        ExecutedCall call;
+        try {
+            call = Receipt.decode(evidence.unwrap(evidence.read("receipt", Receipt.MAX_BYTES), "receipt"))
+                    .check(evidence.cluster());
+        } catch (InvalidProofException e) {
+            throw evidence.refused(e.getMessage(), e);
+        }
+        Map<String, Object> shown = Untyped.object("epoch", call.epoch(), "signers", call.signers());
+        shown.put("position", call.position().value());
+        shown.put("index", call.index());
+        shown.put("time", call.time());
+        shown.put("client", call.client().value());
+        shown.put("clientName", call.clientName().orElse(null));
+        shown.put("serviceVersion", call.serviceVersion());
+        call.key().ifPresent(key -> shown.put("keySha256", key.toBytes().toHex()));
+        shown.putAll(Calls.show(call.operation(), call.outcome(), call.value()));
+        evidence.print(shown);
+        return 0;
+    }
+}

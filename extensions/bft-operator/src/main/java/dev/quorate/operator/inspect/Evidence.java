@@ -1,0 +1,99 @@
+package dev.quorate.operator.inspect;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.service.LogText;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.TextFiles;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.JsonText;
+import dev.quorate.operator.cli.Text;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The arguments of a command that checks a proof or a receipt. */
+public final class Evidence {
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "A cluster.yaml that you trust, or its folder.")
+    private Path cluster;
+
+    @Parameters(
+            index = "1",
+            paramLabel = "FILE",
+            description = "What to check: binary, as text, or in a gateway's answer; - for standard input.")
+    private Path file;
+
+    private boolean isAnswer;
+
+    public ClusterConfig cluster() throws IOException {
+        return configuration(cluster);
+    }
+
+    /** Reads a cluster.yaml, or the one in a folder. */
+    public static ClusterConfig configuration(Path path) throws IOException {
+        return Files.isDirectory(path) ? new ClusterFolder(path).config() : ClusterConfig.load(path);
+    }
+
+    /** The content of the file. {@code noun} is "proof" or "receipt". */
+    public byte[] read(String noun, int maxBytes) throws IOException {
+        boolean isPiped = file.toString().equals("-");
+        if (Files.isDirectory(file)) {
+            throw CliException.mistake(Text.quote(file) + " is a folder; name the cluster first, and then the " + noun);
+        } else if (file.endsWith("cluster.yaml")) {
+            throw refused("not a " + noun + "; name the cluster first, and then the " + noun, null);
+        } else if (!isPiped && Files.notExists(file)) {
+            throw CliException.mistake("there is no " + noun + " " + Text.quote(file));
+        } else if (!isPiped && Files.size(file) > maxBytes) {
+            throw refused("too large: the file of a " + noun + " has at most " + maxBytes + " bytes", null);
+        }
+        try (InputStream in = isPiped ? null : Files.newInputStream(file)) {
+            return (isPiped ? System.in : in).readNBytes(maxBytes + 1);
+        }
+    }
+
+    /** The member of a gateway's answer that has this name. Any other content stays as it is. */
+    Bytes unwrap(byte[] given, String noun) {
+        String text = TextFiles.pasted(given).strip();
+        String body = text.startsWith("HTTP/") ? text.substring(text.indexOf("\n{") + 1) : text;
+        Map<String, String> members = JsonText.members(body);
+        isAnswer = members.containsKey(noun);
+        if (isAnswer) {
+            return Bytes.wrap(members.get(noun).getBytes(UTF_8));
+        } else if (members.containsKey("detail")) {
+            throw refused(
+                    "the gateway has sent no " + noun + ", only a problem: " + LogText.of(members.get("detail")), null);
+        } else if (!members.isEmpty() || body.startsWith("{\"")) {
+            throw refused(
+                    "not a " + noun + ": this is no whole JSON object with the member '" + noun
+                            + "'. Save the answer of a path that ends with /" + noun + " unchanged",
+                    null);
+        }
+        return Bytes.wrap(given);
+    }
+
+    /** A gateway names things after its own classes, so the rest of its answer cannot be compared. */
+    void print(Map<String, Object> proven) {
+        JsonText.print(proven, spec.commandLine().getOut());
+        if (isAnswer) {
+            spec.commandLine()
+                    .getErr()
+                    .println(spec.root().name()
+                            + ": rely on this output only: the other members of the gateway's answer are not checked");
+        }
+    }
+
+    /** @param cause may be null */
+    public CliException refused(String why, Exception cause) {
+        return CliException.mistake(Text.quote(file) + ": " + why, cause);
+    }
+}

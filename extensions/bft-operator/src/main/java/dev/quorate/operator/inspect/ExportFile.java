@@ -1,0 +1,129 @@
+package dev.quorate.operator.inspect;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.TextFiles;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.JsonText;
+import dev.quorate.operator.cli.Text;
+import java.io.BufferedWriter;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.Writer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A locked file of JSON Lines that all begin alike. A crash may have torn the last one. Nothing changes before {@link #append}. */
+final class ExportFile implements Closeable {
+    static final String NUMBER = "[0-9]{1,18}";
+
+    private static final Pattern BEGINNING = Pattern.compile("\\{\\s*\"cluster\"\\s*:\\s*\"");
+    private static final int BLOCK_BYTES = 8 << 10;
+
+    private final Path path;
+    private final FileChannel file;
+
+    /** Where the last whole line begins, and where it ends without its line break. */
+    private long start;
+
+    private long end;
+
+    ExportFile(Path path) throws IOException {
+        if (path.toString().equals("-")
+                || (Files.exists(path) && !Files.isRegularFile(path))
+                || Files.notExists(path.toAbsolutePath().getParent())) {
+            throw CliException.mistake("cannot write " + Text.quote(path) + ": name a file in a folder that exists");
+        }
+        this.path = path;
+        this.file = FileChannel.open(
+                path,
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
+                PrivateFiles.ownerOnly(path, "rw-------"));
+    }
+
+    /** Locks the file, and returns the members of its last whole line; none if it has no such line. */
+    Map<String, String> lastLine() throws IOException {
+        if (file.tryLock() == null) {
+            throw CliException.failure("another export is writing " + Text.quote(path) + "; wait for its end");
+        }
+        Map<String, String> last = lineBefore(file.size());
+        if (last.isEmpty()
+                && afterLast(file.size(), each -> each == '\n') <= end
+                && JsonText.isCut(text(end - start))) {
+            last = lineBefore(start);
+        }
+        if (end > 0 && !last.getOrDefault("number", "").matches(NUMBER)) {
+            throw foreign();
+        }
+        return last;
+    }
+
+    private Map<String, String> lineBefore(long limit) throws IOException {
+        end = afterLast(limit, each -> each > ' '); // A power loss may leave zeros.
+        start = afterLast(end, each -> each == '\n');
+        Matcher beginning = BEGINNING.matcher(text(Math.min(end - start, BLOCK_BYTES)));
+        if ((!beginning.lookingAt() && !beginning.hitEnd()) || end - start > Integer.MAX_VALUE / 2) {
+            throw foreign();
+        }
+        return JsonText.members(text(end - start));
+    }
+
+    private String text(long length) throws IOException {
+        return new String(from(start).readNBytes((int) length), UTF_8)
+                .replaceFirst("^\uFEFF", "")
+                .strip();
+    }
+
+    /** The position after the last such byte before a limit; 0 if there is none. */
+    private long afterLast(long limit, IntPredicate isSought) throws IOException {
+        for (long to = limit; to > 0; to -= BLOCK_BYTES) {
+            long first = Math.max(0, to - BLOCK_BYTES);
+            byte[] block = from(first).readNBytes((int) (to - first));
+            for (int i = block.length; i > 0; i--) {
+                if (isSought.test(Byte.toUnsignedInt(block[i - 1]))) {
+                    return first + i;
+                }
+            }
+        }
+        return 0;
+    }
+
+    private InputStream from(long position) throws IOException {
+        return Channels.newInputStream(file.position(position));
+    }
+
+    private CliException foreign() {
+        return CliException.mistake(
+                Text.quote(path)
+                        + " does not end like an export of a journal, with one entry in each line and in UTF-8; name another file");
+    }
+
+    /** The members of each line. */
+    Iterator<Map<String, String>> lines() throws IOException {
+        return TextFiles.reader(from(0)).lines().map(JsonText::members).iterator();
+    }
+
+    /** Drops a torn line. Flush the writer, but do not close it. */
+    Writer append() throws IOException {
+        file.truncate(end > 0 ? end + 1 : 0).position(end);
+        return new BufferedWriter(Channels.newWriter(file, UTF_8)).append(end > 0 ? "\n" : "");
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (file) {
+            file.force(true);
+        }
+    }
+}

@@ -1,0 +1,259 @@
+package dev.quorate.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Limit;
+import dev.quorate.core.ProofText;
+import dev.quorate.core.receipt.Receipt;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import dev.quorate.junit.TestCluster;
+import dev.quorate.objects.EntryProof;
+import dev.quorate.objects.ObjectClient;
+import dev.quorate.objects.Prefix;
+import dev.quorate.objects.Span;
+import dev.quorate.operator.cli.OneLineErrors;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** The commands of docs/guides/inspecting.md. Apostrophes stand for quotes in what they print. */
+class InspectingTest {
+    @RegisterExtension
+    final TestCluster cluster = TestCluster.of(Depot::service)
+            .clients(2)
+            .clientNames("acme", "beta")
+            .build();
+
+    @TempDir
+    private Path dir;
+
+    @Command(name = "depot")
+    static final class Top {}
+
+    private static String run(int exitCode, Object... args) {
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text, true);
+        int ended = OneLineErrors.in(OperatorCommand.addTo(new CommandLine(new Top()), Depot::service))
+                .setOut(out)
+                .setErr(out)
+                .execute(Stream.of(args).map(String::valueOf).toArray(String[]::new));
+        assertThat(ended).as("%s", text).isEqualTo(exitCode);
+        return text.toString().replace('"', '\'');
+    }
+
+    private String check(int exitCode, String noun, String content) throws IOException {
+        return run(
+                exitCode,
+                "check-" + noun,
+                cluster.folder().configFile(),
+                Files.writeString(dir.resolve(noun), content));
+    }
+
+    private String export(int exitCode, Path file) {
+        return run(exitCode, "export-journal", cluster.folder().path(), file);
+    }
+
+    private static Depot.Place east(int shelf) {
+        return new Depot.Place(Depot.Hall.EAST, shelf);
+    }
+
+    private static void store(BftClient client, int shelf, String goods) throws Depot.TakenException {
+        ObjectClient.of(Depot.class, client).store(east(shelf), new Depot.Crate(goods, 500));
+    }
+
+    private static void assertInGuide(String printed) throws IOException {
+        String general = printed.replaceAll("('(?:time|position|cluster)': ?)'[^']*'", "$1'…'")
+                .replaceAll("('signers': )\\[.*]", "$1[…]");
+        assertThat(Files.readString(Path.of("../../docs/guides/inspecting.md")))
+                .contains("```json\n" + general.replace('\'', '"') + "```");
+    }
+
+    @Test
+    @Tag("long")
+    void theCommandsPrintWhatTheGuideShows() throws Exception {
+        List<Receipt> receipts = new CopyOnWriteArrayList<>();
+        store(Receipt.collecting(cluster.client(1), receipts::add), 7, "tin");
+        assertInGuide(check(0, "receipt", receipts.get(0).toText()));
+        assertInGuide(check(0, "proof", prove(Span.key(east(7)))));
+        export(0, dir.resolve("export"));
+        assertInGuide(Files.readString(dir.resolve("export")).replace('"', '\''));
+        assertInGuide(
+                run(0, "dump-backup", backUp(), "--cluster", cluster.folder().path()));
+    }
+
+    @Test
+    @Tag("long")
+    void aReceiptShowsEachOutcomeUnlessItIsAltered() throws Exception {
+        List<Receipt> receipts = new CopyOnWriteArrayList<>();
+        BftClient client = Receipt.collecting(cluster.client(1), receipts::add);
+        store(client, 7, "tin\033[2J\u009b");
+        assertThatThrownBy(() -> store(client, 7, "tea")).hasMessage("taken");
+        assertThat(check(0, "receipt", receipts.get(0).toText())).contains("tin\\u001B[2J\\u009B");
+        assertThat(check(0, "receipt", receipts.get(1).toText()))
+                .contains("'threw'", "{'TakenException':[7]}", "'reason': 'taken'");
+        assertThat(check(
+                        0,
+                        "receipt",
+                        client.invokeWithReceipt(new byte[3]).get().toText()))
+                .contains("'callBytes': 'AAAA'", "'refused'");
+
+        assertThat(check(2, "receipt", "{\"detail\":\"level 4\"}")).contains("only a problem: level 4");
+
+        byte[] forged = receipts.get(1).encode().toArray();
+        forged[new String(forged, StandardCharsets.ISO_8859_1).indexOf("taken")]++;
+        assertThat(check(2, "receipt", ProofText.write(Bytes.wrap(forged), "receipt")))
+                .contains("checksum");
+        int end = forged.length - Digest.LENGTH;
+        ByteBuffer.wrap(forged)
+                .put(end, Digest.sha256(Bytes.wrap(forged, 0, end)).toArray());
+        assertThat(check(2, "receipt", ProofText.write(Bytes.wrap(forged), "receipt")))
+                .contains("signature")
+                .doesNotContain("Depot");
+    }
+
+    private Path backUp() throws IOException, InterruptedException {
+        cluster.change(change -> change.mayBackUp(new ClientId(0), true));
+        cluster.client(0).backUp(dir.resolve("backup"));
+        return dir.resolve("backup");
+    }
+
+    @Test
+    @Tag("long")
+    void timersAndUnreadCallsAppear() throws Exception {
+        store(cluster.client(1), 7, "milk");
+        assertThat(run(0, "dump-backup", backUp(), "--cluster", cluster.folder().path()))
+                .contains("'Depot.spoiling','key':{'hall':'EAST','shelf':7},'value':'20");
+        cluster.advance(Duration.ofHours(2));
+        assertThatThrownBy(cluster.client(1).invoke(new byte[3])::get).hasMessageContaining("no such method");
+        export(0, dir.resolve("export"));
+        assertThat(Files.readString(dir.resolve("export")).replace('"', '\''))
+                .contains(
+                        "'timer':true,'method':'Depot.spoiling','arguments':[{'hall':'EAST','shelf':7}],'outcome':'returned'",
+                        "'callBytes':'AAAA','outcome':'refused'");
+    }
+
+    private String prove(Span<Depot.Place> span) {
+        return Depot.CRATES.prove(cluster.client(0), span).join().toText();
+    }
+
+    @Test
+    @Tag("long")
+    void aProofNamesItsRangeEvenWithoutEntries() throws Exception {
+        store(cluster.client(0), 7, "tin");
+        assertThat(check(3, "proof", prove(Span.key(east(8)))))
+                .contains("Depot.crates", "'through':{'hall':'EAST','shelf':8}", "'entries': []");
+        assertThat(new Terminal()
+                        .expect(
+                                3,
+                                "check-proof",
+                                cluster.folder().path().toString(),
+                                dir.resolve("proof").toString()))
+                .contains("fromBytes");
+        assertThat(check(0, "proof", prove(Span.all()))).contains("'range': {}", "tin");
+        assertThat(check(0, "proof", prove(Span.after(east(1)).before(east(9)))))
+                .contains("{'after':{'hall':'EAST','shelf':1},'to':{'hall':'EAST','shelf':9}}");
+        EntryProof hall = Depot.CRATES
+                .prove(cluster.client(0), Prefix.of(Depot.Place.class, Depot.Hall.EAST), Span.all())
+                .get();
+        assertThat(check(0, "proof", hall.toText())).contains("{'prefix':['EAST']}");
+
+        byte[] renamed = hall.encode();
+        renamed[new String(renamed, StandardCharsets.ISO_8859_1).lastIndexOf("grams")]++;
+        assertThat(check(2, "proof", ProofText.write(Bytes.wrap(renamed)))).contains("declarations are not those");
+    }
+
+    @Test
+    @Tag("long")
+    void aDumpHasAllEntriesInOrderAndEndsOnlyIfItsBackupIsWhole() throws Exception {
+        List<String> expected = new ArrayList<>();
+        for (int shelf = 0; shelf < 40; shelf++) {
+            String goods = "x".repeat(shelf % 3 * 900);
+            store(cluster.client(0), shelf, goods);
+            expected.add("{'collection':'Depot.crates','key':{'hall':'EAST','shelf':" + shelf + "},'value':{'goods':'"
+                    + goods + "','grams':'500'}}");
+        }
+        Path backup = backUp();
+        assertThat(run(0, "dump-backup", backup, "--cluster", cluster.folder().path())
+                        .lines())
+                .containsSequence(expected);
+        Files.write(backup, Arrays.copyOf(Files.readAllBytes(backup), (int) Files.size(backup) - 1));
+        assertThat(run(2, "dump-backup", backup, "--cluster", cluster.folder().path()))
+                .doesNotContain("'position'");
+    }
+
+    @Test
+    @Tag("long")
+    void anExportResumesWhereverItWasCutAndReportsAGapOnce() throws Exception {
+        Path file = dir.resolve("export");
+        for (int shelf = 0; shelf < 3; shelf++) {
+            store(cluster.client(1), shelf, "x".repeat(150_000));
+        }
+        assertThat(export(0, file)).contains(": 3.");
+        String whole = Files.readString(file);
+        int first = whole.indexOf('\n');
+        for (int length : List.of(1, 30, first - 1, first, first + 1, first + 5, whole.length() - 2, whole.length())) {
+            export(0, Files.writeString(file, whole.substring(0, length) + "\0".repeat(length % 2)));
+            assertThat(Files.readString(file)).isEqualTo(whole);
+        }
+        cluster.advance(Duration.ofDays(2));
+        for (int shelf = 3; shelf < 6; shelf++) {
+            store(cluster.client(1), shelf, "tea");
+        }
+        assertThat(export(4, Files.writeString(file, whole.substring(0, first))))
+                .contains("entries 1 to 2 have expired");
+        assertThat(export(0, file)).contains(": 0.");
+        assertThat(Files.readAllLines(file))
+                .hasSize(5)
+                .element(1)
+                .asString()
+                .endsWith("\"number\":\"2\",\"missed\":\"2\"}");
+    }
+
+    @Test
+    @Tag("long")
+    void anExportLeavesOtherFilesAndHistoriesAlone() throws Exception {
+        Path file = dir.resolve("export");
+        store(cluster.client(1), 1, "tin");
+        store(cluster.client(1), 2, "tea");
+        assertThat(run(1, "export-journal", cluster.folder().path(), file, "--client", 1))
+                .contains("may not read");
+        assertThat(file).doesNotExist();
+        export(0, file);
+        String whole = Files.readString(file);
+        assertRefused(whole.replace(cluster.config().clusterId().toHex(), "00"), "another cluster");
+        assertRefused(whole.replace("tea", "rum"), "entry 1 differs");
+        assertRefused(whole.replace("\"number\":\"1\"", "\"number\":\"2\""), "entry 2 differs");
+        for (String other : List.of("notes", whole.replace('\n', '\r'), whole + "{\n", "{\"cluster\":\"a\"}")) {
+            assertRefused(other, "does not end like an export");
+        }
+        cluster.change(change -> change.limit(Limit.KEYED_CALL_MIB, 7));
+        assertRefused(whole.replace("tin", "rum"), "entry 0 differs");
+        export(0, file);
+    }
+
+    private void assertRefused(String content, String why) throws IOException {
+        Path file = Files.writeString(dir.resolve("other"), content);
+        assertThat(export(2, file)).contains(why);
+        assertThat(Files.readString(file)).isEqualTo(content);
+    }
+}

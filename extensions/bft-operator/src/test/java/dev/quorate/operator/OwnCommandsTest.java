@@ -1,0 +1,29 @@
+package dev.quorate.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+class OwnCommandsTest {
+    @Command(name = "check-proof")
+    static final class Own implements Callable<Integer> {
+        @Override
+        public Integer call() {
+            return 42;
+        }
+    }
+
+    @Test
+    void aProgramKeepsItsOwnCommandWhoseNameQuorateHasTakenSince() {
+        assertThat(OperatorCommand.execute("depot", Depot::service, List.of(new Own()), "check-proof"))
+                .isEqualTo(42);
+        assertThat(OperatorCommand.addTo(new CommandLine(new InspectingTest.Top()))
+                        .addSubcommand(new Own())
+                        .execute("check-proof"))
+                .isEqualTo(42);
+    }
+}
