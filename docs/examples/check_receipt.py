@@ -148,6 +148,8 @@ if __name__ == "__main__":
             facts = check(Cluster(config), binary(file.read(256 << 20)))
     except (yaml.YAMLError, KeyError, TypeError):
         sys.exit(f"refused: {sys.argv[1]} is not a cluster.yaml")
+    except (json.JSONDecodeError, RecursionError) as cause:
+        sys.exit(f"refused: save the gateway's answer unchanged ({cause})")
     except (OSError, ValueError) as cause:
         sys.exit(f"refused: {cause}")
     print("valid")

@@ -119,6 +119,8 @@ class InspectingTest {
 
         assertThat(check(2, "receipt", "{\"detail\":\"level 4\"}")).contains("only a problem: level 4");
 
+        check(0, "receipt", "```\n{\"receipt\":\"" + receipts.get(0).toText().replace("\n", "\\n") + "\"}\n```");
+
         byte[] forged = receipts.get(1).encode().toArray();
         forged[new String(forged, StandardCharsets.ISO_8859_1).indexOf("taken")]++;
         assertThat(check(2, "receipt", ProofText.write(Bytes.wrap(forged), "receipt")))

@@ -30,7 +30,7 @@ import picocli.CommandLine.Mixin;
             "A proof does not show that its values are the newest."
         })
 public final class CheckProofCommand implements Callable<Integer> {
-    private static final String OF_OBJECTS = "QUORATE ENTRIES";
+    static final String OF_OBJECTS = "QUORATE ENTRIES";
     private static final String STORED = "stored ";
 
     private final Supplier<? extends ReplicatedService> service;

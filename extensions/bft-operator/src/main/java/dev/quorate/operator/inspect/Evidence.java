@@ -64,15 +64,19 @@ public final class Evidence {
     /** The member of a gateway's answer that has this name. Any other content stays as it is. */
     Bytes unwrap(byte[] given, String noun) {
         String text = TextFiles.pasted(given).strip();
-        String body = text.startsWith("HTTP/") ? text.substring(text.indexOf("\n{") + 1) : text;
-        Map<String, String> members = JsonText.members(body);
+        if (text.startsWith("quorate-" + noun + "\0") || text.startsWith(CheckProofCommand.OF_OBJECTS)) {
+            return Bytes.wrap(given); // The binary form may hold an answer as one of its values.
+        }
+        // Headers or a mail may surround the answer.
+        String body = text.substring(Math.max(0, text.indexOf('{')));
+        Map<String, String> members = JsonText.members(body.substring(0, body.lastIndexOf('}') + 1));
         isAnswer = members.containsKey(noun);
         if (isAnswer) {
             return Bytes.wrap(members.get(noun).getBytes(UTF_8));
         } else if (members.containsKey("detail")) {
             throw refused(
                     "the gateway has sent no " + noun + ", only a problem: " + LogText.of(members.get("detail")), null);
-        } else if (!members.isEmpty() || body.startsWith("{\"")) {
+        } else if (text.startsWith("{\"")) {
             throw refused(
                     "not a " + noun + ": this is no whole JSON object with the member '" + noun
                             + "'. Save the answer of a path that ends with /" + noun + " unchanged",
