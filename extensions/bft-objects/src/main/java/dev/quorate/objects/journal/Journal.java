@@ -20,11 +20,6 @@ public final class Journal {
         public boolean hasMore() {
             return next < end;
         }
-
-        /** Always 0: every timer gets an entry. */
-        public long unrecordedTimers() {
-            return 0;
-        }
     }
 
     private Journal() {}

@@ -157,9 +157,7 @@ public final class ExportJournalCommand implements Callable<Integer> {
             missed += page.missed();
             next = page.next();
         } while (next < end && page.hasMore());
-        if (page.unrecordedTimers() > 0) {
-            warn(page.unrecordedTimers() + " timers have fired without an entry so far. Raise bytesPerClient");
-        }
+
         spec.commandLine()
                 .getOut()
                 .println("New entries in " + Text.quote(path) + ": " + (next - from - missed) + ". The next number is "
