@@ -200,6 +200,7 @@ public final class TestCluster
 
     /** {@linkplain #kill Kills} all replicas. */
     public void killAll() {
+        parts().replicas.lookForSplitAtEnd();
         parts().replicas.killAll();
     }
 

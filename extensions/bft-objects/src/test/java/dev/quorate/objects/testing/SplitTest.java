@@ -9,6 +9,7 @@ import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.StoredMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,10 @@ class SplitTest {
     }
 
     private static void stamp(String key, Integer... ofReplicas) {
+        stamp(key, cluster -> {}, ofReplicas);
+    }
+
+    private static void stamp(String key, Consumer<TestCluster> then, Integer... ofReplicas) {
         Iterator<Integer> stamps = List.of(ofReplicas).iterator();
         Supplier<ObjectService> services = () -> {
             int own = stamps.next();
@@ -41,6 +46,7 @@ class SplitTest {
         };
         try (TestCluster cluster = TestCluster.of(services).open()) {
             ObjectClient.of(Stamps.class, cluster.client(0)).stamp(key);
+            then.accept(cluster);
         }
     }
 
@@ -57,5 +63,11 @@ class SplitTest {
                 .hasStackTraceContaining("have split")
                 .matches(e -> ((InvocationException) e).reason() == InvocationException.Reason.CLOSED);
         stamp("told", 1, 1, 2, 1);
+    }
+
+    @Test
+    @Tag("long")
+    void killingTheReplicasHidesNoSplit() {
+        assertThatThrownBy(() -> stamp("b", TestCluster::killAll, 1, 2, 3, 4)).hasMessageContaining("have split");
     }
 }
