@@ -177,6 +177,7 @@ class RecoveryTermsTest {
     void aRepetitionThatIsGivenUpGetsTheOutcomeOfItsKey(int level) throws Exception {
         try (TestCluster cluster =
                 cluster().versions(new Versions(level, 0)).manualStart().open()) {
+            cluster.allowSplits();
             for (int number = 0; number < cluster.config().n(); number++) {
                 cluster.start(number, new Notebook(number));
             }
