@@ -22,7 +22,7 @@ public final class Calls {
 
     private Calls() {}
 
-    /** @param value the reply, or the reason of a refusal */
+    /** The members that tell of a call. {@code value} is the reply, or the reason of a refusal. */
     public static Map<String, Object> show(Bytes operation, CallKey.Outcome.Kind outcome, Bytes value) {
         Map<String, Object> ending =
                 switch (outcome) {

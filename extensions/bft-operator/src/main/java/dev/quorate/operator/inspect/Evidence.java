@@ -96,7 +96,7 @@ public final class Evidence {
         }
     }
 
-    /** @param cause may be null */
+    /** The error for a file that proves nothing. The cause may be null. */
     public CliException refused(String why, Exception cause) {
         return CliException.mistake(Text.quote(file) + ": " + why, cause);
     }
