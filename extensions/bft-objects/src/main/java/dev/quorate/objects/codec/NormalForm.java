@@ -25,7 +25,7 @@ public final class NormalForm {
         this.in = in;
     }
 
-    /** @param in reads {@code written}, and stands before the values. They may be hostile */
+    /** The normal form of values, which may be hostile. {@code in} reads {@code written}, and stands before the values. */
     public static Bytes of(List<Shape> shapes, byte[] written, CodedInputStream in) throws IOException {
         NormalForm form = new NormalForm(written.clone(), in);
         for (Shape shape : shapes) {
