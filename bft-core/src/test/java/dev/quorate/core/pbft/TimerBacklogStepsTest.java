@@ -73,4 +73,26 @@ class TimerBacklogStepsTest {
         }
         assertThat(suspects).as("after %d ms", now - DEADLINE).isTrue();
     }
+
+    @Test
+    void aPrimaryThatFiresAllDueTimersOverASlowLinkStays() {
+        now += Limit.MAX_CLOCK_SKEW.defaultValue();
+        backup.clock(now);
+        boolean suspects = false;
+        for (int at = 2; at < 60 && !suspects; at++) {
+            // The primary's clock is behind by the permitted skew, and a timer repeats ten times a second.
+            long proposed = now - Limit.MAX_CLOCK_SKEW.defaultValue();
+            backup.commits(at, Batches.pulse(seq(at), proposed, Bytes.EMPTY)).whatever();
+            backup.on(new Event.Executed(
+                            seq(at),
+                            List.of(),
+                            ChangedKeys.NONE,
+                            false,
+                            List.of(Result.ok(Bytes.EMPTY)),
+                            proposed + TICK_MILLIS))
+                    .whatever();
+            suspects = suspectsWithin(TIMEOUT_TICKS / 2);
+        }
+        assertThat(suspects).as("after %d ms", now - DEADLINE).isFalse();
+    }
 }
