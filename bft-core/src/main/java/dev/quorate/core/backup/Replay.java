@@ -228,8 +228,7 @@ final class Replay {
     /** The batches after {@code last} are given up. */
     private void noteUnrecordedAfter(SequenceNumber last) {
         for (SequenceNumber at = last.next(); tail.batch(at).isPresent(); at = at.next()) {
-            if (!recorded.containsKey(at)
-                    && tail.batch(at).get().requests().stream().anyMatch(Request::isForService)) {
+            if (!recorded.containsKey(at) && tail.batch(at).get().runsService()) {
                 unrecorded.add(at);
             }
         }

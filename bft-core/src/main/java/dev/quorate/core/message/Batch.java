@@ -82,4 +82,9 @@ public record Batch(
                 .map(r -> "batch " + digest + " with a " + r)
                 .orElse("batch " + digest + " of " + requests.size() + " requests");
     }
+
+    /** Whether this is a pulse, or has calls for the service. Timers fire only in such a batch. */
+    public boolean runsService() {
+        return requests.isEmpty() ? hasTime() : requests.stream().anyMatch(Request::isForService);
+    }
 }

@@ -48,7 +48,7 @@ class TimerBacklogStepsTest {
     @Test
     void aTimerThatTheOwnServiceIsStillRunningDoesNotWaitForThePrimary() {
         commitPulse(2);
-        assertThat(suspectsWithin(2 * TIMEOUT_TICKS)).isFalse();
+        assertThat(suspectsWithin(8 * TIMEOUT_TICKS)).isFalse();
     }
 
     @Test

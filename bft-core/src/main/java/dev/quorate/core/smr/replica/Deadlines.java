@@ -43,9 +43,12 @@ final class Deadlines {
         earliestMillis = batch.deadlineMillis();
     }
 
-    /** Each batch that fires timers earns the primary the time of a call. So a primary that drags out a backlog falls behind. */
+    /**
+     * The last batch has fired timers. If it has left due ones behind, the primary earns only so many ticks. So a primary that drags out a
+     * backlog falls behind.
+     */
     void onFired(long earnedTicks) {
-        dueTicks = Math.max(0, dueTicks - earnedTicks);
+        dueTicks = isDueAt(0) ? Math.max(0, dueTicks - earnedTicks) : 0;
     }
 
     void onInstalled(Event.StateInstalled state) {

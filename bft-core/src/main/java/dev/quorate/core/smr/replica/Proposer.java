@@ -238,9 +238,7 @@ public final class Proposer {
             lastMarker = at;
             voided = lastProposed.value() - at.value();
         } else if (batch.hasTime()) {
-            lastTimed = batch.requests().isEmpty() || batch.requests().stream().anyMatch(Request::isForService)
-                    ? at
-                    : lastTimed;
+            lastTimed = batch.runsService() ? at : lastTimed;
             hasServedClients = true;
             pipeline.onProposed(at, parts.readings.wallClockMillis());
         }

@@ -6,7 +6,6 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.SnapshotPart;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
-import dev.quorate.core.message.Statement;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -119,8 +118,8 @@ final class KeptResults {
         client.byOrder.put(kept.order(), kept);
         count(client, kept, 1);
         sortAgain(client);
-        // The limit has room for the largest result, but a statement of it is longer.
-        while (bytes > maxBytes + (result.outcome() == Result.Outcome.STATED ? Statement.MAX_EXTRA_BYTES : 0)) {
+        // The limit has room for the largest result, but not for a statement of it. That is kept if it is alone.
+        while (bytes > maxBytes && !(result.outcome() == Result.Outcome.STATED && bytes == kept.bytes())) {
             removeOldest(byBytes.last());
         }
     }
