@@ -86,6 +86,7 @@
 
     <!-- For tests. Empty here: profiles and the command line set it. -->
     <test.jvmArguments/>
+    <test.agent/>
     <!-- The profiles of the same names run these tests, too. -->
     <excludedGroups>long,lint</excludedGroups>
     <!-- Test JVMs end before the optimising compiler has paid for itself. Verifying the same libraries in each JVM is left to the
@@ -435,6 +436,32 @@
       </build>
     </profile>
     <profile>
+      <!-- Reports which of each module's lines and branches its own tests reach. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.15</version>
+            <configuration>
+              <propertyName>test.agent</propertyName>
+              <includes>dev/quorate/**</includes>
+              <excludes>**/proto/**</excludes>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Runs the mutants of bft-core in place of the tests: see docs/mutants.md. -->
       <id>mutants</id>
       <properties>
@@ -598,7 +625,7 @@
           <version>3.6.1</version>
           <configuration>
             <!-- A larger young generation only costs page faults. -->
-            <argLine>${test.collector} -XX:MaxNewSize=192m ${test.compiler} ${test.jvmArguments}</argLine>
+            <argLine>${test.collector} -XX:MaxNewSize=192m ${test.compiler} ${test.jvmArguments} @{test.agent}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- What tests print is in target/surefire-reports/*-output.txt. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>

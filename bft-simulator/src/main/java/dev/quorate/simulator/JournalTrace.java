@@ -17,6 +17,7 @@ import dev.quorate.trace.TraceEvent.OfNode;
 import dev.quorate.trace.TraceMessage;
 import dev.quorate.trace.TraceNode;
 import dev.quorate.trace.TraceRecorder;
+import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 
 /** Tells a trace recorder what happens in a run. */
@@ -111,7 +112,7 @@ public final class JournalTrace {
             recorder.record(OfNode.of(at, TraceNode.of(c.replica()), NodeStep.CHECKPOINT, root)
                     .at(c.sequenceNumber()));
         } else if (observation instanceof Observation.Invoked i) {
-            client(at, i.client(), NodeStep.INVOKED, i.ticket(), i.operation().toString());
+            client(at, i.client(), NodeStep.INVOKED, i.ticket(), inWords(i.operation()));
         } else if (observation instanceof Observation.Completed c) {
             client(at, c.client(), NodeStep.COMPLETED, c.ticket(), c.result().toString());
         } else if (observation instanceof Observation.GaveUp g) {
@@ -128,5 +129,12 @@ public final class JournalTrace {
             return TraceNode.of(replica.id());
         }
         return TraceNode.of(((Peer.OfClient) peer).id());
+    }
+
+    /** A short text is shown as such. */
+    private static String inWords(Bytes operation) {
+        String text =
+                new String(operation.unsafeArray(), 0, Math.min(operation.length(), 41), StandardCharsets.ISO_8859_1);
+        return text.matches("[ -~]{1,40}") ? text : operation.toString();
     }
 }

@@ -30,7 +30,7 @@ public final class Shop {
 
     private static final int SESSIONS = 4;
     private static final long ARTICLES_OF_A_SESSION = 1_000_000;
-    private static final long PAUSE_MILLIS = 400;
+    private static final long PAUSE_MILLIS = 200;
 
     public static void main(String[] args) {
         CommandLine shop = OperatorCommand.addTo(new CommandLine(new Shop()), Shop::service);
