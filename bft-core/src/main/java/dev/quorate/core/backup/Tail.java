@@ -53,7 +53,7 @@ import java.util.stream.LongStream;
 
 /**
  * What frames from the logs of one epoch prove: stable checkpoints, a batch for each position, and the results that replicas gave. It chooses the batch as a view
- * change does, so a committed one wins wherever its frames are present. docs/guides/restoring.md has the argument. Apart from a
+ * change does, so a committed one wins wherever its frames are present. docs/state.md has the argument. Apart from a
  * record that voids its replica's earlier results, the order of the frames does not matter. Not thread-safe.
  */
 final class Tail {

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MonitoringFilesTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent().getParent();
     private static final String GUIDE = "docs/guides/monitoring.md";
+    private static final String INCIDENTS = "docs/guides/incidents.md";
     private static final String ALERTS = "starter/deploy/alerts.yaml";
     private static final String ALERT_TESTS = "starter/deploy/alerts-test.yaml";
     private static final String GRAFANA = "starter/deploy/grafana.json";
@@ -76,9 +77,9 @@ class MonitoringFilesTest {
                 .toList();
     }
 
-    /** What is in backticks in the first column of the tables in a section of the guide. */
-    private static List<String> listed(String heading) throws IOException {
-        String section = read(GUIDE).split("\n## " + heading + "\n", 2)[1].split("\n## ", 2)[0];
+    /** What is in backticks in the first column of the tables in a section of a guide. */
+    private static List<String> listed(String guide, String heading) throws IOException {
+        String section = read(guide).split("\n## " + heading + "\n", 2)[1].split("\n## ", 2)[0];
         return find("`([^`]+)`", String.join("\n", find("^\\| (`.*?) \\|", section)));
     }
 
@@ -92,13 +93,13 @@ class MonitoringFilesTest {
 
     @Test
     void theGuideListsAllMetrics() throws IOException {
-        assertThat(listed("Metrics"))
+        assertThat(listed(GUIDE, "Metrics"))
                 .containsExactlyInAnyOrderElementsOf(find("^# TYPE (quorate_\\w+)(?<!_seconds_max) ", metrics));
     }
 
     @Test
     void theGuideListsAllStates() throws IOException {
-        assertThat(listed("Health"))
+        assertThat(listed(GUIDE, "Health"))
                 .containsAll(Arrays.stream(ReplicaHealth.values())
                         .map(ReplicaHealth::label)
                         .toList());
@@ -107,7 +108,8 @@ class MonitoringFilesTest {
     @Test
     void eachAlertIsListedAndTested() throws IOException {
         List<String> alerts = find("- alert: (\\w+)", read(ALERTS));
-        assertThat(listed("Alerts")).containsExactlyInAnyOrderElementsOf(alerts);
+        assertThat(listed(GUIDE, "Alerts")).containsExactlyInAnyOrderElementsOf(alerts);
+        assertThat(listed(INCIDENTS, "An alert fires")).containsExactlyInAnyOrderElementsOf(alerts);
         assertThat(find("alertname=\"(\\w+)\"", read(ALERT_TESTS))).containsExactlyInAnyOrderElementsOf(alerts);
     }
 
@@ -126,7 +128,7 @@ class MonitoringFilesTest {
                 }
             }
         }
-        assertThat(listed("Warnings in the log")).isNotEmpty().allMatch(warning -> code.indexOf(warning) >= 0);
+        assertThat(listed(INCIDENTS, "A line in the log")).isNotEmpty().allMatch(warning -> code.indexOf(warning) >= 0);
     }
 
     @Test

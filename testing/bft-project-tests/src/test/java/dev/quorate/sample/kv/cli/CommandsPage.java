@@ -6,6 +6,7 @@ import dev.quorate.sample.kv.KeyValueStore;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -28,29 +29,56 @@ final class CommandsPage {
 
             | program | start it with | what it is |
             |---|---|---|
-            | [kv](#kv) | `bft-sample-kv/kv` | the sample store, and the operator's commands |
+            | [kv](#kv) | `bft-sample-kv/kv` | the sample service, and the operator's commands |
             | [simulate](#simulate) | `bft-simulator/simulate` | [the simulator](simulator.md) |
             | [usig-isolated.jar](#usig-isolatedjar) | `java -jar bft-usig-isolated/target/usig-isolated.jar` | [a USIG in its own process](guides/custom-usig.md) |
 
             The two scripts build what they need. `mvn -DskipTests package` builds the jar.
 
             The commands that are marked *every service* come from `OperatorCommand`. Your own program
-            [gets them, too](guides/operating.md#the-commands), under its own name. It gets `gateway` by
-            [adding a `GatewayCommand`](guides/gateway.md#for-your-own-service). Its `replica` has [other exit codes](guides/deploying.md#the-process) than that of `kv`.
+            [gets them, too](guides/operating.md#the-commands), under its own name. Your program gets `gateway` by
+            [adding a `GatewayCommand`](guides/gateway.md#for-your-own-service). Its command `replica` has [other exit codes](guides/deploying.md#the-process) than `kv replica`.
 
             Brackets mark what you can leave out, `|` separates alternatives, and `...` marks what you can repeat.
+
+            ## Common arguments
+
+            Many commands of `kv` share the arguments below. Each command names those that it takes. Where an argument has another meaning
+            or default, the command's own table describes it. `--timeout` and `--wait` are two names of one option, which has two
+            rows: read the row that begins with the name that the command lists.
             """;
 
-    private final List<String> paragraphs = new ArrayList<>(List.of(INTRODUCTION.strip()));
+    private static final String ARGUMENTS = "| argument | meaning |";
+    /** An argument is common if at least this many commands describe it in the same words. */
+    private static final int COMMON_FROM = 5;
 
-    private CommandsPage() {}
+    private final List<String> paragraphs = new ArrayList<>(List.of(INTRODUCTION.strip()));
+    private final List<String> commonRows;
+
+    private CommandsPage(CommandSpec kv) {
+        List<String> rows = rowsFrom(kv).toList();
+        commonRows = rows.stream()
+                .distinct()
+                .filter(row -> Collections.frequency(rows, row) >= COMMON_FROM)
+                .sorted()
+                .toList();
+        addTable(ARGUMENTS, commonRows.stream());
+    }
+
+    /** The rows for the arguments of a command and of all below it. */
+    private static Stream<String> rowsFrom(CommandSpec command) {
+        return Stream.concat(
+                arguments(command).map(argument -> row(argument, Optional.empty())),
+                below(command).flatMap(CommandsPage::rowsFrom));
+    }
 
     static String text() {
         PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
-        CommandsPage page = new CommandsPage();
+        CommandSpec kv = Main.commands(nowhere, nowhere, CommandLine.defaultFactory(), KvCommand.COMMANDS)
+                .getCommandSpec();
+        CommandsPage page = new CommandsPage(kv);
         page.add(
-                Main.commands(nowhere, nowhere, CommandLine.defaultFactory(), KvCommand.COMMANDS)
-                        .getCommandSpec(),
+                kv,
                 Optional.of(new CommandLine(new OperatorCommand())
                         .addSubcommand(new ReplicaCommand(KeyValueStore::new))
                         .getCommandSpec()));
@@ -72,7 +100,7 @@ final class CommandsPage {
         }
         paragraphs.add(prose(String.join("\n", description(command))));
         paragraphs.add("```\n" + synopsis(command) + "\n```");
-        addTable("| argument | meaning |", arguments(command).map(argument -> row(argument, shared)));
+        addArguments(command, shared);
         var exitCodes = command.usageMessage().exitCodeList();
         if (isProgram || !exitCodes.equals(command.parent().usageMessage().exitCodeList())) {
             addTable(
@@ -81,6 +109,19 @@ final class CommandsPage {
         }
         addTable("| command | what it does |", below(command).map(each -> summary(each, same(each, shared))));
         below(command).forEach(each -> add(each, same(each, shared)));
+    }
+
+    private void addArguments(CommandSpec command, Optional<CommandSpec> shared) {
+        String common = arguments(command)
+                .filter(argument -> commonRows.contains(row(argument, shared)))
+                .map(argument -> argument instanceof OptionSpec option ? option.names()[0] : argument.paramLabel())
+                .collect(Collectors.joining("`, `"));
+        if (!common.isEmpty()) {
+            paragraphs.add("[Common arguments](#common-arguments): `" + common + "`.");
+        }
+        addTable(
+                ARGUMENTS,
+                arguments(command).map(argument -> row(argument, shared)).filter(row -> !commonRows.contains(row)));
     }
 
     private void addTable(String heading, Stream<String> rows) {
