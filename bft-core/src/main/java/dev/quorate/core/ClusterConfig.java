@@ -364,25 +364,25 @@ public record ClusterConfig(
         return new Builder(this);
     }
 
-    /** The same cluster with other limits: for a client with its own timeouts, or before the cluster first starts. */
+    /** A copy of this configuration with other limits: for a client with its own timeouts, or before the cluster first starts. */
     public ClusterConfig withLimits(Limits other) {
         return other.equals(limits) ? this : toBuilder().limits(other).build();
     }
 
-    /** The same cluster with these administrators, for use before it first starts. Later, see {@link ClusterChange}. */
+    /** A copy of this configuration with these administrators, for use before the cluster first starts. Later, see {@link ClusterChange}. */
     public ClusterConfig withAdministrators(Administrators others) {
         return toBuilder().administrators(others).build();
     }
 
     /**
-     * The same cluster at these versions, for use before it first starts. Later, see {@link ClusterChange}. From level 3 on, calls
+     * A copy of this configuration at these versions, for use before the cluster first starts. Later, see {@link ClusterChange}. From level 3 on, calls
      * get the usual budget unless the limits set another.
      */
     public ClusterConfig withVersions(Versions others) {
         return toBuilder().versions(others).limits(limits.forNewCluster(others)).build();
     }
 
-    /** The same cluster with these trusted counters. */
+    /** A copy of this configuration with these trusted counters. */
     public ClusterConfig withUsigs(UsigConfig others) {
         return toBuilder().usig(Optional.of(others)).build();
     }

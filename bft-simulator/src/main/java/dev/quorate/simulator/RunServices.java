@@ -43,7 +43,7 @@ record RunServices(Supplier<? extends ReplicatedService> services, RunPlan plan)
         return withWholeMap(MapPlan::proofs);
     }
 
-    /** The same; empty unless clients watch. */
+    /** Makes the service whose map the checkers expect; empty unless clients watch. */
     Optional<Supplier<MapService>> watched() {
         return withWholeMap(MapPlan::watches);
     }

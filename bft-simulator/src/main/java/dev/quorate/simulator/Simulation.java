@@ -211,7 +211,7 @@ public final class Simulation {
         return this;
     }
 
-    /** The same as {@link #onMap}, and correct clients also watch ranges of the map. No other run has watches. */
+    /** Runs on a map as {@link #onMap} does, and lets correct clients also watch ranges of the map. No other run has watches. */
     public Simulation withWatches() {
         this.watches = true;
         return onMap();

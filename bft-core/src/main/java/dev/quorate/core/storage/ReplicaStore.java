@@ -35,7 +35,7 @@ public interface ReplicaStore extends Closeable {
      */
     void append(List<LogEntry> group) throws StoreException;
 
-    /** The same log, for appending without a sync. By default there is none, and a replica {@linkplain #append appends} every record. */
+    /** This store's log, for appending without a sync. By default there is none, and a replica {@linkplain #append appends} every record. */
     default Optional<DeferredLog> deferredLog() {
         return Optional.empty();
     }

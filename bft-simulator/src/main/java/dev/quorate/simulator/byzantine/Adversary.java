@@ -124,7 +124,7 @@ public final class Adversary implements Forger {
         return random;
     }
 
-    /** The same one with a USIG that it had before it rejoined; empty if it never did. */
+    /** This adversary with a USIG that it had before it rejoined; empty if it never did. */
     Optional<Adversary> before() {
         while (before.size() < former.size()) {
             before.add(

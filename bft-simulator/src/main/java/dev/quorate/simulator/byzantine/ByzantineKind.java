@@ -100,7 +100,7 @@ public enum ByzantineKind {
     }
 
     /**
-     * The same in a protocol: itself; or, where its lies are about messages that there are not, that which does as much
+     * The kind to use in a protocol: this kind or, if the protocol lacks the messages that it lies about, a kind that does as much
      * harm.
      */
     public ByzantineKind in(Protocol protocol) {

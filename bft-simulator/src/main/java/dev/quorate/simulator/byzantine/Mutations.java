@@ -56,7 +56,7 @@ final class Mutations {
         return proposed.map(batch -> batch.values().timeMillis()).orElse(0L);
     }
 
-    /** The same message in another replica's name. */
+    /** A copy of a message in another replica's name. */
     static Message rename(Message message, ReplicaId sender) {
         if (message instanceof PrePrepare p) {
             return new PrePrepare(sender, p.view(), p.sequenceNumber(), p.digest(), p.batch());

@@ -22,7 +22,7 @@ public record Outgoing(Peer to, Optional<Verified<? extends Message>> message, B
         return new Outgoing(to, Optional.empty(), frame, 0);
     }
 
-    /** The same, sent later by so much. */
+    /** A copy of this frame that is sent {@code nanos} later. */
     public Outgoing later(long nanos) {
         return new Outgoing(to, message, frame, delayNanos + nanos);
     }

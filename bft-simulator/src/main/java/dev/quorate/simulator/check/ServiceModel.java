@@ -52,7 +52,7 @@ public final class ServiceModel implements DeterministicModel<Bytes> {
         this(newService, maxResultBytes, keyOf, 0);
     }
 
-    /** The same at the first level, with the cluster's {@code maxResultBytes}. */
+    /** For a service in version 0 at the first level, with the cluster's {@code maxResultBytes}. */
     public ServiceModel(
             Supplier<? extends ReplicatedService> newService,
             int maxResultBytes,

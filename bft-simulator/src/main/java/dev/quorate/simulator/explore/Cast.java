@@ -37,7 +37,7 @@ final class Cast {
     final CoreFactory cores;
     final Supplier<ReplicatedService> services;
 
-    /** The same results, at less cost. */
+    /** Makes a service that gives the results of the replicas' service, at less cost. */
     final Supplier<ReplicatedService> model;
 
     final int replicas;

@@ -32,7 +32,7 @@ record Scene(List<List<Sent>> sent, ClusterConfig newest) {
                 .toList();
     }
 
-    /** The same after the liar has added a message to its stream, just before a round. */
+    /** This scene after the liar has added a message to its stream, just before a round. */
     Scene with(int liar, Letter lie, Round round) {
         List<Sent> stream = new ArrayList<>(sent.get(liar));
         stream.add(new Sent(lie, Sent.TO_ALL, round.index - 1));

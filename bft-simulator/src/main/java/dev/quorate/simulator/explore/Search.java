@@ -66,7 +66,7 @@ public final class Search {
         return run(limit, () -> false);
     }
 
-    /** The same, but it may be stopped. The result then names the last depth that it has finished. */
+    /** Searches as {@link #run(Depth)} does, but may be stopped. The result then names the last depth that it has finished. */
     public Exploration run(Depth limit, BooleanSupplier mustStop) {
         Local[] initial = new Local[cast.size()];
         Arrays.setAll(initial, party -> party == cast.liar ? null : reactions.initial(party));

@@ -181,7 +181,7 @@ public final class SmallWorlds {
         return rejoinAndChange().vote().at(2).order().checkpoint().beginEpoch(new View(1));
     }
 
-    /** The same, but one replica misses the last batch of the epoch, and fetches the state. */
+    /** An epoch ends as in {@link #epoch}, but one replica misses the last batch of the epoch, and fetches the state. */
     private Script epochAndTransfer(int behind) {
         Script script = rejoinAndChange();
         if (protocol == Protocol.PBFT) {

@@ -40,7 +40,7 @@ public record Fault(
     public enum Kind {
         /** Nothing gets from the group to the rest or back; what is sent is lost. */
         PARTITION("partition"),
-        /** The same, but what is sent arrives afterwards. */
+        /** Nothing gets from the group to the rest or back, but what is sent arrives afterwards. */
         HOLD("long delay"),
         /** Nothing gets from the group to the rest. */
         MUTE("one-way partition"),
@@ -60,7 +60,7 @@ public record Fault(
         WRONG_CLOCK("wrong clock"),
         /** The replicas crash, and start again afterwards. */
         CRASH("crash"),
-        /** The same, and their disks are lost. */
+        /** The replicas crash, lose their disks, and start again afterwards. */
         CRASH_WITHOUT_DISK("crash with loss of disk"),
         SLOW_DISK("slow disk"),
         /** The replicas' syncs fail, so that they stop; they start again afterwards. */
@@ -198,7 +198,7 @@ public record Fault(
         return durationNanos != FOR_EVER;
     }
 
-    /** The same fault for one member of its group. */
+    /** A copy of this fault for one member of its group. */
     Fault hitting(Peer member) {
         return new Fault(index, kind, atNanos, durationNanos, List.of(member), strength, trigger);
     }

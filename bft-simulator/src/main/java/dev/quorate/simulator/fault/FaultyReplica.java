@@ -19,7 +19,7 @@ public record FaultyReplica(ReplicaId id, Nature nature, List<ByzantineKind> kin
         TWINS,
         /** It may crash, and does not remember what it said when it comes back. */
         AMNESIC,
-        /** The same; and in MinBFT the counter of its USIG is lost whenever it stops, so that it has to rejoin. */
+        /** The replica is {@link #AMNESIC}, and in MinBFT the counter of its USIG is lost whenever it stops, so that it has to rejoin. */
         VOLATILE,
         /** It follows the protocol and remembers, but its service may diverge, or its links may stay broken. */
         UNRELIABLE;

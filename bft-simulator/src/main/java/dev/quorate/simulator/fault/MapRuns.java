@@ -42,7 +42,7 @@ public final class MapRuns {
     }
 
     /**
-     * The same plan on a map.
+     * A copy of a plan that runs on a map.
      *
      * @param builtInService whether the run has the simulator's own service, and not a user's that has a map
      * @param mild whether to add no faults

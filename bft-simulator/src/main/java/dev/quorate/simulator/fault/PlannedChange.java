@@ -51,7 +51,7 @@ public record PlannedChange(long atNanos, List<Kind> kinds, int value, boolean r
         this(atNanos, kinds, value, false);
     }
 
-    /** The same change, with one more part. */
+    /** A copy of this change, with one more part. */
     PlannedChange with(Kind kind) {
         return new PlannedChange(
                 atNanos, Stream.concat(kinds.stream(), Stream.of(kind)).toList(), value, rarerLimits);

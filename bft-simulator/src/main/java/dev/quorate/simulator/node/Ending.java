@@ -6,6 +6,6 @@ public enum Ending {
     KILLED,
     /** The power fails: of what was not synced, some is lost. */
     POWER_LOST,
-    /** The same, and what was being written may have become anything. */
+    /** The power fails as in {@link #POWER_LOST}, and what was being written may have become anything. */
     TORN
 }

@@ -42,7 +42,7 @@ public record Members(ClusterConfig config, List<Identity> replicas, List<Identi
         return create(seed, protocol, signatureScheme, replicas, clients, limits, false);
     }
 
-    /** The same, with or without fast reads. */
+    /** Makes the keys and the configuration of a cluster, with or without fast reads. */
     public static Members create(
             Seed seed,
             Protocol protocol,
@@ -54,7 +54,7 @@ public record Members(ClusterConfig config, List<Identity> replicas, List<Identi
         return create(seed, protocol, signatureScheme, replicas, 0, clients, limits, fastReads);
     }
 
-    /** The same with so many spare replicas, which are no members yet. */
+    /** Makes the keys and the configuration of a cluster with spare replicas, which are no members yet. */
     public static Members create(
             Seed seed,
             Protocol protocol,

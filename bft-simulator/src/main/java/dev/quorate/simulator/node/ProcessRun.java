@@ -259,7 +259,7 @@ final class ProcessRun implements Host {
         ifAliveNow(() -> replica.whenRunning(step));
     }
 
-    /** The same for the rest of a step, which a pause does not interrupt. */
+    /** Runs the rest of a step unless the process has ended. A pause does not interrupt a step. */
     void ifAliveNow(Runnable step) {
         if (alive) {
             step.run();

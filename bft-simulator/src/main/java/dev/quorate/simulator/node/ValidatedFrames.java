@@ -19,7 +19,7 @@ final class ValidatedFrames {
     private final Object[] knowing = new Object[SIZE];
     private final Validation[] results = new Validation[SIZE];
 
-    /** The same for a frame that {@code reader} kept, whoever sent it. */
+    /** Validates a frame that {@code reader} kept, whoever sent it. */
     Validation of(Bytes frame, Peer reader, MessageValidator validator, Object known) {
         int place = place(frame);
         return has(place, frame, validator, known) ? results[place] : of(new Packet(reader, frame), validator, known);

@@ -64,7 +64,7 @@ public final class ScriptedClient implements SimNetwork.Node {
         return sign(driver.session(), number, operation);
     }
 
-    /** The same in any of its sessions. */
+    /** Signs a request in any session of this client, but does not send the request. */
     public Verified<Request> sign(long session, long number, String operation) {
         Request request = new Request(new RequestId(id, session, number), bytes(operation));
         if (correct) {

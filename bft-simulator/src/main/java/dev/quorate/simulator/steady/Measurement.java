@@ -25,7 +25,7 @@ public record Measurement(int seconds, List<Long> calls, long failed, long longe
         return percent(callsPerSecond(), reference.callsPerSecond());
     }
 
-    /** The same for the client that kept least. If the runs had different clients, for all together. */
+    /** How much of its work in the reference was done by the client that kept least. If the runs had different clients, for all together. */
     public double leastPercentOf(Measurement reference) {
         if (calls.size() != reference.calls.size()) {
             return percentOf(reference);

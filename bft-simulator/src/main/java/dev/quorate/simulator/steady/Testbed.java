@@ -193,7 +193,7 @@ final class Testbed {
         after(WARM_NANOS, () -> replicas.get(replica).crash(Ending.KILLED));
     }
 
-    /** The same, and its connections break. */
+    /** Stops a replica when the measurement begins, and breaks its connections. */
     void kill(int replica) {
         hang(replica);
         Peer killed = replicas.get(replica).peer();

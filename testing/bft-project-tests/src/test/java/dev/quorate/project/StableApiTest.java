@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.Test;
 class StableApiTest {
     private static final Pattern TYPE = Pattern.compile("dev\\.quorate\\.[\\w.]+");
     private static final Path LISTS = Path.of("src/test/resources/api");
+    private static final String CORE = "dev.quorate.core";
+    private static final int CORE_TYPES = 72;
 
     /** The packages and types in the table of stable ones. */
     private static final Set<String> STABLE = Sources.read(Sources.ROOT.resolve("docs/api.md"))
@@ -88,6 +91,52 @@ class StableApiTest {
                 .filter(source -> source.isPackageInfo() && source.text().contains(level(source)))
                 .forEach(source -> missing.remove(source.packageName() + ": " + level(source)));
         assertNone(List.copyOf(missing), "Add these sentences to the package-info.java of these packages");
+    }
+
+    @Test
+    void theCorePackageIntroducesItsTypesAndGetsNoMore() {
+        List<String> types = SOURCES.stream()
+                .filter(source ->
+                        source.packageName().equals(CORE) && source.text().contains("\npublic "))
+                .map(source -> source.name().substring(CORE.length() + 1))
+                .toList();
+        assertThat(types)
+                .as("Give a new feature a package of its own, instead of a public type in " + CORE)
+                .hasSize(CORE_TYPES);
+
+        Path introduction = Sources.ROOT.resolve("bft-core/src/main/java/dev/quorate/core/package-info.java");
+        assertThat(Sources.groups("\\{@link (\\w+)}", Sources.read(introduction)))
+                .hasSameElementsAs(types);
+    }
+
+    @Test
+    void theJavadocShowsWhatThePageNames() {
+        List<String> named = Sources.groups("(" + TYPE + ")", Sources.read(Sources.ROOT.resolve("docs/api.md")));
+        String includes = Sources.groups(
+                        "(?s)<sourceFileIncludes>(.*?)</sourceFileIncludes>",
+                        Sources.read(Sources.ROOT.resolve("pom.xml")))
+                .get(0);
+        List<Source> shown = SOURCES.stream()
+                .filter(source -> named.contains(source.name()) || named.contains(source.packageName()))
+                .toList();
+
+        assertThat(shown.stream().flatMap(source -> Stream.of(source.name(), source.packageName())))
+                .as("the packages and types of docs/api.md exist")
+                .containsAll(named);
+        assertThat(Sources.groups("<include>(.*)</include>", includes))
+                .as("sourceFileIncludes in pom.xml")
+                .hasSameElementsAs(shown.stream()
+                        .map(source -> named.contains(source.name()) ? source.name() : source.packageName() + ".*")
+                        .map(name -> name.replace('.', '/') + ".java")
+                        .toList());
+        Sources.modules().forEach((name, folder) -> {
+            if (Files.isDirectory(folder.resolve("src/main/java/dev"))
+                    && !Sources.read(folder.resolve("pom.xml")).contains("<maven.javadoc.skip>true")) {
+                assertThat(shown)
+                        .withFailMessage("%s would get no javadoc jar. Name one of its types in docs/api.md", name)
+                        .anyMatch(source -> source.file().startsWith(folder));
+            }
+        });
     }
 
     private static String level(Source source) {

@@ -39,7 +39,7 @@ public final class CatchUp {
     private static final int LARGEST_BATCHES = 4;
     /** For how many status intervals a replica waits for a batch that its peers may still have, before it fetches a state. */
     private static final int PATIENCE_TICKS = 10;
-    /** The same if it is not even known what comes next. */
+    /** For how many status intervals a replica waits before it fetches a state, if it does not even know which batch comes next. */
     private static final int PATIENCE_FOR_DIGESTS_TICKS = 4;
 
     /** What a protocol knows of the positions that are under way. */

@@ -103,7 +103,7 @@ public final class Bookkeeping {
         return readHead(state.bookkeeping().unsafeBuffer());
     }
 
-    /** The same, and replaces the content of {@code sessions} by the sessions of that state. */
+    /** Reads the head of a state as {@link #headOf} does, and replaces the content of {@code sessions} by the sessions of that state. */
     public static Head restore(StateImage state, SessionTable sessions) {
         ByteBuffer in = state.bookkeeping().unsafeBuffer();
         Head head = readHead(in);

@@ -62,7 +62,7 @@ public final class StateImage {
         return new StateImage(manifest, chunks, Optional.empty());
     }
 
-    /** The same state with this map. */
+    /** A copy of this state with the given map. */
     public StateImage with(Optional<MapRoot> root) {
         return new StateImage(manifest, chunks, root);
     }

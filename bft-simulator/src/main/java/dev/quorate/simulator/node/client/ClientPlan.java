@@ -32,7 +32,7 @@ public record ClientPlan(
         this(operations, operationsPerSession, concurrentSessions, pipeline, maxThinkNanos, abandonment, false, false);
     }
 
-    /** The same client, attentive. */
+    /** A copy of this plan for an attentive client. */
     public ClientPlan withAttention() {
         return new ClientPlan(
                 operations,

@@ -57,7 +57,7 @@ public class ServiceOnMap extends MapService {
      * @param largestValueBytes the length of the longest of their values
      */
     public record Shape(boolean holdsRegisters, int ballastKeys, int largestValueBytes) {
-        /** The same results, at less cost. */
+        /** A shape that gives this shape's results, at less cost. */
         public Shape withoutBallast() {
             return new Shape(holdsRegisters, 0, 0);
         }
