@@ -157,6 +157,24 @@ class KeyedCallsTest {
     }
 
     @Test
+    void theClockAndTheOriginOfLevel4KeepTheirBytes() throws Exception {
+        Bytes call = Bytes.wrap(KeyedFormat.call(Digest.sha256(new byte[] {'a'}), new byte[] {'1'}));
+        AgreedValues agreed = new AgreedValues(now, Bytes.EMPTY, Bytes.EMPTY);
+        service.execute(new Operation(new ClientId(7), new SequenceNumber(5), call, agreed, 2)
+                .withRules(new CallRules(4, rules.limits()))
+                .withReceipt(origin -> {}));
+
+        String time = "0000019b76daa800";
+        String digest = "6b86b273ff34fce19d6b804eff5a3f5747ada4eaa22f1d49c01e52ddb7875b4b";
+        String origin = "0000000000000005" + "00000002" + time + "00000000" + "00";
+        assertThat(service.state().range(Bytes.fromHex("ff"), Optional.empty()))
+                .map(entry -> entry.key().toHex() + " " + entry.value().toHex())
+                .contains(
+                        "ff0200000007" + KEY + "00000000 " + digest + "ff" + digest + origin + time + "000001",
+                        "ff04 " + time + "0000000000000000");
+    }
+
+    @Test
     void aResultThatWasTooLargeIsNeverReturnedInPart() throws Exception {
         rules = new CallRules(3, rules.limits().with(Limit.MAX_RESULT_BYTES, 2048));
         call(0, "a", "3000");

@@ -64,7 +64,8 @@ class LevelsTest {
     private static final List<String> SEALED = List.of(
             "5701d871934ac05fe2dcba07739cca5d95878dbf2355e0a32b75abbe47c72a6c",
             "77c0ed88504c85fe471d0a0175eab9f8f25ee09892e24cc3ce378626474f1f52",
-            "8d1208a689028bec7f535b23ef20c2a5a5c5401a96b48c5a2e2431a2525c7406");
+            "8d1208a689028bec7f535b23ef20c2a5a5c5401a96b48c5a2e2431a2525c7406",
+            "5a4bc37573d4f30576f967fc10ad4ec848b6f4f00915d5135038691f9e98733e");
 
     private static final String ADVICE =
             "A format has changed, and a cluster of two releases would break. Keep the old format,"

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.BftClient;
+import dev.quorate.core.CallKey;
+import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.storage.StoppedStore;
@@ -29,7 +31,10 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -124,6 +129,43 @@ class EarlierObjectsTest {
             assertThat(archive.item(Archive.Key.of(2))).contains(Item.of(2));
             assertThat(archive.file(Archive.Key.of(6), Item.of(6), 6)).isEqualTo(5);
             requireNoneRejoins(cluster);
+        }
+    }
+
+    interface Tags {
+        int add(Set<String> tags);
+    }
+
+    static final class StoredTags implements Tags {
+        private final StoredMap<String, Integer> added = new StoredMap<>();
+        private int calls;
+
+        @Override
+        public int add(Set<String> tags) {
+            tags.forEach(tag -> added.put(tag, calls));
+            return ++calls;
+        }
+    }
+
+    /**
+     * The sample is at level 3, where a call key covers a call's exact bytes. It added a sorted set under the call key "state", added 21
+     * to a counter, and stopped with a checkpoint. Then it made both calls again, with the call key "log", and was killed.
+     */
+    @Test
+    @Tag("long")
+    void theCallKeysOfLevel3KeepTheirOutcomes() throws Exception {
+        unpack("dcca7163-call-keys");
+        try (TestCluster cluster = TestCluster.of(() -> Toolbox.service().and(Tags.class, StoredTags::new))
+                .folder(directory)
+                .open()) {
+            Function<String, Integer> add = key -> ObjectClient.of(Tags.class, new CallKey(key).on(cluster.client(0)))
+                    .add(new TreeSet<>(List.of("aa", "b")));
+            assertThat(Toolbox.of(cluster.client(0), "reader").counters().get("invoices"))
+                    .isEqualTo(42);
+            requireNoneRejoins(cluster);
+
+            cluster.change(ClusterChange::raiseLevel);
+            assertThat(List.of("state", "log", "new")).map(add).containsExactly(1, 2, 3);
         }
     }
 

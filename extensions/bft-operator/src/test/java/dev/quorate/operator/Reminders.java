@@ -1,41 +1,55 @@
 package dev.quorate.operator;
 
-import dev.quorate.core.MapService;
-import dev.quorate.core.Operation;
-import dev.quorate.core.StateMap;
-import dev.quorate.core.timer.MapTimers;
-import dev.quorate.crypto.Bytes;
-import dev.quorate.junit.TestCluster;
-import java.util.concurrent.atomic.AtomicInteger;
+import dev.quorate.objects.Agreed;
+import dev.quorate.objects.ObjectService;
+import dev.quorate.objects.ReadOnly;
+import dev.quorate.objects.StoredTimers;
+import dev.quorate.objects.journal.JournalRules;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 
-/** Each call sets a timer for as many minutes later as it has bytes. An empty call returns the key of the last timer that has fired. */
-final class Reminders extends MapService {
-    private static final Bytes LAST = Bytes.fromHex("01");
+/** The service that wrote the samples of {@link Level4SamplesTest}. Do not change it. */
+public interface Reminders {
+    /** So long that nothing in a sample expires by the machine's clock. */
+    Duration CENTURY = Duration.ofDays(36_500);
 
-    final AtomicInteger fired = new AtomicInteger();
-    private final MapTimers timers = new MapTimers(this, Bytes.fromHex("fe"), this::remind);
+    /** Sets a timer for each subject, and returns how often this method has run. */
+    int remind(Set<String> subjects, Duration after);
 
-    @Override
-    protected byte[] execute(Operation operation, StateMap state) throws Exception {
-        if (!operation.bytes().isEmpty()) {
-            timers.set(
-                    operation,
-                    state,
-                    operation.bytes(),
-                    operation.time().plusSeconds(60L * operation.bytes().length()));
-        }
-        return state.get(LAST).orElse(Bytes.EMPTY).toArray();
+    @ReadOnly
+    List<String> fired();
+
+    static ObjectService service() {
+        return ObjectService.of(Reminders.class, Stored::new)
+                .serviceVersions(1, 1)
+                .withJournal(JournalRules.since(0).keptFor(CENTURY).readableBy(client -> client.value() == 0));
     }
 
-    private void remind(Operation timer, StateMap state) {
-        state.put(LAST, timer.bytes());
-        if (timer.asString().startsWith("halt")) {
-            throw new StackOverflowError("on purpose");
-        }
-        fired.incrementAndGet();
-    }
+    final class Stored implements Reminders {
+        private final StoredTimers<String> timers = new StoredTimers<>(this::fire);
+        private final List<String> fired = new ArrayList<>();
+        private final Agreed agreed;
+        private int calls;
 
-    static void awaitFired(TestCluster cluster, int replica) {
-        cluster.await("a timer", () -> ((Reminders) cluster.service(replica)).fired.get() > 0);
+        Stored(Agreed agreed) {
+            this.agreed = agreed;
+        }
+
+        @Override
+        public int remind(Set<String> subjects, Duration after) {
+            subjects.forEach(subject -> timers.set(subject, agreed.time().plus(after)));
+            return ++calls;
+        }
+
+        @Override
+        public List<String> fired() {
+            return List.copyOf(fired);
+        }
+
+        private void fire(String subject) {
+            fired.add(subject + " for " + agreed.client().value());
+        }
     }
 }

@@ -396,4 +396,19 @@ class ConnectionTest {
         assertThatThrownBy(() -> guard.reload(file)).isInstanceOf(IOException.class);
         assertThat(send(connect(), BALANCE.replace("secret", "reader"))).contains(" 401 ");
     }
+
+    /** Operators keep these files, so every release has to read them. */
+    @Test
+    void tokenFilesKeepTheirFormat(@TempDir Path dir) throws IOException {
+        Path file = dir.resolve("tokens");
+        Guard.createIfMissing(file);
+        String writer = "5f".repeat(32);
+        String reader = "a0".repeat(32);
+        guard.reload(Files.writeString(file, writer + "\n"));
+        assertThat(send(connect(), BALANCE.replace("secret", writer))).contains(" 200 ");
+
+        guard.reload(Files.writeString(file, writer + "\n" + reader + " read-only\n"));
+        assertThat(send(connect(), BALANCE.replace("secret", reader))).contains(" 200 ");
+        assertThat(send(connect(), WRITE.replace("secret", reader))).contains(" 403 ");
+    }
 }
