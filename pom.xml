@@ -669,29 +669,18 @@
           <doclint>none</doclint>
           <notimestamp>true</notimestamp>
           <detectJavaApiLink>false</detectJavaApiLink>
-          <!-- The packages and types that docs/api.md names. StableApiTest compares the two lists. -->
+          <!-- The packages and types that docs/api.md names. StableApiTest compares the two lists. List whole packages:
+               the javadoc of Java 17 crashes when it meets a type that is nested in an unlisted record. -->
           <sourceFileIncludes>
             <include>dev/quorate/core/*.java</include>
-            <include>dev/quorate/core/driver/ClientDriver.java</include>
-            <include>dev/quorate/core/driver/ClientHost.java</include>
-            <include>dev/quorate/core/driver/Host.java</include>
-            <include>dev/quorate/core/driver/Inbox.java</include>
-            <include>dev/quorate/core/driver/Network.java</include>
-            <include>dev/quorate/core/driver/ReplicaDriver.java</include>
-            <include>dev/quorate/core/driver/Rounds.java</include>
-            <include>dev/quorate/core/message/Message.java</include>
+            <include>dev/quorate/core/driver/*.java</include>
             <include>dev/quorate/core/receipt/*.java</include>
-            <include>dev/quorate/core/runtime/ReplicaObserver.java</include>
-            <include>dev/quorate/core/runtime/ReplicaSetup.java</include>
-            <include>dev/quorate/core/runtime/RuntimeProvider.java</include>
-            <include>dev/quorate/core/smr/Effect.java</include>
-            <include>dev/quorate/core/smr/Event.java</include>
+            <include>dev/quorate/core/runtime/*.java</include>
             <include>dev/quorate/core/storage/*.java</include>
             <include>dev/quorate/core/storage/disk/*.java</include>
             <include>dev/quorate/core/timer/*.java</include>
-            <include>dev/quorate/core/wire/Verified.java</include>
             <include>dev/quorate/crypto/*.java</include>
-            <include>dev/quorate/crypto/corretto/CorrettoAccelerator.java</include>
+            <include>dev/quorate/crypto/corretto/*.java</include>
             <include>dev/quorate/gateway/*.java</include>
             <include>dev/quorate/junit/*.java</include>
             <include>dev/quorate/monitor/*.java</include>
@@ -699,27 +688,21 @@
             <include>dev/quorate/objects/evolution/*.java</include>
             <include>dev/quorate/objects/journal/*.java</include>
             <include>dev/quorate/objects/tools/*.java</include>
-            <include>dev/quorate/objects/tools/host/Waiter.java</include>
+            <include>dev/quorate/objects/tools/host/*.java</include>
             <include>dev/quorate/operator/OperatorCommand.java</include>
             <include>dev/quorate/sample/kv/*.java</include>
             <include>dev/quorate/simulator/*.java</include>
-            <include>dev/quorate/simulator/check/ServiceWords.java</include>
-            <include>dev/quorate/simulator/check/Violation.java</include>
-            <include>dev/quorate/simulator/kernel/Randomness.java</include>
-            <include>dev/quorate/simulator/node/CoreFactory.java</include>
-            <include>dev/quorate/simulator/node/SimReplica.java</include>
-            <include>dev/quorate/simulator/node/World.java</include>
             <include>dev/quorate/simulator/scenario/*.java</include>
             <include>dev/quorate/simulator/trace/*.java</include>
-            <include>dev/quorate/state/rocksdb/RocksProvider.java</include>
+            <include>dev/quorate/state/rocksdb/*.java</include>
             <include>dev/quorate/store/testkit/*.java</include>
             <include>dev/quorate/trace/*.java</include>
             <include>dev/quorate/transport/*.java</include>
             <include>dev/quorate/transport/metrics/*.java</include>
             <include>dev/quorate/usig/*.java</include>
-            <include>dev/quorate/usig/isolated/IsolatedUsigProvider.java</include>
+            <include>dev/quorate/usig/isolated/*.java</include>
             <include>dev/quorate/usig/testkit/*.java</include>
-            <include>dev/quorate/usig/tpm/TpmUsigProvider.java</include>
+            <include>dev/quorate/usig/tpm/*.java</include>
           </sourceFileIncludes>
         </configuration>
         <executions>

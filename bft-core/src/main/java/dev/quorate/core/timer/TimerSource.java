@@ -10,8 +10,8 @@ import java.util.Optional;
  * its timers with the rest of its state, and writes them into its snapshots.
  *
  * <p>From level 4 on, timers fire at the start of a batch whose agreed time has reached their deadline. A timer's {@link Operation} has
- * the timer's key as its bytes, the timer's client, and no prediction. The rules of {@link ReplicatedService} on determinism and
- * threads apply.
+ * the timer's key as its bytes, the timer's client, and no prediction. The rules of {@link dev.quorate.core.ReplicatedService} on
+ * determinism and threads apply.
  */
 public interface TimerSource {
     /** The timer with the earliest deadline, and among equal ones the smallest key. This runs for every batch. If it throws, the replica stops. */
