@@ -86,6 +86,7 @@ class NewClustersTest {
                         "HtmlTrace",
                         "Pipes",
                         "ProofOptions",
+                        "ReceiptOption",
                         "RejoinContract",
                         "RestoreCommand",
                         "SignCommand",
