@@ -33,7 +33,7 @@ class TimerBordersTest {
     @EnumSource(Protocol.class)
     void aTimerOutlastsAChangeARejoinAndAnOrderlyStop(Protocol protocol) throws Exception {
         try (TestCluster cluster =
-                TestCluster.of(Reminders::new).protocol(protocol).open()) {
+                TestCluster.of(EggTimers::new).protocol(protocol).open()) {
             ClusterConfig first = cluster.config();
             Notebook.call(cluster.client(0), "first").get();
             Notebook.call(cluster.client(0), "the second one").get();
@@ -46,11 +46,11 @@ class TimerBordersTest {
                     "the rejoin", () -> cluster.replica(2).cluster().epoch().renewals() > 0);
             cluster.awaitCaughtUp();
             cluster.advance(Duration.ofMinutes(5));
-            Reminders.awaitFired(cluster, 2);
+            EggTimers.awaitFired(cluster, 2);
             cluster.stopAll();
             cluster.startAll();
             cluster.advance(Duration.ofMinutes(10));
-            Reminders.awaitFired(cluster, 2);
+            EggTimers.awaitFired(cluster, 2);
             assertThat(cluster.client(0)
                             .invokeWithReceipt(new byte[0])
                             .get()
@@ -64,7 +64,7 @@ class TimerBordersTest {
 
     @Test
     void theOtherTimersOfARevokedClientStillFire() throws Exception {
-        try (TestCluster cluster = TestCluster.of(Reminders::new)
+        try (TestCluster cluster = TestCluster.of(EggTimers::new)
                 .clients(2)
                 .limit(Limit.MAX_CLOCK_SKEW, 3_600_000)
                 .open()) {
@@ -77,7 +77,7 @@ class TimerBordersTest {
             cluster.startAll();
 
             cluster.advance(Duration.ofMinutes(16));
-            Reminders.awaitFired(cluster, 1);
+            EggTimers.awaitFired(cluster, 1);
 
             assertThat(Notebook.call(cluster.client(0), "").get()).isEqualTo("a much later one");
         }
@@ -85,13 +85,13 @@ class TimerBordersTest {
 
     @Test
     void aRecoverySaysThatItGivesUpATimerThatHasFired() throws Exception {
-        try (TestCluster cluster = TestCluster.of(Reminders::new).open()) {
+        try (TestCluster cluster = TestCluster.of(EggTimers::new).open()) {
             Path backup = directory.resolve("all.backup");
             Notebook.call(cluster.client(0), "first").get();
             cluster.awaitCaughtUp();
             long set = cluster.replica(1).status().executed().value();
             cluster.advance(Duration.ofMinutes(5));
-            Reminders.awaitFired(cluster, 1);
+            EggTimers.awaitFired(cluster, 1);
             cluster.awaitCaughtUp();
             cluster.killAll();
             TimerRecoveryTest.run(0, "backup", cluster.folder().path(), backup, "--stores");

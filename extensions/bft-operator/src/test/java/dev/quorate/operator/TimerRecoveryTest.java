@@ -32,7 +32,7 @@ class TimerRecoveryTest {
     static String run(int exitCode, Object... words) {
         StringWriter out = new StringWriter();
         CommandLine program = OneLineErrors.in(
-                OperatorCommand.addTo(new CommandLine(CommandSpec.create().name("reminders")), Reminders::new));
+                OperatorCommand.addTo(new CommandLine(CommandSpec.create().name("timers")), EggTimers::new));
         program.setOut(new PrintWriter(out, true)).setErr(new PrintWriter(out, true));
         assertThat(program.execute(Stream.of(words).map(String::valueOf).toArray(String[]::new)))
                 .as("%s", out)
@@ -61,7 +61,7 @@ class TimerRecoveryTest {
     @EnumSource(Protocol.class)
     void aTimerThatHaltsTheReplicasIsRefusedAndLaterOnesFire(Protocol protocol) throws Exception {
         // The commands do not see the moved clock, so the permitted skew has to cover the move.
-        try (TestCluster cluster = TestCluster.of(Reminders::new)
+        try (TestCluster cluster = TestCluster.of(EggTimers::new)
                 .protocol(protocol)
                 .clients(2)
                 .limit(Limit.MAX_CLOCK_SKEW, 3_600_000)
@@ -85,7 +85,7 @@ class TimerRecoveryTest {
                             .value())
                     .isEqualTo(Bytes.EMPTY);
             cluster.advance(Duration.ofMinutes(16));
-            Reminders.awaitFired(cluster, 1);
+            EggTimers.awaitFired(cluster, 1);
             assertThat(Notebook.call(cluster.client(0), "").get()).isEqualTo("a much later one");
         }
     }
