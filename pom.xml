@@ -667,6 +667,8 @@
         <configuration>
           <quiet>true</quiet>
           <doclint>none</doclint>
+          <!-- On the module path, an automatic module does not see all of the JDK. -->
+          <legacyMode>true</legacyMode>
           <notimestamp>true</notimestamp>
           <detectJavaApiLink>false</detectJavaApiLink>
           <!-- The packages and types that docs/api.md names. StableApiTest compares the two lists. List whole packages:
