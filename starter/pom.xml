@@ -139,6 +139,8 @@
                     <exclude>META-INF/NOTICE*</exclude>
                     <exclude>META-INF/versions/*/module-info.class</exclude>
                     <exclude>module-info.class</exclude>
+                    <exclude>META-INF/io.netty.versions.properties</exclude>
+                    <exclude>META-INF/versions/*/OSGI-INF/*</exclude>
                   </excludes>
                 </filter>
                 <!-- RocksDB stays for x86-64 and ARM only. Remove a line if you run on that processor. -->

@@ -14,6 +14,7 @@ public final class Progress {
     private final boolean isOnTerminal;
     private final boolean isSilent;
     private boolean lineIsOpen;
+    private String lastLine = "";
 
     /** Tells it on standard error. */
     public Progress(CommandSpec command) {
@@ -36,7 +37,8 @@ public final class Progress {
             String line = text.length() > WIDTH ? text.substring(0, WIDTH) : text;
             err.print("\r" + line + " ".repeat(WIDTH - line.length()));
             lineIsOpen = true;
-        } else if (!isSilent) {
+        } else if (!isSilent && !text.equals(lastLine)) {
+            lastLine = text;
             err.println(text);
         }
         err.flush();
