@@ -16,6 +16,8 @@ import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Mode;
+import dev.quorate.core.smr.Notice;
+import dev.quorate.core.smr.Step;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.StateImage;
@@ -29,6 +31,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How replica 1 leaves an epoch that ends at 4. */
 class DepartureStepsTest extends TestParts {
@@ -146,5 +150,39 @@ class DepartureStepsTest extends TestParts {
         assertThat(step(() -> departure.onHandover(handover)).effects())
                 .singleElement()
                 .isInstanceOf(Effect.Halt.class);
+    }
+
+    @Test
+    void aChangeThatKeepsTheViewTimeoutKeepsItsDoublings() {
+        bare.inherit(new Carryover(new Carryover.Timing(2, 0, TENURE), new TreeMap<>()));
+        String next = ClusterChange.of(keys.config())
+                .limit(Limit.CLIENT_TIMEOUT, 20_000)
+                .next()
+                .toYaml();
+        departure.onHandover(handover(Bytes.wrap(next.getBytes(StandardCharsets.UTF_8))));
+
+        assertThat(ends().get(0).memory().carryover().timing()).isEqualTo(new Carryover.Timing(2, 0, Optional.empty()));
+    }
+
+    @Test
+    void eventsHaveNoEffectOnceTheReplicaHasLeft() {
+        assertThat(bare.handle(new Event.Received(handover(renewal))))
+                .hasAtLeastOneElementOfType(Effect.EndEpoch.class);
+        assertThat(bare.handle(new Event.PeerDisconnected(id(0)))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "2, false"})
+    void aReplicaHasRejoinedOnlyIfItsOwnRejoinEndsTheEpoch(int rejoiner, boolean hasRejoined) {
+        parts.mode.onStoreLost();
+        parts.rejoins.begin(ROOT.toBytes(), parts.sealer);
+        departure.onHandover(handover(Renewal.of(keys.config())
+                .with(id(rejoiner), ROOT.toBytes(), Bytes.EMPTY)
+                .encode()));
+
+        Step leaving = step(departure::leaveIfDue);
+        assertThat(leaving.notices(Notice.Rejoined.class)).hasSize(hasRejoined ? 1 : 0);
+        assertThat(leaving.of(Effect.EndEpoch.class).get(0).memory().hasLostStore())
+                .isEqualTo(!hasRejoined);
     }
 }

@@ -9,6 +9,7 @@ import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Step;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.crypto.Bytes;
@@ -121,5 +122,20 @@ class ForwardingTest extends TestParts {
 
         parts.synchronizer.resume(new View(3), true);
         assertThat(sessionsIn(step(bare::enter))).isEmpty();
+    }
+
+    @Test
+    void whileNothingIsOrderedTheOldestRequestGoesToAllOnceInATenure() {
+        assertThat(arrive(1, 10)).hasSize(1);
+        List<Integer> shownAt = new ArrayList<>();
+        for (int tick = 0; tick <= 60; tick++) {
+            if (!step(() -> parts.forwarding.onTick(false))
+                    .of(Effect.Broadcast.class)
+                    .isEmpty()) {
+                shownAt.add(tick);
+            }
+            parts.pool.tick();
+        }
+        assertThat(shownAt).containsExactly(30, 60);
     }
 }

@@ -146,4 +146,26 @@ class ProposedBytesTest {
         return keys.clientSealer(0)
                 .seal(new Request(new RequestId(new ClientId(0), 1, number), Bytes.wrap(new byte[OPERATION])));
     }
+
+    @Test
+    void aSectionIsHalfUsedAtHalfItsShareAndFullAtItsShare() {
+        ProposedBytes proposed = new ProposedBytes(LIMITS);
+        for (long quarters = 1; quarters <= 4; quarters++) {
+            SequenceNumber at = new SequenceNumber(quarters);
+            proposed.add(View.ZERO, at, 64 << 10);
+            assertThat(proposed.isHalfUsed(View.ZERO, at.next())).isEqualTo(quarters >= 2);
+            assertThat(proposed.hasCapacity(View.ZERO, at.next())).isEqualTo(quarters < 4);
+        }
+    }
+
+    @Test
+    void aSectionIsRememberedForTwoWindowsAndForgottenWithinThree() {
+        ProposedBytes proposed = new ProposedBytes(LIMITS);
+        SequenceNumber first = new SequenceNumber(1);
+        proposed.add(View.ZERO, first, 256 << 10);
+        proposed.add(View.ZERO, first.plus(64), 1);
+        assertThat(proposed.hasCapacity(View.ZERO, first)).isFalse();
+        proposed.add(View.ZERO, first.plus(96), 1);
+        assertThat(proposed.hasCapacity(View.ZERO, first)).isTrue();
+    }
 }

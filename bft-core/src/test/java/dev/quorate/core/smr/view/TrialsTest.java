@@ -17,6 +17,8 @@ import dev.quorate.core.smr.replica.CommonParts;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How replica 1 judges comparisons. A tenure has thirty status intervals, and the period of trials two hundred. */
 class TrialsTest extends TestParts {
@@ -151,5 +153,45 @@ class TrialsTest extends TestParts {
         serve(5);
         compare(205, 5);
         assertThat(step(() -> serve(1)).notices(Notice.PrimarySuspected.class)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"18, false", "19, true"})
+    void aComparisonStandsForTwoRetriesAndActsWhenTheTenureEnds(int ticksBefore, boolean acts) {
+        serve(ticksBefore);
+        compare(100, 0);
+        serve(29 - ticksBefore);
+        assertThat(parts.synchronizer.suspectsAlone()).isFalse();
+        serve(1);
+        assertThat(parts.synchronizer.suspectsAlone()).isEqualTo(acts);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, true", "3, false"})
+    void aClusterIsIdleAfterHalfARetryWithoutCalls(int quietTicks, boolean acts) {
+        serve(30);
+        repeat(quietTicks, this::tick);
+        compare(100, 0);
+        tick();
+        assertThat(parts.synchronizer.suspectsAlone()).isEqualTo(acts);
+    }
+
+    @Test
+    void aTrialKeepsItsAgeInTheNextEpochAndExpiresAfterThePeriod() {
+        parts.judge.inherit(new Carryover.Judging(0, List.of(190L)));
+        serve(10);
+        assertThat(parts.judge.carryover().trialAges()).containsExactly(200L);
+        serve(1);
+        assertThat(parts.judge.carryover().trialAges()).isEmpty();
+    }
+
+    @Test
+    void aViewChangeAfterTheLastTrialDoesNotPutOffTheNext() {
+        compare(100, 0);
+        enter(2);
+        serve(10);
+        compare(100, 0);
+        enter(3);
+        assertThat(parts.judge.carryover().trialAges()).containsExactly(10L);
     }
 }

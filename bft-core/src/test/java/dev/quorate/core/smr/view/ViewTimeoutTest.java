@@ -122,4 +122,41 @@ class ViewTimeoutTest {
 
         assertThat(next.ticks()).isEqualTo(20);
     }
+
+    @Test
+    void theTimeOfEightUisIsAddedButNotDoubled() {
+        timeout.allowForUis(25);
+        fails(3);
+        assertThat(timeout.duration().toMillis()).isEqualTo(2_200);
+    }
+
+    @Test
+    void thereIsTimeForUisThatTakeLessThanHalfTheTimeout() {
+        timeout.allowForUis(25);
+        assertThat(timeout.hasTimeForUis(23)).isTrue();
+        assertThat(timeout.hasTimeForUis(24)).isFalse();
+    }
+
+    @Test
+    void eachHalvingNeedsItsOwnQuickPrimaries() {
+        fails(4);
+        IntStream.of(0, 1, 2).forEach(this::hasQuickView);
+        assertThat(timeout.ticks()).isEqualTo(20);
+    }
+
+    @Test
+    void failuresBeforeAHalvingDoNotCountTowardsTheNextDoubling() {
+        fails(3);
+        IntStream.of(0, 1, 2).forEach(this::hasQuickView);
+        fails(2);
+        assertThat(timeout.ticks()).isEqualTo(10);
+    }
+
+    @Test
+    void quickPrimariesBeforeADoublingDoNotCountTowardsTheNextHalving() {
+        IntStream.of(0, 1).forEach(this::hasQuickView);
+        fails(3);
+        hasQuickView(2);
+        assertThat(timeout.ticks()).isEqualTo(20);
+    }
 }

@@ -1,0 +1,76 @@
+package dev.quorate.core.smr.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.TestCluster;
+import dev.quorate.core.Versions;
+import dev.quorate.core.View;
+import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.TestParts;
+import dev.quorate.core.smr.replica.CommonParts;
+import dev.quorate.crypto.Bytes;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** When replica 1, the primary of view 1, leaves a reply to the backups. */
+class PrimaryRepliesTest extends TestParts {
+    private static final Result OK = Result.ok(Bytes.EMPTY);
+
+    PrimaryRepliesTest() {
+        use(keys.at(Versions.newest()), new CommonParts());
+    }
+
+    private List<Reply> replies(long number, Result result) {
+        RequestId request = new RequestId(new ClientId(0), 1, number);
+        return step(() -> parts.replies.executed(request, result, new View(1))).of(Effect.SendToClient.class).stream()
+                .map(sent -> (Reply) sent.reply().message())
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PBFT, 4, false, 0", "PBFT, 3, false, 1", "PBFT, 4, true, 1", "MINBFT, 4, false, 1"})
+    void onlyPbftAtLevel4WithoutFastReadsSparesReplies(Protocol protocol, int level, boolean fastReads, int sent) {
+        use(TestCluster.of(protocol, 4, 1, SMALL, fastReads).at(new Versions(level, 0)), new CommonParts());
+        assertThat(replies(2, OK)).hasSize(sent);
+    }
+
+    @Test
+    void aPrimaryWithoutBackupsReplies() {
+        TestCluster alone = TestCluster.pbft(1).at(Versions.newest());
+        Replies replies = new Replies(id(0), alone.config(), alone.replicaSealer(0), parts.effects);
+        replies.executed(new RequestId(new ClientId(0), 1, 2), OK, View.ZERO);
+        assertThat(step().of(Effect.SendToClient.class)).hasSize(1);
+    }
+
+    @Test
+    void theRepliesThatBeginAndCloseASessionAreNeverSpared() {
+        assertThat(replies(1, OK)).hasSize(1);
+        assertThat(replies(2, Result.error(Result.Outcome.SESSION_EVICTED))).hasSize(1);
+    }
+
+    @Test
+    void thePrimaryRepliesForAClientsTimeoutAfterABackupWasDisconnected() {
+        parts.synchronizer.onDisconnected(id(3));
+        bare.passInterval(false);
+        repeat(100, parts.replies::onTick);
+        assertThat(replies(2, OK)).hasSize(1);
+        parts.replies.onTick();
+        assertThat(replies(3, OK)).isEmpty();
+    }
+
+    @Test
+    void onlyTheReplyForAReceiptSignsAStatement() {
+        Reply stated = replies(1, new Result(Result.Outcome.STATED, Bytes.wrap(new byte[1])))
+                .get(0);
+        assertThat(stated.signature())
+                .isEqualTo(parts.sealer.signStatement(stated.answer().digest()));
+        assertThat(replies(1, OK).get(0).signature()).isEqualTo(Bytes.EMPTY);
+    }
+}
