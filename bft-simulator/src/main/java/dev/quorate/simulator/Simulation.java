@@ -70,6 +70,7 @@ public final class Simulation {
 
     private final Supplier<? extends ReplicatedService> services;
     private final OperationGenerator operations;
+    private boolean drawsTimers = true;
     private ServiceWords words = ServiceWords.BYTES;
     /** Whether the command {@code simulate} runs the same, with the built-in service. */
     private boolean isCommand;
@@ -292,6 +293,12 @@ public final class Simulation {
                 false);
     }
 
+    /** Draws no timers and receipts, for a regression seed whose rare situation they would hide. No option of the command does this. */
+    Simulation withoutTimers() {
+        drawsTimers = false;
+        return this;
+    }
+
     private RunPlan usualPlan(long seed) {
         RunPlan plan = Swarm.plan(new Seed(seed), protocol, signatureScheme, replicas, manyChanges);
         if (slowdowns || (!mild && SlowdownRuns.isDrawn(new Seed(seed), plan))) {
@@ -315,7 +322,7 @@ public final class Simulation {
             Versions first = firstVersions(new Seed(seed));
             plan = Budgets.addForCalls(new Seed(seed), Mismatches.add(new Seed(seed), plan, first), first);
             plan = ExtraFaults.varyTrials(new Seed(seed), plan, first);
-            plan = FirmRuns.add(new Seed(seed), plan, first);
+            plan = drawsTimers ? FirmRuns.add(new Seed(seed), plan, first) : plan;
         }
         if (!mild && (isCommand || application.isPresent())) {
             plan = Absences.add(new Seed(seed), Budgets.addForUsigs(new Seed(seed), plan));

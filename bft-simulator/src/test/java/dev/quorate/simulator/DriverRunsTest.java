@@ -41,7 +41,7 @@ final class DriverRunsTest {
     @Tag("long")
     void aReplicaFollowsMismatchedPeersIntoTheNextEpoch() {
         SimulationResult result =
-                Simulation.ofRegisters().manyChanges().run(696).requireHolds();
+                Simulation.ofRegisters().manyChanges().withoutTimers().run(696).requireHolds();
 
         assertThat(result.coverage().of("replica gets a HANDOVER from a peer with other declarations"))
                 .isPositive();

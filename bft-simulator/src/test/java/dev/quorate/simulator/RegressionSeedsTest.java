@@ -214,7 +214,7 @@ final class RegressionSeedsTest {
     @Test
     @Tag("long")
     void anEpochMayEndWhileAFinishedBackupWaitsForItsConfirmations() {
-        run(Simulation.ofRegisters().protocol(MINBFT).manyChanges(), 2);
+        run(Simulation.ofRegisters().protocol(MINBFT).manyChanges().withoutTimers(), 2);
 
         requireSituation("backup outlasts its epoch");
     }

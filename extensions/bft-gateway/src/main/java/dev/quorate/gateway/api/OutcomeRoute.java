@@ -42,7 +42,7 @@ record OutcomeRoute(BftClient client, Map<String, CallRoute> calls) {
             CallKey.Outcome outcome = found.orElseThrow(
                     () -> new Problem(
                             Problem.Kind.NO_OUTCOME,
-                            "No call with this key has run so far, or its outcome has expired. One that is under way may still run, so repeat it"));
+                            "No call with this key has run so far, or its outcome has expired. One that is under way may still run, so repeat it, unless the first attempt is older than keyedCallSeconds"));
             return request.reply(out -> write(outcome, out));
         });
     }
