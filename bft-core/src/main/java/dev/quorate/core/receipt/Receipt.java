@@ -70,6 +70,11 @@ public final class Receipt {
             public CompletableFuture<byte[]> read(byte[] operation) {
                 return invoke(operation);
             }
+
+            @Override
+            public CompletableFuture<Receipt> invokeWithReceipt(byte[] operation) {
+                return client.invokeWithReceipt(operation);
+            }
         };
     }
 

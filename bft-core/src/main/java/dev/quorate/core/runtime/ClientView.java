@@ -9,7 +9,6 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateProof;
-import dev.quorate.core.receipt.Receipt;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -35,11 +34,6 @@ public abstract class ClientView implements BftClient {
         });
         var unusedToo = result.whenComplete((value, failure) -> call.cancel(false));
         return result;
-    }
-
-    @Override
-    public CompletableFuture<Receipt> invokeWithReceipt(byte[] operation) {
-        return client.invokeWithReceipt(operation);
     }
 
     @Override

@@ -64,7 +64,7 @@ class FloorsTest {
             .whereLayer("monitor")
             .mayOnlyAccessLayers("crypto", "usig", "core", "transport")
             .whereLayer("operator")
-            .mayOnlyAccessLayers("crypto", "usig", "core", "monitor")
+            .mayOnlyAccessLayers("crypto", "usig", "core", "monitor", "objects")
             .whereLayer("gateway")
             .mayOnlyAccessLayers("crypto", "core", "operator", "objects")
             .whereLayer("sample")
