@@ -37,4 +37,22 @@ final class StaleProposalTest extends History {
 
         assertThat(self().status().view()).as("%s", suspicions(2)).isEqualTo(new View(1));
     }
+
+    /** Another correct replica may have executed the batch, and may be the only one that knows its timer. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aProposalThatTheViewHasTakenOverStillWaits(boolean hasTimers) {
+        Keys keys = new Keys(
+                TestCluster.of(Protocol.MINBFT, 5, 1, Limits.defaults()).at(Versions.newest()));
+        cluster = new Cluster(rules, keys, List.of(2));
+        self().handle(new Event.Started(Bytes.EMPTY, hasTimers));
+        tell(prepare(0, 1, batch(1)));
+        demand(1, 1, 3, 4);
+        tell(viewChange(1, 1), viewChange(3, 1), newView(1, 0, 1, 2, 3));
+        tell(begun(beginning(1, 0, batch(1)), 1, 3, 4));
+
+        cluster.tick(150);
+
+        assertThat(suspicions(1).isEmpty()).as("%s", suspicions(1)).isEqualTo(!hasTimers);
+    }
 }
