@@ -2,7 +2,9 @@ package dev.quorate.project;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.core.receipt.Receipt;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.testing.Python;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,7 +32,11 @@ class FirmsGuideTest {
 
             reader.follow("docs/guides/firms.md");
 
-            byte[] receipt = Receipt.read(reader.project.resolve("sale.receipt"))
+            String text = new ObjectMapper()
+                    .readTree(reader.project.resolve("sale.receipt").toFile())
+                    .get("receipt")
+                    .asText();
+            byte[] receipt = Receipt.decode(Bytes.wrap(text.getBytes(StandardCharsets.UTF_8)))
                     .encode()
                     .toArray();
             assertThat(new String(receipt, StandardCharsets.ISO_8859_1))
