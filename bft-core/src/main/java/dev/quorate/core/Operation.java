@@ -125,7 +125,7 @@ public final class Operation {
         return new Operation(client, sequenceNumber, bytes, agreed, index, serviceVersion, rules, clientName, origins);
     }
 
-    /** Says which execution the receipt of a call with a key names. Otherwise that call has no receipt. */
+    /** Sets the execution that the receipt names. A call with a call key gets no receipt unless this method sets one. */
     void redirectReceipt(Optional<Origin> origin) {
         if (needsReceipt()) {
             receipt.accept(origin);

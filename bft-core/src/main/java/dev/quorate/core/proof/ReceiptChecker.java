@@ -20,8 +20,8 @@ import java.util.TreeMap;
 
 /**
  * Checks a receipt. A statement is true if more than {@code f} replicas of a trusted configuration have signed it, because one of them is
- * correct. A later configuration is trusted in turn if a quorum has ended an epoch with it, in one state: a recovery can give up a change
- * with fewer votes. So epochs do not matter as long as the signers keep their keys.
+ * correct. A later configuration is trusted in turn if a quorum has ended an epoch with that configuration and the same state.
+ * Fewer votes are not enough, because a recovery can still give up such a change. Epochs do not matter as long as the signers keep their keys.
  */
 public final class ReceiptChecker {
     private ReceiptChecker() {}

@@ -194,7 +194,7 @@ public sealed interface Event {
             return !timers.isEmpty();
         }
 
-        /** What a replay has to give again. */
+        /** The calls' results and then the timers' outcomes. A replay has to reproduce both. */
         public List<Result> outcomes() {
             return timers.isEmpty()
                     ? results

@@ -69,8 +69,8 @@ public final class MapTimers implements TimerSource {
 
     /**
      * Sets a timer, or moves the one with this key. A deadline in the past counts as the operation's time. If the operation is itself a
-     * timer, the deadline is at least a millisecond later, so a timer that sets itself starves no other. Let an exception of the
-     * map end the call: only that undoes a timer that is half moved.
+     * timer, the deadline is at least a millisecond later, so a timer that sets itself starves no other. Do not catch an exception
+     * from this method: a half-moved timer is undone only if the call fails.
      *
      * @throws OperationRefusedException below level 4
      */

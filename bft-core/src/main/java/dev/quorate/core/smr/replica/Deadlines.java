@@ -44,8 +44,8 @@ final class Deadlines {
     }
 
     /**
-     * The last batch has fired timers. If it has left due ones behind, the primary earns only so many ticks. So a primary that drags out a
-     * backlog falls behind.
+     * The last batch has fired timers. If more timers are due, the wait shrinks only by {@code earnedTicks}. So the wait keeps
+     * growing under a primary that drags out a backlog.
      */
     void onFired(long earnedTicks) {
         dueTicks = isDueAt(0) ? Math.max(0, dueTicks - earnedTicks) : 0;

@@ -118,7 +118,7 @@ final class KeptResults {
         client.byOrder.put(kept.order(), kept);
         count(client, kept, 1);
         sortAgain(client);
-        // The limit has room for the largest result, but not for a statement of it. That is kept if it is alone.
+        // A statement of the largest result may exceed the limit. Keep the statement if no other result is left.
         while (bytes > maxBytes && !(result.outcome() == Result.Outcome.STATED && bytes == kept.bytes())) {
             removeOldest(byBytes.last());
         }
