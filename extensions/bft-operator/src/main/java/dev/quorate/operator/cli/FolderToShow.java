@@ -14,7 +14,8 @@ import picocli.CommandLine.Parameters;
 
 /** Which cluster, for commands that show something of its configuration, and have others below them that change it. */
 public final class FolderToShow {
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration FIRST_WAIT = Duration.ofSeconds(1);
+    private static final Duration SECOND_WAIT = Duration.ofSeconds(4);
 
     // Not required: it must not be given twice where another command follows.
     @Parameters(
@@ -44,11 +45,17 @@ public final class FolderToShow {
             return known;
         }
         try (BftClient client = folder.connect(here.get())) {
-            if (StatusProbe.ask(client, PATIENCE).size() <= known.f()) {
+            if (!enoughAnswer(client, known.f())) {
                 warn(spec, "too few replicas have answered", client.cluster());
             }
             return client.cluster();
         }
+    }
+
+    /** A replica that is down costs only the first wait. A busy machine may need the second one to connect. */
+    static boolean enoughAnswer(BftClient client, int f) throws InterruptedException {
+        return StatusProbe.ask(client, FIRST_WAIT).size() > f
+                || StatusProbe.ask(client, SECOND_WAIT).size() > f;
     }
 
     private static void warn(CommandSpec spec, String why, ClusterConfig known) {

@@ -8,6 +8,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.View;
 import dev.quorate.testing.Patience;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +34,7 @@ class StatusProbeTest {
             List.of());
 
     /** Its replica answers each query only when the next one is sent. */
-    private static final class OneRoundLate implements BftClient {
+    private static class OneRoundLate implements BftClient {
         private CompletableFuture<ReplicaStatus> open = new CompletableFuture<>();
         private int queries;
 
@@ -62,5 +63,21 @@ class StatusProbeTest {
     @Test
     void anAnswerThatTakesLongerThanARoundCounts() throws InterruptedException {
         assertThat(StatusProbe.ask(new OneRoundLate(), Patience.LIMIT)).containsExactly(Map.entry(FAR, STATUS));
+    }
+
+    @Test
+    void aCommandThatShowsTheConfigurationWaitsForSlowConnections() throws InterruptedException {
+        long connected = System.nanoTime() + Duration.ofMillis(1500).toNanos();
+        BftClient slow = new OneRoundLate() {
+            @Override
+            public Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect() {
+                return Map.of(
+                        FAR,
+                        System.nanoTime() - connected < 0
+                                ? new CompletableFuture<>()
+                                : CompletableFuture.completedFuture(STATUS));
+            }
+        };
+        assertThat(FolderToShow.enoughAnswer(slow, 0)).isTrue();
     }
 }
