@@ -13,6 +13,8 @@
     <!-- The gateway names JSON members after the parameters of methods. -->
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <!-- Java's options for the tests. From Java 24 on, protobuf needs the last one; java.options makes earlier versions ignore it. -->
+    <argLine>@java.options --sun-misc-unsafe-memory-access=allow</argLine>
     <skipTests>false</skipTests>
     <quorate.version>0.1.0-SNAPSHOT</quorate.version>
     <logback.version>1.6.10</logback.version>

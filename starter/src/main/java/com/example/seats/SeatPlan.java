@@ -16,7 +16,9 @@ public final class SeatPlan implements Seats {
 
     @Override
     public boolean book(String seat, String name) {
-        return !booked.containsKey(seat) && names.putIfAbsent(seat, name);
+        // A client may send null. A StoredMap then refuses the call, whereas a TreeMap would throw.
+        boolean wasBooked = seat != null && booked.containsKey(seat);
+        return !wasBooked && names.putIfAbsent(seat, name);
     }
 
     @Override

@@ -2,8 +2,10 @@ package com.example.seats;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.quorate.core.InvocationException;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.ObjectClient;
 import java.util.Map;
@@ -35,5 +37,14 @@ class SeatsTest {
         cluster.startAll();
 
         assertEquals(Map.of("12A", "ann"), seats.booked());
+    }
+
+    @Test
+    void aBookingWithoutASeatIsRefused() {
+        Seats seats = ObjectClient.of(Seats.class, cluster.client(0));
+
+        InvocationException failure = assertThrows(InvocationException.class, () -> seats.book(null, "ann"));
+
+        assertEquals(InvocationException.Reason.REFUSED, failure.reason());
     }
 }
