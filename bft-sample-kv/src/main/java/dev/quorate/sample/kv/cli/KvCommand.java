@@ -4,6 +4,7 @@ import dev.quorate.operator.OperatorCommand;
 import dev.quorate.operator.found.FoundCommand;
 import dev.quorate.operator.found.InitCommand;
 import dev.quorate.operator.inspect.CheckProofCommand;
+import dev.quorate.operator.inspect.CheckReceiptCommand;
 import dev.quorate.sample.kv.cli.bench.BenchCommand;
 import dev.quorate.sample.kv.cli.demo.DemoCommand;
 import dev.quorate.sample.kv.cli.demo.PlayCommand;
@@ -44,7 +45,9 @@ final class KvCommand extends KvProgram implements Runnable {
             FoundCommand.class,
             KvFoundCommand.class,
             CheckProofCommand.class,
-            KvCheckProofCommand.class);
+            KvCheckProofCommand.class,
+            CheckReceiptCommand.class,
+            KvCheckReceiptCommand.class);
 
     /** All commands, in the order of the help. */
     static final List<Class<?>> COMMANDS = Stream.<Stream<Class<?>>>of(

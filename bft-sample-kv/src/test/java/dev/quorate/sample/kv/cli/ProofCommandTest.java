@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -84,6 +85,13 @@ class ProofCommandTest {
         return ended;
     }
 
+    /** What check-receipt prints for the receipt of a command. */
+    private String receiptOf(String... command) throws IOException {
+        Files.delete(Path.of(proof));
+        ends(0, Stream.concat(Stream.of(command), Stream.of("--receipt", proof)).toArray(String[]::new));
+        return ends(0, "check-receipt", founding, proof).out();
+    }
+
     /** What check-proof prints after its first line. */
     private List<String> shown(int exitCode, String cluster) {
         List<String> lines =
@@ -98,13 +106,21 @@ class ProofCommandTest {
         create(Protocol.PBFT, 4);
         start(0, 1, 2, 3);
         ends(0, "put", dir, "color", "blue", "--receipt", proof);
-        assertThat(ends(0, "check-receipt", founding, proof).out()).contains("callBytes", "answered");
+        assertThat(ends(0, "check-receipt", founding, proof).out())
+                .contains("\"put\"", "[\"color\",\"blue\"]", "\"returned\"")
+                .doesNotContain("Bytes");
         assertThat(ends(2, "delete", dir, "color", "--receipt", proof).err()).contains("name a new file");
         Files.writeString(
                 Path.of(proof),
                 ends(3, "cas", dir, "color", "red", "--expect-absent", "--receipt", "-")
                         .out());
-        ends(0, "check-receipt", founding, proof);
+        assertThat(ends(0, "check-receipt", founding, proof).out())
+                .contains("[\"color\",null,\"red\"]", "\"result\": false");
+        assertThat(receiptOf("put", dir, "color", "\033[2J")).contains("x1b[2J").doesNotContain("\033");
+        assertThat(receiptOf("get", dir, "color")).contains("\"result\": \"\\\\x1b[2J\"");
+        assertThat(receiptOf("size", dir)).contains("\"size\"", "\"result\": \"1\"");
+        assertThat(receiptOf("delete", dir, "color")).contains("\"delete\"", "\"result\": true");
+        assertThat(ends(0, "check-receipt", "--help").out()).contains("Check a receipt");
         assertThat(ends(1, "export-journal", dir, proof).err()).contains("keeps no journal");
     }
 

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
             "Check a receipt, and print its call and outcome as JSON. Needs no key and no connection.",
             "The exit code is 2 if the receipt is refused. A valid receipt may show a call that has failed, so read its outcome."
         })
-public final class CheckReceiptCommand implements Callable<Integer> {
+public class CheckReceiptCommand implements Callable<Integer> {
     @Mixin
     private Evidence evidence;
 
@@ -39,8 +39,13 @@ public final class CheckReceiptCommand implements Callable<Integer> {
         shown.put("clientName", call.clientName().orElse(null));
         shown.put("serviceVersion", call.serviceVersion());
         call.key().ifPresent(key -> shown.put("keySha256", key.toBytes().toHex()));
-        shown.putAll(Calls.show(call.operation(), call.outcome(), call.value()));
+        shown.putAll(show(call));
         evidence.print(shown);
         return 0;
+    }
+
+    /** The members that tell of the operation and its outcome. */
+    protected Map<String, Object> show(ExecutedCall call) {
+        return Calls.show(call.operation(), call.outcome(), call.value());
     }
 }

@@ -1,0 +1,79 @@
+package dev.quorate.sample.kv.cli;
+
+import dev.quorate.core.CallKey;
+import dev.quorate.core.receipt.ExecutedCall;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.operator.cli.Text;
+import dev.quorate.operator.inspect.CheckReceiptCommand;
+import dev.quorate.sample.kv.FormatException;
+import dev.quorate.sample.kv.KvOperation;
+import dev.quorate.sample.kv.KvResult;
+import dev.quorate.sample.kv.OperationFormat;
+import dev.quorate.sample.kv.ResultFormat;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+
+/** {@code kv check-receipt}, which also decodes the calls of the commands that have {@code --receipt}. */
+@Command(name = "check-receipt")
+final class KvCheckReceiptCommand extends CheckReceiptCommand {
+    @Override
+    protected Map<String, Object> show(ExecutedCall call) {
+        try {
+            Map<String, Object> shown = operation(OperationFormat.decode(call.operation()));
+            shown.putAll(
+                    call.outcome() == CallKey.Outcome.Kind.RETURNED
+                            ? outcome(ResultFormat.decode(call.value()))
+                            : super.show(call));
+            shown.remove("callBytes");
+            return shown;
+        } catch (FormatException e) {
+            return super.show(call);
+        }
+    }
+
+    private static Map<String, Object> operation(KvOperation operation) throws FormatException {
+        if (operation instanceof KvOperation.Put put) {
+            return method("put", put.key(), put.value());
+        } else if (operation instanceof KvOperation.Get get) {
+            return method("get", get.key());
+        } else if (operation instanceof KvOperation.Delete delete) {
+            return method("delete", delete.key());
+        } else if (operation instanceof KvOperation.CompareAndSet cas) {
+            return method("compare-and-set", cas.key(), cas.expected().orElse(null), cas.update());
+        } else if (operation instanceof KvOperation.Size) {
+            return method("size");
+        }
+        throw new FormatException("no command asks for a receipt of this operation");
+    }
+
+    private static Map<String, Object> method(String name, Bytes... arguments) {
+        Map<String, Object> shown = new LinkedHashMap<>(Map.of("method", name));
+        shown.put(
+                "arguments",
+                Stream.of(arguments)
+                        .map(each -> each == null ? null : Text.escape(each))
+                        .toList());
+        return shown;
+    }
+
+    private static Map<String, Object> outcome(KvResult result) throws FormatException {
+        Map<String, Object> shown = new LinkedHashMap<>(Map.of("outcome", "returned"));
+        if (result instanceof KvResult.Done) {
+            shown.put("result", null);
+        } else if (result instanceof KvResult.Applied applied) {
+            shown.put("result", applied.applied());
+        } else if (result instanceof KvResult.Value value) {
+            shown.put("result", value.value().map(Text::escape).orElse(null));
+        } else if (result instanceof KvResult.Count count) {
+            shown.put("result", count.count());
+        } else if (result instanceof KvResult.Refused refused) {
+            shown.put("outcome", "refused");
+            shown.put("reason", refused.reason().name());
+        } else {
+            throw new FormatException("the store gives no such result to this operation");
+        }
+        return shown;
+    }
+}
