@@ -56,8 +56,11 @@ public final class ProofText {
         try {
             return Bytes.wrap(Base64.getDecoder().decode(body));
         } catch (IllegalArgumentException e) {
-            throw new InvalidProofException(
-                    RejectionReason.MALFORMED, "the " + noun + " is damaged: its text is not Base64");
+            String why = text.contains("\"" + Blocks.marker("BEGIN", noun) + "\\n")
+                    ? " is still a JSON string, as in a gateway's answer: take its text out first, for example with 'jq -r ."
+                            + noun + "'"
+                    : " is damaged: its text is not Base64";
+            throw new InvalidProofException(RejectionReason.MALFORMED, "the " + noun + why);
         }
     }
 }

@@ -113,4 +113,13 @@ class ReceiptTest {
                 .build();
         assertThatThrownBy(() -> Receipt.decode(whole.encode()).check(later)).hasMessageContaining("keys of epoch 20");
     }
+
+    @Test
+    void aGatewaysWholeAnswerIsNotCalledDamaged() throws IOException {
+        String answer = "{\"result\":true,\"receipt\":\""
+                + Files.readString(SAMPLES.resolve("pbft.receipt")).replace("\n", "\\n") + "\"}";
+        assertThatThrownBy(() -> Receipt.decode(Bytes.wrap(answer.getBytes(StandardCharsets.UTF_8))))
+                .isInstanceOf(InvalidProofException.class)
+                .hasMessageContainingAll("gateway's answer", "jq -r .receipt");
+    }
 }
