@@ -169,7 +169,8 @@ public final class OperatorCommand implements Runnable {
         CommandLine program = new CommandLine(new OperatorCommand(), factory);
         for (Object command : more) {
             CommandLine own = command instanceof CommandLine made ? made : new CommandLine(command, factory);
-            if (program.getSubcommands().containsKey(own.getCommandName())) {
+            CommandLine taken = program.getSubcommands().get(own.getCommandName());
+            if (taken != null && OFFERED.contains(taken.getCommand().getClass())) {
                 program.getCommandSpec().removeSubcommand(own.getCommandName());
             }
             program.addSubcommand(own);

@@ -1,6 +1,7 @@
 package dev.quorate.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -25,5 +26,15 @@ class OwnCommandsTest {
                         .addSubcommand(new Own())
                         .execute("check-proof"))
                 .isEqualTo(42);
+    }
+
+    @Test
+    void anyOtherNameThatIsTakenIsAnError() {
+        List<?> status = List.of(new CommandLine(new Own()).setCommandName("status"));
+        assertThatThrownBy(() -> OperatorCommand.execute("depot", Depot::service, status, "status"))
+                .hasMessageContaining("'status' already exists");
+        assertThatThrownBy(() ->
+                        OperatorCommand.execute("depot", Depot::service, List.of(new Own(), new Own()), "check-proof"))
+                .hasMessageContaining("'check-proof' already exists");
     }
 }
