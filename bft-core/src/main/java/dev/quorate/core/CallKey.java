@@ -70,7 +70,12 @@ public record CallKey(String text) {
         }
     }
 
-    /** A view of the client that gives this key to what it {@linkplain BftClient#invoke invokes}. Reads need none. Closing it does nothing. */
+    /**
+     * A view of the client that gives this key to what it {@linkplain BftClient#invoke invokes}. Reads need none. Closing it does nothing.
+     *
+     * <p>While the client knows only a configuration below level 3, the view first asks the cluster, and later calls may overtake this
+     * one. If their order matters, wait for the first call's result, or give the client a current {@code cluster.yaml}.
+     */
     public BftClient on(BftClient client) {
         return new ClientView(client) {
             @Override
@@ -86,8 +91,9 @@ public record CallKey(String text) {
     }
 
     /**
-     * Asks for the outcome. It is empty if no call with this key has run within the time for which outcomes are kept. One that is still
-     * under way may run later, so only repeating the call settles it.
+     * Asks for the outcome. It is empty if no call with this key has run so far, or if the outcome has expired. A call that is still
+     * under way may run later. To settle that, repeat the call well within {@link Limit#KEYED_CALL_SECONDS} of the first attempt: a
+     * later repetition may run the call again.
      */
     public CompletableFuture<Optional<Outcome>> outcome(BftClient client) {
         return send(client, KeyedFormat.question(digest())).thenApply(KeyedFormat::answer);

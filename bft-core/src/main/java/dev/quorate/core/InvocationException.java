@@ -8,7 +8,10 @@ public final class InvocationException extends RuntimeException {
 
     /** Why there is no result. */
     public enum Reason {
-        /** The service threw an exception; the operation was executed up to that point. */
+        /**
+         * The service threw an exception. Changes to replicated objects and to a {@link MapService}'s map are undone; any other state
+         * keeps them. This is also the reason if the service cannot give the receipt that a call asked for: that call keeps its changes.
+         */
         SERVICE_FAILED(true),
         /** The operation has been executed, and its result exceeds {@code maxResultBytes}. */
         RESULT_TOO_LARGE(true),
