@@ -2,6 +2,7 @@ package dev.quorate.operator.backup;
 
 import dev.quorate.core.Backup;
 import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.Pipes;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Text;
 import java.io.IOException;

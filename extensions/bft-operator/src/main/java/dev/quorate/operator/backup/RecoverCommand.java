@@ -16,6 +16,7 @@ import dev.quorate.crypto.DurableWrite;
 import dev.quorate.operator.change.ChangeFile;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.FingerprintArgument;
+import dev.quorate.operator.cli.Pipes;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Progress;
 import dev.quorate.operator.cli.Text;

@@ -17,6 +17,7 @@ import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.FingerprintArgument;
+import dev.quorate.operator.cli.Pipes;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Progress;
 import dev.quorate.operator.cli.Text;

@@ -4,6 +4,7 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Restore;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.Pipes;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Progress;
 import java.io.IOException;

@@ -12,6 +12,7 @@ import dev.quorate.core.backup.StoreBackup;
 import dev.quorate.core.storage.disk.DirectoryDisk;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.Pipes;
 import dev.quorate.operator.cli.Progress;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -8,6 +8,7 @@ import dev.quorate.core.InvalidBackupException;
 import dev.quorate.core.backup.Trust;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.FingerprintArgument;
+import dev.quorate.operator.cli.Pipes;
 import dev.quorate.operator.cli.Text;
 import java.io.IOException;
 import java.io.InputStream;

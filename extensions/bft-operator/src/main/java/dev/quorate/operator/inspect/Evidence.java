@@ -9,6 +9,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.TextFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.JsonText;
+import dev.quorate.operator.cli.Pipes;
 import dev.quorate.operator.cli.Text;
 import java.io.IOException;
 import java.io.InputStream;
@@ -46,7 +47,7 @@ public final class Evidence {
 
     /** The content of the file. {@code noun} is "proof" or "receipt". */
     public byte[] read(String noun, int maxBytes) throws IOException {
-        boolean isPiped = file.toString().equals("-");
+        boolean isPiped = Pipes.isStandard(file);
         if (Files.isDirectory(file)) {
             throw CliException.mistake(Text.quote(file) + " is a folder; name the cluster first, and then the " + noun);
         } else if (file.endsWith("cluster.yaml")) {
@@ -56,8 +57,8 @@ public final class Evidence {
         } else if (!isPiped && Files.size(file) > maxBytes) {
             throw refused("too large: the file of a " + noun + " has at most " + maxBytes + " bytes", null);
         }
-        try (InputStream in = isPiped ? null : Files.newInputStream(file)) {
-            return (isPiped ? System.in : in).readNBytes(maxBytes + 1);
+        try (InputStream in = Pipes.open(file)) {
+            return in.readNBytes(maxBytes + 1);
         }
     }
 

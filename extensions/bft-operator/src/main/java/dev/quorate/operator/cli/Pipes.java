@@ -1,8 +1,6 @@
-package dev.quorate.operator.backup;
+package dev.quorate.operator.cli;
 
 import dev.quorate.crypto.PrivateFiles;
-import dev.quorate.operator.cli.CliException;
-import dev.quorate.operator.cli.Text;
 import java.io.Closeable;
 import java.io.FileInputStream;
 import java.io.FilterInputStream;
@@ -14,8 +12,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Backups that come from pipes. A restore reads each backup twice, so this copies them, and deletes the copies when it is closed. */
-final class Pipes implements Closeable {
+/** Input that comes from pipes. A restore reads each backup twice, so an instance copies backups, and deletes the copies when it is closed. */
+public final class Pipes implements Closeable {
     private static final int FILE_TYPE = 0xf000;
     private static final int FIFO = 0x1000;
 
@@ -23,23 +21,23 @@ final class Pipes implements Closeable {
     private final List<Path> copies = new ArrayList<>();
 
     /** @param folder gets the copies. It holds the same data anyway, whereas the system's temporary folder must not */
-    Pipes(Path folder) {
+    public Pipes(Path folder) {
         this.folder = folder;
     }
 
     /** Whether a file's name stands for standard input or output. */
-    static boolean isStandard(Path file) {
+    public static boolean isStandard(Path file) {
         return file.toString().equals("-");
     }
 
-    static boolean isPipe(Path file) throws IOException {
+    public static boolean isPipe(Path file) throws IOException {
         return Files.exists(file)
                 && file.getFileSystem().supportedFileAttributeViews().contains("unix")
                 && ((Integer) Files.getAttribute(file, "unix:mode") & FILE_TYPE) == FIFO;
     }
 
     /** Opens a file, a pipe or standard input. The streams of {@link Files} try to seek, which a pipe refuses. */
-    static InputStream open(Path file) throws IOException {
+    public static InputStream open(Path file) throws IOException {
         if (isStandard(file)) {
             return new FilterInputStream(System.in) {
                 @Override
@@ -52,7 +50,7 @@ final class Pipes implements Closeable {
     }
 
     /** The given list with a copy in the place of each pipe. */
-    List<Path> asFiles(List<Path> given) throws IOException {
+    public List<Path> asFiles(List<Path> given) throws IOException {
         if (given.stream().filter(Pipes::isStandard).count() > 1) {
             throw CliException.mistake("standard input holds one backup: name - only once");
         }
@@ -76,7 +74,7 @@ final class Pipes implements Closeable {
     }
 
     /** An empty file that only its owner may read, and that is deleted with the copies. */
-    Path newFile(String name) throws IOException {
+    public Path newFile(String name) throws IOException {
         Path file = Files.createTempFile(folder, name + ".", ".partial", PrivateFiles.ownerOnly(folder, "rw-------"));
         file.toFile().deleteOnExit();
         copies.add(file);
