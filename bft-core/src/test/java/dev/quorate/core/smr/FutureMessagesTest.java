@@ -4,6 +4,7 @@ import static dev.quorate.core.RejectionReason.QUOTA_EXCEEDED;
 import static dev.quorate.core.Unsigned.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.RejectionReason;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.wire.Verified;
@@ -69,5 +70,13 @@ class FutureMessagesTest extends TestParts {
     void oneMessageAlwaysFits() {
         assertThat(hold(new FutureMessages(1, parts.effects), commit(2, 1, 1)).effects())
                 .isEmpty();
+    }
+
+    @Test
+    void aRepeatedMessageIsRejected() {
+        FutureMessages future = new FutureMessages(1 << 20, parts.effects);
+        hold(future, commit(2, 1, 1));
+
+        assertThat(hold(future, commit(2, 1, 1)).rejections()).containsExactly(RejectionReason.DUPLICATE);
     }
 }

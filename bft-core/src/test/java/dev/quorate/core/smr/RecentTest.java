@@ -32,4 +32,13 @@ class RecentTest {
 
         assertThat(highest.value(0)).isEmpty();
     }
+
+    @Test
+    void aLateReadingDoesNotProlongAPeriod() {
+        Recent lowest = Recent.lowest(10);
+        lowest.add(1, -100);
+
+        assertThat(lowest.value(-81)).hasValue(1);
+        assertThat(lowest.value(-80)).isEmpty();
+    }
 }

@@ -18,6 +18,7 @@ import dev.quorate.core.Versions;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.pbft.PbftRules;
+import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
@@ -261,5 +262,24 @@ class RejoinsStepsTest extends TestParts {
 
         assertThat(parts.rejoins.next()).isEmpty();
         assertThat(parts.epochEnd.nextAt(seq(4))).isPresent().isEqualTo(next);
+    }
+
+    @Test
+    void x4ARepeatedRejoinIsProposedAfterThreeCoolDownsAndOverdueAfterThreeOfTheLongest() {
+        use(4, SMALL.with(Limit.STATUS_INTERVAL, 100).with(Limit.IDLE_STATUS_INTERVAL, 300));
+        Carryover none = Carryover.NONE;
+        bare.inherit(new Carryover(none.timing(), none.judging(), new Carryover.CoolDown(2, 4), none.chunks()));
+        parts.rejoins.restore(new TreeMap<>(Map.of(2, seq(4))));
+        parts.rejoins.onRejoin(rejoin(2, NONCE));
+
+        repeat(15 + 3 * 2 - 1, parts.rejoins::tick);
+        assertThat(parts.rejoins.next()).isEmpty();
+        parts.rejoins.tick();
+        assertThat(parts.rejoins.next()).contains(rejoin(2, NONCE));
+
+        repeat(3 * (4 - 2) - 1, parts.rejoins::tick);
+        assertThat(parts.rejoins.oldestWaiting()).isZero();
+        parts.rejoins.tick();
+        assertThat(parts.rejoins.oldestWaiting()).isOne();
     }
 }

@@ -134,4 +134,38 @@ class ReplayCheckTest {
 
         assertThat(halted).isTrue();
     }
+
+    @Test
+    void resultsAreLeftToReplayUntilAStoredStateCoversThemOrTheyAreVoided() {
+        results(true, "a");
+        restart();
+        assertThat(check.hasResultsAfter(new SequenceNumber(2))).isTrue();
+        assertThat(check.hasResultsAfter(AT)).isFalse();
+
+        check.recall(ReplayCheck.voiding(SELF, AT));
+
+        assertThat(check.hasResultsAfter(SequenceNumber.ZERO)).isFalse();
+    }
+
+    @Test
+    void recalledResultsNoLongerBindAReplicaThatHasDiverged() {
+        results(true, "wrong");
+        restart();
+
+        check.onDiverged();
+        results(true, "right");
+
+        assertThat(halted).isFalse();
+    }
+
+    @Test
+    void fewerResultsThanBeforeStopTheReplica() {
+        results(false, "a");
+        results(true, "b");
+        restart();
+
+        results(true, "a");
+
+        assertThat(halted).isTrue();
+    }
 }

@@ -272,4 +272,20 @@ class BackupSourceTest {
 
         assertThat(head(FIRST, 128).handovers()).containsExactly(large, text("newest"));
     }
+
+    @Test
+    void aHandoverIsSentIfItFitsExactlyAndHeadsCountAgainstTheBudget() {
+        order(FIRST, 70);
+        reach(128);
+        int room = config.maxStatePartBytes() - head(FIRST, 128).content().length() - 8;
+
+        source.recall(new TreeMap<>(Map.of(0L, List.of(Bytes.wrap(new byte[room + 1])))));
+        assertThat(head(FIRST, 128).handovers()).isEmpty();
+
+        source.recall(new TreeMap<>(Map.of(0L, List.of(Bytes.wrap(new byte[room])))));
+        for (int sent = 0; sent < BackupSource.BYTES_IN_AN_INTERVAL; sent += config.maxStatePartBytes()) {
+            assertThat(head(FIRST, 128).handovers()).hasSize(1);
+        }
+        assertThat(head(FIRST, 128).content()).isEqualTo(Bytes.EMPTY);
+    }
 }

@@ -9,6 +9,7 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.core.smr.request.RequestPool.Offer;
+import dev.quorate.core.smr.state.SessionTable;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.stream.LongStream;
@@ -107,5 +108,46 @@ class RequestPoolStepsTest extends TestParts {
         pool.tick();
 
         assertThat(pool.all()).containsExactly(request(1, 1, 1));
+    }
+
+    @Test
+    void aRequestOfAnUnknownSessionCannotBeOrdered() {
+        assertThat(pool.canOrder(request(0, 1, 1).message())).isFalse();
+    }
+
+    @Test
+    void aProposedRequestIsProposedAgainOnlyIfItWasSkipped() {
+        LongStream.of(1, 2, 3).forEach(number -> pool.offer(request(0, 1, number), 0));
+        assertThat(pool.nextBatch(9, 1 << 20, held -> false)).hasSize(3);
+
+        settle(1, 1);
+        assertThat(pool.hasReady()).isFalse();
+
+        settle(3, 1);
+        assertThat(pool.nextBatch(9, 1 << 20, held -> false)).containsExactly(request(0, 1, 2), request(0, 1, 3));
+    }
+
+    @Test
+    void anInstalledStateDropsTheRequestsOfEvictedSessions() {
+        SessionTable table = new SessionTable(LIMITS);
+        LongStream.of(1, 2, 3)
+                .forEach(session ->
+                        table.schedule(request(0, session, 1).message().id(), seq(session)));
+        pool.offer(request(0, 1, 2), 1);
+        pool.offer(request(0, 2, 2), 1);
+
+        pool.settleAll(table);
+
+        assertThat(pool.all()).containsExactly(request(0, 2, 2));
+    }
+
+    @Test
+    void aBlockedRequestAgesFromItsArrival() {
+        repeat(30, pool::tick);
+        pool.offer(request(0, 1, 2), 0);
+
+        pool.tick();
+
+        assertThat(pool.size()).isOne();
     }
 }

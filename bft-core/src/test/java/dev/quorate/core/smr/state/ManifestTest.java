@@ -37,4 +37,26 @@ class ManifestTest {
         assertThat(state.part(pages + 1)).isEqualTo(chunk);
         assertThat(state.part(pages + 2)).isEqualTo(Bytes.EMPTY);
     }
+
+    @Test
+    void aManifestNamesWholeDigestsAndALengthThatItsChunksCanHave() {
+        assertThat(Manifest.chunkDigests(manifestOf(2))).isPresent();
+        assertThat(Manifest.chunkDigests(Bytes.wrap(new byte[Long.BYTES + Digest.LENGTH + 1])))
+                .isEmpty();
+
+        List<Digest> one = List.of(Digest.sha256(Bytes.EMPTY));
+        assertThat(Manifest.chunkDigests(Manifest.of(0, one))).isEmpty();
+        assertThat(Manifest.chunkDigests(Manifest.of(StateImage.CHUNK_BYTES, one)))
+                .contains(one);
+        assertThat(Manifest.chunkDigests(Manifest.of(StateImage.CHUNK_BYTES + 1L, one)))
+                .isEmpty();
+    }
+
+    @Test
+    void aManifestThatFillsItsLastPageHasNoEmptyOne() {
+        int pages = Manifest.MAX_DIGESTS * Digest.LENGTH / StateImage.CHUNK_BYTES + 1;
+
+        assertThat(Manifest.pages(Bytes.wrap(new byte[pages * StateImage.CHUNK_BYTES])))
+                .isEqualTo(pages);
+    }
 }

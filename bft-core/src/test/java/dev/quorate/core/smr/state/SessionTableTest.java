@@ -325,4 +325,14 @@ class SessionTableTest {
     private static Result result(long number) {
         return Result.ok(Bytes.copyOf(new byte[] {(byte) number}));
     }
+
+    @Test
+    void aClosedSessionTakesNoPlaceOfAnOpenOne() {
+        execute(1, 1);
+        executeAndClose(2);
+
+        execute(3, 1);
+
+        assertThat(schedule(1, 2)).isEqualTo(EXECUTE);
+    }
 }

@@ -1,0 +1,98 @@
+package dev.quorate.core.smr.query;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.RejectionReason;
+import dev.quorate.core.map.ChangedKeys;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Watch;
+import dev.quorate.core.message.WatchReply;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Step;
+import dev.quorate.core.smr.TestParts;
+import dev.quorate.crypto.Bytes;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** When watches go to the service, and when they are forgotten. */
+class HeldWatchesTest extends TestParts {
+    private static final ClientId CLIENT = new ClientId(0);
+
+    private boolean hasDiverged;
+    private final HeldWatches watches =
+            new HeldWatches(SELF, SMALL, parts.sealer, parts.execution, parts.effects, () -> hasDiverged);
+
+    private Step hold(long number) {
+        Watch watch = new Watch(
+                new RequestId(CLIENT, 1, number), Watch.Kind.HOLD, KeyRange.key(Bytes.wrap(new byte[1])), seq(0));
+        return step(() -> watches.onWatch(keys.clientSealer(0).seal(watch)));
+    }
+
+    private Step answer() {
+        WatchReply.Content quiet = new WatchReply.Report(seq(0), List.of(), seq(0), seq(0));
+        return step(() -> watches.onRead(new Event.ChangesRead(CLIENT, List.of(quiet), 0)));
+    }
+
+    private static List<Long> readIn(Step step) {
+        return step.of(Effect.ReadChanges.class).stream()
+                .flatMap(task -> task.watches().stream())
+                .map(watch -> watch.id().number())
+                .toList();
+    }
+
+    @Test
+    void anInstalledStateWakesAWatchUntilItExpires() {
+        hold(1);
+        answer();
+
+        repeat(101, watches::onTick);
+        assertThat(readIn(step(watches::onInstalled))).containsExactly(1L);
+        answer();
+
+        watches.onTick();
+        assertThat(readIn(step(watches::onInstalled))).isEmpty();
+    }
+
+    @Test
+    void aWatchThatGotNoReportIsNotReadAgain() {
+        hold(1);
+        answer();
+        watches.onInstalled();
+        watches.onRead(new Event.ChangesRead(CLIENT, List.of(new WatchReply.Overloaded()), 0));
+
+        assertThat(readIn(step(watches::onInstalled))).isEmpty();
+        assertThat(readIn(step(() -> watches.onExecuted(seq(1), ChangedKeys.UNKNOWN))))
+                .isEmpty();
+    }
+
+    @Test
+    void aRenewalGetsAnAnswerOfItsOwn() {
+        hold(1);
+        hold(1);
+
+        assertThat(readIn(answer())).containsExactly(1L);
+    }
+
+    @Test
+    void x4TheWatchesOfAClientAndOfATaskAreBounded() {
+        LongStream.rangeClosed(1, Watch.MAX_PER_CLIENT).forEach(this::hold);
+
+        assertThat(hold(Watch.MAX_PER_CLIENT + 1L).rejections()).containsExactly(RejectionReason.QUOTA_EXCEEDED);
+        assertThat(readIn(answer())).hasSize(HeldWatches.MAX_IN_A_TASK);
+    }
+
+    @Test
+    void aReplicaThatHasDivergedReadsNothingAndForgetsItsWatches() {
+        hasDiverged = true;
+        assertThat(readIn(hold(1))).isEmpty();
+
+        watches.onTick();
+        hasDiverged = false;
+
+        assertThat(readIn(step(watches::onInstalled))).isEmpty();
+    }
+}
