@@ -2,6 +2,8 @@ package dev.quorate.core.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ReplicaId;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -14,5 +16,31 @@ class CallTimesTest {
         times.onCall(Duration.ofSeconds(9).toNanos());
 
         assertThat(times.hedge(1_000_000).toNanos()).isEqualTo(times.configuredRetry());
+    }
+
+    @Test
+    void deliveriesCountUpToHalfTheTimeoutAndOnlyInTheirEpoch() {
+        ClusterConfig config = ClientSteps.ofFourReplicas().cluster().config();
+        CallTimes times = new CallTimes();
+        times.configure(config);
+        times.onDelivery(new ReplicaId(0), Duration.ofSeconds(4).toNanos());
+        times.onDelivery(new ReplicaId(1), Duration.ofSeconds(4).toNanos());
+        assertThat(times.hedge(0)).hasSeconds(5);
+
+        times.configure(config);
+
+        assertThat(times.hedge(0)).isZero();
+    }
+
+    @Test
+    void theTimeOfACallCountsForFiveSeconds() {
+        CallTimes times = new CallTimes();
+        times.configure(ClientSteps.ofFourReplicas().cluster().config());
+        times.onCall(7);
+
+        times.setClock(Duration.ofSeconds(5).toNanos());
+        assertThat(times.hedge(0)).hasNanos(7);
+        times.setClock(times.now() + 1);
+        assertThat(times.hedge(0)).isZero();
     }
 }

@@ -17,4 +17,21 @@ class FailuresTest {
         assertThat(failure.reason()).isEqualTo(InvocationException.Reason.REFUSED);
         assertThat(failure.refusal()).isEqualTo(reason);
     }
+
+    @Test
+    void aFailureNamesTheLimitThatWasExceeded() {
+        assertThat(Failures.of(Result.error(Result.Outcome.RESULT_TOO_LARGE))).hasMessageContaining("maxResultBytes");
+        assertThat(Failures.of(Result.error(Result.Outcome.SESSION_EVICTED))).hasMessageContaining("sessionsPerClient");
+        assertThat(Failures.ofWatch(InvocationException.Reason.OVERLOADED)).hasMessageContaining("too many watches");
+    }
+
+    @Test
+    void aFailureOfTheClientItselfTellsItsCause() {
+        Throwable cause = new IllegalStateException("why");
+
+        assertThat(Failures.broken(cause)).hasCause(cause);
+        assertThat(Failures.blocked(cause)).hasCause(cause);
+        assertThat(Failures.notConnected("wrong key")).hasRootCauseMessage("wrong key");
+        assertThat(Failures.notAdmitted()).hasMessageContaining("does not admit this client's key");
+    }
 }

@@ -169,4 +169,28 @@ class LargeResultTest {
     private static void completes(ClientSteps step) {
         step.stopsTimer(-1).completes(11, "large").nothingElse();
     }
+
+    @Test
+    void aChangedAnswerThatCompletesTheCallMakesTheClientAskNobody() {
+        client.repliesByDigest(1, 1, "large").repliesByDigest(2, 1, "large");
+        client.repliesByDigest(0, 1, "lie").sends(1, 1, "a");
+
+        completes(client.replies(0, 1, "large"));
+    }
+
+    @Test
+    void aRepeatedDigestIsNoChangedAnswer() {
+        client.repliesByDigest(0, 1, "large").repliesByDigest(1, 1, "large").sends(1, 1, "a");
+
+        client.repliesByDigest(2, 1, "large").repliesByDigest(1, 1, "large").nothingElse();
+    }
+
+    @Test
+    void aNewEpochForgetsWhoWasSilentAndWhoWasAsked() {
+        client.repliesByDigest(1, 1, "large").repliesByDigest(2, 1, "large");
+        client.hedgeEndsAfter(0).sends(1, 1, "a").epochBegins().whatever();
+
+        client.repliesByDigest(1, 1, "large").repliesByDigest(2, 1, "large").nothingElse();
+        client.hedgeEndsAfter(0).sends(1, 1, "a").nothingElse();
+    }
 }

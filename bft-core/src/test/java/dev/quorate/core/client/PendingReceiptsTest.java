@@ -105,4 +105,54 @@ class PendingReceiptsTest {
         assertThat(effects).contains(new ClientEffect.Complete(1, PendingReceipts.LEVEL_TOO_LOW));
         assertThat(ClientSteps.messagesIn(effects, Request.class)).isEmpty();
     }
+
+    private static List<FetchProof> questionsOf(ClientSteps step) {
+        return ClientSteps.messagesIn(step.take(), FetchProof.class);
+    }
+
+    @Test
+    void allReplicasAreAskedForTheChangesOfKeysAheadOfAnEpochsFirstCall() {
+        steps.epochBegins().whatever();
+
+        assertThat(questionsOf(steps.on(new ClientEvent.Invoke(2, CALL, Request.Kind.RECEIPT))))
+                .hasSize(4);
+        assertThat(questionsOf(steps.on(new ClientEvent.Invoke(3, CALL, Request.Kind.RECEIPT))))
+                .isEmpty();
+        assertThat(signs(1)).isEmpty();
+    }
+
+    @Test
+    void onlyAnUnansweredQuestionIsRepeatedOnANewChannel() {
+        steps.epochBegins().whatever();
+        assertThat(questionsOf(steps.regains(1))).isEmpty();
+        signs(1);
+        assertThat(questionsOf(steps.regains(1))).hasSize(1);
+        offers(1);
+        assertThat(questionsOf(steps.regains(1))).isEmpty();
+    }
+
+    @Test
+    void aFailureNeedsNoSignatures() {
+        Result failed = Result.error(Result.Outcome.SERVICE_FAILED);
+        replies(0, Answer.whole(failed), Bytes.EMPTY);
+
+        assertThat(replies(1, Answer.whole(failed), Bytes.EMPTY)).contains(new ClientEffect.Complete(1, failed));
+    }
+
+    @Test
+    void aReceiptLeavesOutSignaturesOfAnotherResultOrEpoch() {
+        signs(0);
+        steps.epochBegins().whatever();
+        Answer other = Answer.byDigest(Result.ok(CALL));
+        replies(3, other, replica(3).signStatement(other.digest()));
+        signs(1);
+        signs(2);
+        offers(1);
+
+        assertThat(offers(2))
+                .last()
+                .isInstanceOfSatisfying(
+                        ClientEffect.Receipted.class,
+                        done -> assertThat(done.receipt().signatures()).hasSize(2));
+    }
 }

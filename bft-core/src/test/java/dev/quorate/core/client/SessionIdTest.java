@@ -183,4 +183,23 @@ class SessionIdTest {
                     .nothingElse();
         }
     }
+
+    @Test
+    void anUnusedIdIsFreshFor50Milliseconds() {
+        ClientSteps.ofFourReplicas()
+                .waits(50)
+                .invokes(1, "a")
+                .startsTimer(-1, 10_000)
+                .sends(0, 1, "a");
+        ClientSteps.ofFourReplicas().waits(51).invokes(1, "a").sendsToAll(QUESTION, "");
+    }
+
+    @Test
+    void aBareQuorumIsEnoughToCloseASession() {
+        ClientSteps client = ClientSteps.atLevel(4).loses(3).invokes(1, "a").whatever();
+
+        assertThat(ClientSteps.messagesIn(client.on(new ClientEvent.Close(2)).take(), Request.class))
+                .extracting(Request::kind)
+                .containsExactly(Request.Kind.CLOSE);
+    }
 }
