@@ -4,6 +4,9 @@ import static dev.quorate.core.client.ClientSteps.SELF;
 import static dev.quorate.core.client.ClientSteps.SESSION;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClusterChange;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
@@ -16,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RepetitionsTest {
     private static final RequestId FIRST = new RequestId(SELF, SESSION, 1);
     private static final Result FORGOTTEN = Result.error(Result.Outcome.NUMBER_TOO_OLD);
+    private static final Bytes KEYED = Bytes.fromHex("e7a41c90d35b6f28b1c4097e5ad2f386" + "01" + "00".repeat(33));
 
     private final ClientSteps client = ClientSteps.atLevel(4);
 
@@ -44,11 +48,38 @@ class RepetitionsTest {
     @CsvSource({"2, 0", "3, 1"})
     void aCallWithAKeyIsRepeatedOnlyIfTheClusterKnowsKeys(int level, int repetitions) {
         ClientSteps keyed = ClientSteps.atLevel(level);
-        keyed.on(new ClientEvent.Invoke(1, Bytes.fromHex("e7a41c90d35b6f28b1c4097e5ad2f386" + "01" + "00".repeat(33))))
-                .whatever();
+        keyed.on(new ClientEvent.Invoke(1, KEYED)).whatever();
 
         keyed.repliesTo(0, 0, FIRST, FORGOTTEN).repliesTo(1, 0, FIRST, FORGOTTEN);
 
         assertThat(ClientSteps.messagesIn(keyed.take(), Request.class)).hasSize(repetitions);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"40, false", "41, true"})
+    void aCallWithAKeyIsRepeatedOnlyIfItsOutcomeOutlastsTheTimeoutAndThreeSkews(int keptSeconds, boolean repeats) {
+        ClusterConfig config = ClusterChange.of(client.cluster().config())
+                .limit(Limit.MAX_CLOCK_SKEW, 10_000)
+                .limit(Limit.KEYED_CALL_SECONDS, keptSeconds)
+                .next();
+
+        assertThat(repeatsFirst(new Repetitions(), new ClientEvent.Invoke(1, KEYED), config))
+                .isEqualTo(repeats);
+    }
+
+    @Test
+    void aWriteOfAnEarlierSessionKeepsNoReadFromBeingRepeated() {
+        Repetitions repetitions = new Repetitions();
+        repetitions.onStarted(5, new ClientEvent.Invoke(1, Bytes.EMPTY));
+        ClientEvent.Invoke read = new ClientEvent.Invoke(2, Bytes.EMPTY, Request.Kind.OPERATION, true);
+
+        assertThat(repeatsFirst(repetitions, read, client.cluster().config())).isTrue();
+    }
+
+    private boolean repeatsFirst(Repetitions repetitions, ClientEvent.Invoke invoke, ClusterConfig config) {
+        repetitions.onStarted(1, invoke);
+        Outstanding request = new Outstanding(
+                1, invoke, client.cluster().clientSealer(SELF.value()).seal(new Request(FIRST, invoke.operation())));
+        return repetitions.isDue(request, FORGOTTEN, config);
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
-import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MinAccept;
 import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.MinNewView;
@@ -23,7 +22,6 @@ import dev.quorate.crypto.Bytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** What a whole replica keeps, reports and sends around a view change or a restart. */
@@ -93,7 +91,7 @@ final class ReplicaStepsTest extends Solo {
         start(2, 3);
         assertThat(replica.mayDiscard()).isTrue();
 
-        recoverFirst(List.of(stableAt(4)));
+        restart(stableAt(4));
 
         assertThat(replica.mayDiscard()).isFalse();
     }
@@ -146,7 +144,7 @@ final class ReplicaStepsTest extends Solo {
         start(2, 5);
         Verified<MinPrepare> header = sealer().quote(prepare(0, 1, batch(1)).signed());
 
-        assertThat(votesIn(recoverFirst(List.of(header)))).isEmpty();
+        assertThat(votesIn(restart(header))).isEmpty();
         assertThat(votesIn(on(prepare(0, 2, batch(2))))).containsExactly("0:2");
     }
 
@@ -154,20 +152,11 @@ final class ReplicaStepsTest extends Solo {
     void beforeTheFirstCheckpointARestartHandlesStoredMessagesEvenAboveTheWindow() {
         start(2, 3);
 
-        recoverFirst(List.of(prepare(0, 9, batch(1)), prepare(0, 10, batch(2))));
+        restart(prepare(0, 9, batch(1)), prepare(0, 10, batch(2)));
 
         assertThat(on(new Event.PeerConnected(id(1))).sent(MinStatus.class))
                 .extracting(MinStatus::handled)
                 .containsExactly(List.of(2L, 0L, 0L));
-    }
-
-    /** A restart without an event before the records. Any such event would start the streams. */
-    private Step recoverFirst(List<Verified<? extends Message>> records) {
-        replica = new MinBftReplica(cluster.first, id(self), sealer(), false);
-        return on(
-                new Event.Recovered(new TreeMap<>(), records, false, false),
-                new Event.ClockRead(Cluster.START),
-                new Event.Started(Bytes.EMPTY));
     }
 
     private Sealer sealer() {

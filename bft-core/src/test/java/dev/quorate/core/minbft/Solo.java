@@ -55,7 +55,7 @@ abstract class Solo extends History {
 
     final Step begin(Event.Recovered memory) {
         replica = new MinBftReplica(cluster.first, id(self), cluster.keys.sealer(cluster.first, self, usig), predicts);
-        return on(new Event.ClockRead(Cluster.START), memory, new Event.Started(Bytes.EMPTY));
+        return on(memory, new Event.ClockRead(Cluster.START), new Event.Started(Bytes.EMPTY));
     }
 
     /** One round. */

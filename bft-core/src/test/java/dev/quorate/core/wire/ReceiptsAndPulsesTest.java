@@ -1,0 +1,109 @@
+package dev.quorate.core.wire;
+
+import static dev.quorate.core.wire.WireFixture.CLUSTER;
+import static dev.quorate.core.wire.WireFixture.DIGEST;
+import static dev.quorate.core.wire.WireFixture.MAX_RESULT;
+import static dev.quorate.core.wire.WireFixture.REQUEST_ID;
+import static dev.quorate.core.wire.WireFixture.accepted;
+import static dev.quorate.core.wire.WireFixture.proposal;
+import static dev.quorate.core.wire.WireFixture.rejected;
+import static dev.quorate.core.wire.WireFixture.replica;
+import static dev.quorate.core.wire.WireFixture.seal;
+import static dev.quorate.core.wire.WireFixture.senderOf;
+import static dev.quorate.core.wire.WireFixture.text;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.RejectionReason;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.TestCluster;
+import dev.quorate.core.Versions;
+import dev.quorate.core.View;
+import dev.quorate.core.message.Answer;
+import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.message.PrePrepare;
+import dev.quorate.core.message.ProposedValues;
+import dev.quorate.core.message.ReplicaMessage;
+import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.message.Statement;
+import dev.quorate.crypto.Bytes;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** What validation accepts of the requests, replies and batches that level 4 adds. */
+class ReceiptsAndPulsesTest {
+    private final Request forReceipt = new Request(REQUEST_ID, text("operation"), Request.Kind.RECEIPT);
+
+    private static Validation atLevel(int level, Message message) {
+        TestCluster cluster = CLUSTER.at(new Versions(level, 0));
+        Sealer sealer = message instanceof ReplicaMessage said
+                ? cluster.replicaSealer(said.replica().value())
+                : cluster.clientSealer(REQUEST_ID.client().value());
+        return WireFixture.validator(cluster.config())
+                .validate(sealer.seal(message).frame(), senderOf(message));
+    }
+
+    private static Reply signedReply(int bytes) {
+        Answer answer = Answer.whole(new Result(Result.Outcome.STATED, Bytes.wrap(new byte[bytes])));
+        return new Reply(
+                replica(1),
+                View.ZERO,
+                REQUEST_ID,
+                answer,
+                CLUSTER.replicaSealer(1).signStatement(answer.digest()));
+    }
+
+    private static PrePrepare proposalOf(List<Bytes> frames, ProposedValues values) {
+        Bytes encoded = MessageCodec.encodeBatch(frames, values);
+        return proposal(
+                0, 0, 1, new Batch(Optional.empty(), List.of(), values, encoded, MessageCodec.batchDigest(encoded)));
+    }
+
+    @Test
+    void aRequestForAReceiptNeedsLevel4() {
+        assertThat(rejected(atLevel(3, forReceipt))).isEqualTo(RejectionReason.MALFORMED);
+        assertThat(accepted(atLevel(4, forReceipt))).isEqualTo(forReceipt);
+    }
+
+    @Test
+    void aSealedProposalKeepsTheOperationOfARequestForAReceipt() {
+        PrePrepare sealed =
+                seal(proposal(0, 0, 1, WireFixture.batch(seal(forReceipt)))).message();
+
+        assertThat(sealed.batch().orElseThrow().requests()).containsExactly(forReceipt);
+    }
+
+    @Test
+    void aSignedReplyHasRoomForTheStatementOfTheLargestResult() {
+        int most = MAX_RESULT + Statement.MAX_EXTRA_BYTES;
+        Reply largest = signedReply(most);
+
+        assertThat(accepted(atLevel(4, largest))).isEqualTo(largest);
+        assertThat(rejected(atLevel(4, signedReply(most + 1)))).isEqualTo(RejectionReason.OVERSIZE);
+    }
+
+    @Test
+    void aPulseNeedsLevel4() {
+        PrePrepare pulse = proposal(0, 0, 1, Batches.pulse(new SequenceNumber(1), 5, Bytes.EMPTY));
+
+        assertThat(rejected(atLevel(3, pulse))).isEqualTo(RejectionReason.MALFORMED);
+        assertThat(accepted(atLevel(4, pulse))).isEqualTo(pulse);
+    }
+
+    @Test
+    void aPulseHasNoPrediction() {
+        PrePrepare predicting = proposalOf(List.of(), new ProposedValues(5, DIGEST.toBytes(), text("p")));
+
+        assertThat(rejected(atLevel(4, predicting))).isEqualTo(RejectionReason.MALFORMED);
+    }
+
+    @Test
+    void requestsStillNeedValuesAtLevel4() {
+        PrePrepare bare = proposalOf(List.of(seal(forReceipt).frame()), ProposedValues.NONE);
+
+        assertThat(rejected(atLevel(4, bare))).isEqualTo(RejectionReason.MALFORMED);
+    }
+}
