@@ -28,6 +28,7 @@ import dev.quorate.core.proof.KeyChange;
 import dev.quorate.core.proof.Prover;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Step;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.core.smr.execution.OrderedRequests;
@@ -151,10 +152,11 @@ class ServingStepsTest extends TestParts {
     }
 
     @Test
-    void aDamagedStateIsNotBackedUp() {
+    void aDamagedStateIsReportedAndNotBackedUp() {
         orderBackup();
 
-        on(new Event.StateDamaged("a test"));
+        assertThat(on(new Event.StateDamaged("a test")).notices(Notice.StateDamaged.class))
+                .containsExactly(new Notice.StateDamaged("a test"));
 
         assertThat(replies(ask(new FetchBackup(CALL, FetchBackup.Kind.STATE, seq(8), 0, List.of()))))
                 .containsExactly(new BackupPart(SELF, CALL, Bytes.EMPTY));

@@ -327,12 +327,13 @@ class SessionTableTest {
     }
 
     @Test
-    void aClosedSessionTakesNoPlaceOfAnOpenOne() {
+    void openingASessionForgetsNoClosedOneSoLowerIdsStayUsable() {
         execute(1, 1);
-        executeAndClose(2);
+        executeAndClose(5);
 
-        execute(3, 1);
+        execute(6, 1);
 
         assertThat(schedule(1, 2)).isEqualTo(EXECUTE);
+        assertThat(schedule(4, 1)).isEqualTo(EXECUTE);
     }
 }

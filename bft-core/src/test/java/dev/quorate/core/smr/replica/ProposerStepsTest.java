@@ -1,0 +1,69 @@
+package dev.quorate.core.smr.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Unsigned;
+import dev.quorate.core.View;
+import dev.quorate.core.message.Batch;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.TestParts;
+import dev.quorate.core.wire.Batches;
+import dev.quorate.usig.UsigBudget;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** What a primary proposes when bytes or UIs are scarce, or its protocol has a batch of its own. */
+class ProposerStepsTest extends TestParts {
+    private final ReplicaParts primary =
+            new BareReplica(keys.config(), id(0), keys.replicaSealer(0), new CommonParts(), view -> {}).parts();
+    private final ProposedBytes bytes = new ProposedBytes(SMALL);
+    private final List<Batch> proposed = new ArrayList<>();
+    private Optional<Batch> own = Optional.empty();
+    private final Proposer proposer = new Proposer(primary, false, bytes, new Proposer.Ordering() {
+        @Override
+        public void propose(SequenceNumber at, Batch batch) {
+            proposed.add(batch);
+        }
+
+        @Override
+        public Optional<Batch> ownBatch(SequenceNumber at) {
+            return own;
+        }
+    });
+
+    ProposerStepsTest() {
+        primary.readings.onStarted(new Event.Started(Unsigned.ROOT.toBytes()));
+        primary.pool.offer(request(0, 1, 1), 0);
+    }
+
+    private List<Integer> requestsInEachProposal() {
+        proposer.proposeWaiting();
+        return proposed.stream().map(batch -> batch.requests().size()).toList();
+    }
+
+    @Test
+    void theProtocolsOwnBatchGoesBeforeRequests() {
+        own = Optional.of(Batches.nullBatch());
+
+        assertThat(requestsInEachProposal()).containsExactly(0, 1);
+    }
+
+    @Test
+    void x4ASectionWhoseBytesAreUsedUpIsFilledWithEmptyBatches() {
+        bytes.add(View.ZERO, seq(1), (int) SMALL.sectionBytes());
+
+        assertThat(requestsInEachProposal()).containsExactly(0, 0, 0, 0, 1);
+    }
+
+    @Test
+    void requestsWaitWhileTheBudgetIsSpent() {
+        primary.budget.onRead(new UsigBudget(0, 100, 40));
+        assertThat(requestsInEachProposal()).isEmpty();
+
+        primary.budget.onRead(new UsigBudget(1, 100, 40));
+        assertThat(requestsInEachProposal()).containsExactly(1);
+    }
+}

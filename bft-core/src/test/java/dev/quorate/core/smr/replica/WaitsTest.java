@@ -1,0 +1,91 @@
+package dev.quorate.core.smr.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Unsigned;
+import dev.quorate.core.message.Complaint;
+import dev.quorate.core.message.Rejoin;
+import dev.quorate.core.smr.TestParts;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.usig.UsigBudget;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which waits count against the primary, and which a low budget of the USIG excuses. */
+class WaitsTest extends TestParts {
+    private final int tenure = (int) parts.synchronizer.tenureTicks();
+
+    private void budget(boolean isLow) {
+        parts.budget.onRead(new UsigBudget(isLow ? 1 : 100, 100, 40));
+    }
+
+    private void pass(int intervals) {
+        repeat(intervals, () -> bare.passInterval(false));
+    }
+
+    private boolean suspects() {
+        return parts.synchronizer.suspectsAlone();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aComplaintCountsUnlessTheBudgetIsLow(boolean isLow) {
+        budget(isLow);
+        pass(tenure);
+
+        parts.waits.onComplaint(new Complaint(new ClientId(0), 10_000, 0));
+
+        assertThat(suspects()).isEqualTo(!isLow);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void aRepeatedRequestCountsUnlessTheBudgetIsLow(boolean isLow, boolean hasResult) {
+        budget(isLow);
+        parts.waits.onRepeated(request(0, 1, 1).message(), hasResult);
+        pass(tenure);
+
+        parts.waits.onRepeated(request(0, 1, 1).message(), hasResult);
+
+        assertThat(suspects()).isEqualTo(!isLow);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWaitingRequestCountsUnlessTheBudgetIsLow(boolean isLow) {
+        budget(isLow);
+        assertThat(parts.waits.hasUnexplainedWait()).isFalse();
+
+        parts.pool.offer(request(0, 1, 1), 0);
+        assertThat(parts.waits.hasUnexplainedWait()).isEqualTo(!isLow);
+
+        pass(tenure);
+        assertThat(suspects()).isEqualTo(!isLow);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRejoinThatHasWaitedForATenureCountsUnlessTheBudgetIsLow(boolean isLow) {
+        budget(isLow);
+        pass(tenure);
+        parts.rejoins.onRejoin(sealed(new Rejoin(id(2), 1, 0, Unsigned.ROOT.toBytes(), Bytes.EMPTY)));
+        repeat(tenure, parts.rejoins::tick);
+
+        pass(1);
+
+        assertThat(suspects()).isEqualTo(!isLow);
+    }
+
+    @Test
+    void aPrimaryThatOverdrawsTheBudgetIsSuspectedAtOnce() {
+        budget(true);
+        parts.budget.onRead(new UsigBudget(-11, 100, 40));
+
+        pass(1);
+
+        assertThat(suspects()).isTrue();
+    }
+}
