@@ -22,6 +22,10 @@ final class CallTimes {
     private static final int BYTES_OF_A_STEP = 16 << 10;
 
     private static final int MOST_STEPS = 8;
+
+    /** The time between two retransmissions doubles up to this many times {@code clientRetryMillis}. */
+    private static final int MAX_BACK_OFF = 8;
+
     private static final long EXPIRY = Duration.ofSeconds(5).toNanos();
     /** The latest call counts for this fraction of the usual time. */
     private static final int SMOOTHING = 4;
@@ -33,6 +37,12 @@ final class CallTimes {
 
     private long usual;
     private long usualAt;
+    /** How long the last of a series of calls took, each of which began after the one before had ended; 0 if there is none. */
+    private long lastWait;
+
+    private long lastWaitEnded;
+    /** The shorter of the last two waits in that series. One outage cannot have lengthened both. */
+    private long confirmedWait;
     /** Until {@code n-f} replicas had answered a question, which no primary can delay. */
     private Recent roundTrip;
     /** How long each replica has taken to deliver a large result. */
@@ -45,6 +55,8 @@ final class CallTimes {
         longestRetry =
                 Math.max(retry, config.limits().period(Limit.CLIENT_TIMEOUT).toNanos() / 2);
         usual = 0;
+        lastWait = 0;
+        confirmedWait = 0;
         roundTrip = Recent.highest(2 * retry);
         deliveries.clear();
     }
@@ -63,6 +75,15 @@ final class CallTimes {
     void onCall(long latency) {
         usual = usual() == 0 ? latency : usual + (latency - usual) / SMOOTHING;
         usualAt = now;
+    }
+
+    /** A call has ended so long after it was first sent, however often it was lost. */
+    void onWait(long nanos) {
+        if (lastWait == 0 || nanos <= now - lastWaitEnded) {
+            confirmedWait = Math.min(lastWait, nanos);
+            lastWait = nanos;
+            lastWaitEnded = now;
+        }
     }
 
     void onRoundTrip(long nanos) {
@@ -95,10 +116,21 @@ final class CallTimes {
         return ROUND_TRIPS_IN_A_CALL * roundTrip.value(now).orElse(0);
     }
 
+    /** The time up to which the interval between two retransmissions doubles. */
+    long longestBackOff() {
+        return MAX_BACK_OFF * retry;
+    }
+
+    /** Caps a timeout that follows from samples. A sample may have measured an outage, so a long timeout takes two slow calls in a row. */
+    private long credible(long timeout) {
+        return Math.min(timeout, Math.max(longestBackOff(), 2 * confirmedWait));
+    }
+
     /** When a call that all replicas should have answered counts as lost: never before {@code clientRetryMillis}. */
     long retry(long bytesInFlight) {
-        long allowed = 2 * allowanceForWork(bytesInFlight) + allowanceForLinks();
-        return Math.min(longestRetry, Math.max(allowed, 2 * usual()));
+        long work = 2 * allowanceForWork(bytesInFlight);
+        long measured = Math.max(work + allowanceForLinks(), 2 * usual());
+        return Math.min(longestRetry, Math.max(work, credible(measured)));
     }
 
     /**
@@ -115,6 +147,6 @@ final class CallTimes {
                 .findFirst()
                 .orElse(0L);
         long ordering = Math.min(usual(), retry); // The last call may have waited for the end of an outage.
-        return Duration.ofNanos(Math.min(longestRetry, Math.max(Math.max(elapsed, ordering), 2 * delivery)));
+        return Duration.ofNanos(Math.min(longestRetry, Math.max(Math.max(credible(elapsed), ordering), 2 * delivery)));
     }
 }

@@ -26,8 +26,7 @@ import java.util.TreeMap;
  */
 final class OutstandingRequests {
     private static final ClientTimer TIMER = new ClientTimer(ClientTimer.Kind.RETRY, 0);
-    /** The time between two retransmissions doubles up to this many times {@code clientRetryMillis}. */
-    private static final int MAX_BACK_OFF = 8;
+
     /** Requests may spend this fraction of the retransmission timeout, or of the client's timeout, in the cluster's queues. */
     private static final int TARGET_DIVISOR = 4;
 
@@ -143,6 +142,7 @@ final class OutstandingRequests {
     private void measure(Outstanding request) {
         // The question for a session id is not ordered, and so it is faster than any request can be.
         if (!request.id().isQuestion()) {
+            times.onWait(times.now() - request.firstSentAt);
             times.onCall(Math.min(times.now() - request.firstSentAt, MOST_FOR_RESENT * (times.now() - request.sentAt)));
             if (!request.wasResent) {
                 window.onMeasured(times.now() - request.sentAt, times.now());
@@ -174,7 +174,7 @@ final class OutstandingRequests {
             startTimer(effects);
         } else {
             loseAll(effects);
-            timeout = Math.max(timeout, Math.min(2 * timeout, MAX_BACK_OFF * times.configuredRetry()));
+            timeout = Math.max(timeout, Math.min(2 * timeout, times.longestBackOff()));
             expireIn(timeout, effects);
         }
     }

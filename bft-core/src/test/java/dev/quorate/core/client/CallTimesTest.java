@@ -43,4 +43,17 @@ class CallTimesTest {
         times.setClock(times.now() + 1);
         assertThat(times.hedge(0)).isZero();
     }
+
+    @Test
+    void aReadThatSpannedAnOutageWaitsForTheLastReplicaNoLongerThanTheBackOff() {
+        ClientSteps client = ClientSteps.withRepeatedReads();
+        client.reads(11, "a").whatever();
+        for (int i = 0; i < 40; i++) {
+            client.waits(100).readTimerFires(1).sendsReadToAll(1, "a").whatever();
+        }
+
+        client.repliesToRead(0, 1, 5, "A").repliesToRead(1, 1, 5, "A").repliesToRead(2, 1, 4, "old");
+
+        client.startsReadTimer(1, 800).nothingElse();
+    }
 }

@@ -210,6 +210,41 @@ class ComplaintsTest {
         client.invokes(99, "b").whatever().waits(100).sendsToAll(22, "b");
     }
 
+    @ParameterizedTest
+    @CsvSource({"1500, 1, 1601, 10", "1, 1, 3800, 0", "1, 4, 3800, 0"})
+    void anOutageDelaysLaterRetransmissionsNoLongerThanTheBackOff(
+            int roundTrip, int together, int outage, int quickCalls) {
+        roundTripMillis = roundTrip;
+        call(together, "a", outage);
+        roundTripMillis = 1;
+        calls(quickCalls, 1);
+        note(client.invokes(99, "b"));
+        effects.clear();
+
+        pass(799);
+        assertThat(ClientSteps.messagesIn(effects, Request.class))
+                .allMatch(request -> request.id().isQuestion());
+        pass(1);
+        assertThat(ClientSteps.messagesIn(effects, Request.class))
+                .anyMatch(request -> !request.id().isQuestion());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"380, 950", "480, 1200"})
+    void callsOverLinksThatHaveBecomeLongAreSentOnce(int roundTrip, int millis) {
+        calls(5, 5);
+        roundTripMillis = roundTrip;
+        calls(10, millis);
+        effects.clear();
+
+        calls(10, millis);
+
+        assertThat(ClientSteps.messagesIn(effects, Request.class).stream()
+                        .filter(request -> !request.id().isQuestion())
+                        .count())
+                .isEqualTo(10);
+    }
+
     @Test
     void callsThatTheLinksExplainAreNotCompared() {
         client = ClientSteps.thatCompares();
