@@ -89,9 +89,7 @@
     <test.agent/>
     <!-- The profiles of the same names run these tests, too. -->
     <excludedGroups>long,lint</excludedGroups>
-    <!-- Test JVMs end before the optimising compiler has paid for itself. Verifying the same libraries in each JVM is left to the
-         long suite. -->
-    <test.compiler>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -XX:ReservedCodeCacheSize=240m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.compiler>
+    <test.compiler>"@${maven.multiModuleProjectDirectory}/.mvn/test.options" "-XX:CompilerDirectivesFile=${maven.multiModuleProjectDirectory}/.mvn/test-compiler.json"</test.compiler>
     <!-- Two test JVMs run at a time, so a collector with several threads only adds work. -->
     <test.collector>-XX:+UseSerialGC</test.collector>
     <!-- No test waits for a time; this ends a build that hangs. -->
