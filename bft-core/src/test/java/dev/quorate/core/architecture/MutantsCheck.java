@@ -22,7 +22,7 @@ import org.w3c.dom.NodeList;
 
 /** Judges the reports of PIT. Only the profile {@code mutants} runs it: see docs/mutants.md. */
 class MutantsCheck {
-    private static final double LOWEST_PERCENT = 90;
+    private static final double LOWEST_PERCENT = 93;
     private static final Path REASONS = Path.of("surviving-mutants.txt");
 
     /** In these classes, as in validation, every survivor needs a reason. */
