@@ -17,6 +17,9 @@ import java.util.SortedMap;
  */
 record LogFiles(LogWriter writer, MarkFile mark) implements Closeable {
 
+    /** {@link #open} replaces the segment with which a log begins, so nothing is ever appended to that segment. */
+    private static final int UNUSED_SEGMENT_BYTES = 64 << 10;
+
     /** Makes the files of an empty store, in the place of whatever an interrupted attempt left. */
     static void create(Disk disk, StoreOwner owner, FileStoreSettings settings) throws IOException {
         IdentityFile identity = IdentityFile.of(owner, disk);
@@ -28,7 +31,8 @@ record LogFiles(LogWriter writer, MarkFile mark) implements Closeable {
 
     private static void beginLog(Disk disk, Bytes salt, Mark mark, FileStoreSettings settings) throws IOException {
         disk.delete(Layout.SPARE);
-        SegmentHeader first = new Segments(disk, salt, settings.segmentBytes()).make(1, 0, List.of(), List.of(), 0);
+        int length = Math.min(UNUSED_SEGMENT_BYTES, settings.segmentBytes());
+        SegmentHeader first = new Segments(disk, salt, length).make(1, 0, List.of(), List.of(), 0);
         MarkFile.create(disk, salt, mark.at(1, first.filled()));
     }
 
