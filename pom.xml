@@ -89,7 +89,9 @@
     <test.agent/>
     <!-- The profiles of the same names run these tests, too. -->
     <excludedGroups>long,lint</excludedGroups>
-    <test.compiler>"@${maven.multiModuleProjectDirectory}/.mvn/test.options" "-XX:CompilerDirectivesFile=${maven.multiModuleProjectDirectory}/.mvn/test-compiler.json"</test.compiler>
+    <!-- See .mvn/test.options. -->
+    <test.tier>1</test.tier>
+    <test.compiler>-XX:TieredStopAtLevel=${test.tier} "@${maven.multiModuleProjectDirectory}/.mvn/test.options" "-XX:CompilerDirectivesFile=${maven.multiModuleProjectDirectory}/.mvn/test-compiler.json"</test.compiler>
     <!-- Two test JVMs run at a time, so a collector with several threads only adds work. -->
     <test.collector>-XX:+UseSerialGC</test.collector>
     <!-- No test waits for a time; this ends a build that hangs. -->

@@ -16,6 +16,7 @@
 
   <properties>
     <module.name>dev.quorate.simulator</module.name>
+    <test.tier>4</test.tier>
   </properties>
 
   <dependencies>
