@@ -25,18 +25,24 @@ import dev.quorate.objects.journal.JournalRules;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The journal and timers in a recovery and in a restore. */
 @Tag("long")
 class RecoveredBoxOfficeTest {
     private static final Duration HOLD = Duration.ofMinutes(10);
+    private static final int CALLS = 16;
 
     @TempDir
     private Path directory;
@@ -118,14 +124,7 @@ class RecoveredBoxOfficeTest {
     void aRefusedTimerStaysGoneAndARefusedCallCancelsNone(Protocol protocol) throws Exception {
         try (TestCluster cluster = cluster("old").protocol(protocol).open()) {
             List<JournalEntry> before = useAndKill(cluster);
-            List<Decision.Refusal> refusals = List.of(refusal(before.get(1)), refusal(before.get(4)));
-            ClusterFolder folder = cluster.folder();
-            try (Recovery recovery = Recovery.of(folder, backUp(folder), service(), step -> {})) {
-                Decision decision = recovery.propose(new Decision.Terms(refusals, NumberRanges.NONE, Optional.empty()));
-                List<Identity> signers = List.of(Identity.load(folder.administratorKey(0)));
-                recovery.carryOut(decision.with(decision.signed().signedBy(folder.config(), signers)));
-            }
-            cluster.startAll();
+            recover(cluster, List.of(before.get(1), before.get(4)));
             assertThat(holds(cluster).seatsOf(0)).containsExactly("a", "b", "c");
             cluster.advance(HOLD);
 
@@ -141,6 +140,70 @@ class RecoveredBoxOfficeTest {
                             "ann Holds.expiries RETURNED");
             assertThat(holds(cluster).seatsOf(0)).containsExactly("a");
         }
+    }
+
+    /** The seed draws the calls, a backup that misses some of them, and the calls that the recovery refuses. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
+    void aRecoveryRewritesOnlyTheOutcomesOfRefusedCalls(int seed) throws Exception {
+        Random random = new Random(seed);
+        try (TestCluster cluster = cluster("old")
+                .protocol(seed % 2 == 0 ? Protocol.PBFT : Protocol.MINBFT)
+                .open()) {
+            List<JournalEntry> refused = new ArrayList<>();
+            Set<String> waiting = new TreeSet<>();
+            int crashAfter = random.nextInt(2 * CALLS);
+            for (int call = 0; call < CALLS; call++) {
+                String seat = "seat " + random.nextInt(5);
+                boolean buys = random.nextInt(3) == 0;
+                if (buys) {
+                    holds(cluster).buy(seat);
+                } else {
+                    holds(cluster).hold(seat);
+                }
+                if (call == seed || random.nextInt(4) == 0) {
+                    refused.add(awaitEntries(cluster, call + 1).get(call));
+                } else if (buys) {
+                    waiting.remove(seat);
+                } else {
+                    waiting.add(seat);
+                }
+                if (call == crashAfter) {
+                    cluster.kill(1 + random.nextInt(2));
+                }
+            }
+            List<JournalEntry> before = awaitEntries(cluster, CALLS);
+            cluster.awaitCaughtUp();
+            cluster.killAll();
+
+            recover(cluster, refused);
+            cluster.advance(HOLD);
+            holds(cluster).buy("the last call, which follows all due timers");
+
+            List<JournalEntry> after = awaitEntries(cluster, CALLS + 1);
+            assertThat(after.subList(0, CALLS)).zipSatisfy(before, (now, then) -> {
+                assertThat(now)
+                        .extracting(JournalEntry::position, JournalEntry::time, JournalEntry::operation)
+                        .containsExactly(then.position(), then.time(), then.operation());
+                assertThat(inWords(now)).endsWith(refused.contains(then) ? "REFUSED" : "RETURNED");
+            });
+            assertThat(after.subList(CALLS, after.size() - 1))
+                    .hasSameSizeAs(waiting)
+                    .allMatch(JournalEntry::isTimer);
+            assertThat(holds(cluster).seatsOf(0)).noneMatch(waiting::contains);
+        }
+    }
+
+    private void recover(TestCluster cluster, List<JournalEntry> refused) throws IOException {
+        List<Decision.Refusal> refusals =
+                refused.stream().map(RecoveredBoxOfficeTest::refusal).toList();
+        ClusterFolder folder = cluster.folder();
+        try (Recovery recovery = Recovery.of(folder, backUp(folder), service(), step -> {})) {
+            Decision decision = recovery.propose(new Decision.Terms(refusals, NumberRanges.NONE, Optional.empty()));
+            List<Identity> signers = List.of(Identity.load(folder.administratorKey(0)));
+            recovery.carryOut(decision.with(decision.signed().signedBy(folder.config(), signers)));
+        }
+        cluster.startAll();
     }
 
     private static Decision.Refusal refusal(JournalEntry entry) {
