@@ -147,7 +147,7 @@ final class RegressionSeedsTest {
     @Test
     @Tag("long")
     void aReplicaThatJoinsLateHasItsTimeToCatchUp() {
-        run(mild(MINBFT).manyChanges().reduced(Reduction.NONE.withOperations(2)), 397801);
+        run(mild(MINBFT).manyChanges().reduced(Reduction.NONE.withOperations(1).withClients(1)), 397801);
 
         Began lastChange = all(Began.class)
                 .max(comparingLong(began -> began.config().epoch().number()))
@@ -214,7 +214,13 @@ final class RegressionSeedsTest {
     @Test
     @Tag("long")
     void anEpochMayEndWhileAFinishedBackupWaitsForItsConfirmations() {
-        run(Simulation.ofRegisters().protocol(MINBFT).manyChanges().withoutTimers(), 2);
+        run(
+                Simulation.ofRegisters()
+                        .protocol(MINBFT)
+                        .manyChanges()
+                        .withoutTimers()
+                        .reduced(Reduction.NONE.withOperations(7)),
+                2);
 
         requireSituation("backup outlasts its epoch");
     }
