@@ -70,12 +70,7 @@ public record CallKey(String text) {
         }
     }
 
-    /**
-     * A view of the client that gives this key to what it {@linkplain BftClient#invoke invokes}. Reads need none. Closing it does nothing.
-     *
-     * <p>While the client knows only a configuration below level 3, the view first asks the cluster, and later calls may overtake this
-     * one. If their order matters, wait for the first call's result, or give the client a current {@code cluster.yaml}.
-     */
+    /** A view of the client that gives this key to what it {@linkplain BftClient#invoke invokes}. Reads need none. Closing it does nothing. */
     public BftClient on(BftClient client) {
         return new ClientView(client) {
             @Override
@@ -129,25 +124,24 @@ public record CallKey(String text) {
         return Digest.sha256(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private CompletableFuture<byte[]> send(BftClient client, byte[] operation) {
+    /**
+     * The client's file may be older than the cluster, so the operation is sent in any case, and keeps its turn. The answer brings the client
+     * up to date. Below level 3, the service gets bytes that are none of its operations.
+     */
+    private static CompletableFuture<byte[]> send(BftClient client, byte[] operation) {
         if (!isTooOld(client)) {
             return client.invoke(operation);
         }
-        // The client's file may be older than the cluster. A question changes nothing, and its answer brings the client
-        // up to date.
-        return client.invoke(KeyedFormat.question(digest()))
-                .handle((answer, failure) -> failure)
-                .thenCompose(failure -> {
-                    if (!isTooOld(client)) {
-                        return client.invoke(operation);
-                    }
-                    return CompletableFuture.failedFuture(
-                            isAnswer(failure)
-                                    ? InvocationException.refused(
-                                            "Calls with a key need level 3: raise the cluster's level"
-                                                    .getBytes(StandardCharsets.UTF_8))
-                                    : failure);
-                });
+        CompletableFuture<byte[]> call = client.invoke(operation);
+        CompletableFuture<byte[]> result = call.handle((answer, failure) -> isAnswer(failure) && isTooOld(client))
+                .thenCompose(isRefused -> isRefused ? CompletableFuture.failedFuture(levelTooLow()) : call);
+        var unused = result.whenComplete((answer, failure) -> call.cancel(false));
+        return result;
+    }
+
+    private static InvocationException levelTooLow() {
+        return InvocationException.refused(
+                "Calls with a key need level 3: raise the cluster's level".getBytes(StandardCharsets.UTF_8));
     }
 
     /** Whether a call that has ended with this failure, or with null, has reached the service. */

@@ -192,10 +192,22 @@ class KeyedCallsTest {
     private final class Client implements BftClient {
         private final ClusterConfig first = TestCluster.pbft(4).config().withVersions(new Versions(2, 0));
         private ClusterConfig known = first;
+        /** Answers arrive when this future completes. */
+        private CompletableFuture<?> network = CompletableFuture.completedFuture(null);
+
+        private CompletableFuture<byte[]> lastCall;
 
         @Override
         public CompletableFuture<byte[]> invoke(byte[] operation) {
-            known = first.withVersions(new Versions(rules.level(), 0));
+            CompletableFuture<byte[]> answer = answer(operation);
+            lastCall = network.thenCompose(arrived -> {
+                known = first.withVersions(new Versions(rules.level(), 0));
+                return answer;
+            });
+            return lastCall;
+        }
+
+        private CompletableFuture<byte[]> answer(byte[] operation) {
             try {
                 return CompletableFuture.completedFuture(execute(0, operation));
             } catch (Exception e) {
@@ -237,7 +249,42 @@ class KeyedCallsTest {
     }
 
     @Test
-    void aClusterBelowLevel3GetsNoCallWithAKey() {
+    void noCallOvertakesAKeyedOneOfAProcessWithAnOldConfiguration() {
+        Client client = new Client();
+        client.network = new CompletableFuture<>();
+
+        CompletableFuture<byte[]> keyed = new CallKey("a").on(client).invoke(new byte[] {'1'});
+        assertThat(service.runs)
+                .as("calls that were passed on before a later one can be made")
+                .isOne();
+
+        client.network.complete(null);
+        assertThat(keyed).isCompleted();
+        assertThat(service.runs).isOne();
+    }
+
+    @Test
+    void aProcessWithAnOldConfigurationCanWithdrawAKeyedCall() {
+        Client client = new Client();
+        client.network = new CompletableFuture<>();
+
+        new CallKey("a").on(client).invoke(new byte[] {'1'}).cancel(false);
+
+        assertThat(client.lastCall).isCancelled();
+    }
+
+    @Test
+    void aTimeoutIsNotBlamedOnTheLevel() {
+        Client client = new Client();
+        InvocationException timeout = new InvocationException(InvocationException.Reason.TIMEOUT, "no answer");
+        client.network = CompletableFuture.failedFuture(timeout);
+
+        assertThatThrownBy(new CallKey("a").on(client).invoke(new byte[] {'1'})::join)
+                .hasCause(timeout);
+    }
+
+    @Test
+    void aClusterBelowLevel3RefusesACallWithAKey() {
         rules = new CallRules(2, Limits.defaults());
 
         assertThatThrownBy(new CallKey("a").on(new Client()).invoke(new byte[] {'1'})::join)
