@@ -1,0 +1,116 @@
+package dev.quorate.project;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.junit.Ports;
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The starter's script {@code cluster}, with real replicas. */
+@Tag("long")
+class StarterScriptTest {
+    private static final int PROBES_OFFSET = 100;
+
+    @TempDir
+    private Path dir;
+
+    private Process script;
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        if (script != null) {
+            script.descendants().forEach(ProcessHandle::destroyForcibly);
+            script.destroyForcibly().waitFor();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"pbft, 4", "minbft, 3"})
+    void theScriptInvitesACallOnlyWhenTheClusterIsReady(String protocol, int replicas) throws Exception {
+        int port = basePort(replicas);
+        install();
+        ProcessBuilder command = shell("exec ./cluster data " + protocol);
+        command.environment().put("BASE_PORT", "" + port);
+        script = command.redirectError(ProcessBuilder.Redirect.INHERIT).start();
+
+        BufferedReader output = script.inputReader(UTF_8);
+        assertThat(output.lines().anyMatch("To book a seat:"::equals))
+                .as("invited")
+                .isTrue();
+        boolean isAnyReady = false;
+        for (int id = 0; id < replicas; id++) {
+            isAnyReady |= isReady(port + PROBES_OFFSET + id);
+        }
+        assertThat(isAnyReady).as("ready").isTrue();
+        assertThat(Programs.run(shell(output.readLine()))).contains("ann has 12A");
+
+        List<ProcessHandle> running = script.children()
+                .filter(child -> child.info().command().orElse("").endsWith("java"))
+                .toList();
+        script.destroy();
+        script.waitFor();
+        assertThat(running).hasSize(replicas).noneMatch(ProcessHandle::isAlive);
+    }
+
+    /** Maven would need an installed Quorate. In its place, a script delivers a jar that refers to this build's classes. */
+    private void install() throws Exception {
+        for (String file : List.of("cluster", "java.options")) {
+            Files.copy(Sources.ROOT.resolve("starter").resolve(file), dir.resolve(file));
+        }
+        Files.copy(StarterJar.build(dir), dir.resolve("built.jar"));
+        Path maven =
+                Files.writeString(dir.resolve("mvn"), "#!/bin/sh\nmkdir -p target && cp built.jar target/seats.jar\n");
+        assertThat(maven.toFile().setExecutable(true)).isTrue();
+    }
+
+    private ProcessBuilder shell(String command) {
+        ProcessBuilder shell = new ProcessBuilder("bash", "-c", command).directory(dir.toFile());
+        shell.environment()
+                .put(
+                        "PATH",
+                        String.join(
+                                File.pathSeparator,
+                                dir.toString(),
+                                Path.of(Programs.JAVA).getParent().toString(),
+                                System.getenv("PATH")));
+        return shell;
+    }
+
+    private static int basePort(int replicas) {
+        while (true) {
+            List<Integer> own = Ports.next(PROBES_OFFSET + 3 * replicas);
+            for (int base : own) {
+                if (IntStream.range(base, base + replicas)
+                        .allMatch(port -> own.contains(port) && own.contains(port + PROBES_OFFSET))) {
+                    return base;
+                }
+            }
+        }
+    }
+
+    private static boolean isReady(int port) throws IOException {
+        HttpURLConnection probe = (HttpURLConnection)
+                URI.create("http://127.0.0.1:" + port + "/ready").toURL().openConnection();
+        try {
+            return probe.getResponseCode() == HttpURLConnection.HTTP_OK;
+        } catch (ConnectException e) {
+            return false;
+        } finally {
+            probe.disconnect();
+        }
+    }
+}
