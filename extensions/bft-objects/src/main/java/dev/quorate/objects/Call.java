@@ -7,6 +7,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.MethodShape;
 import dev.quorate.objects.codec.NormalForm;
+import dev.quorate.objects.codec.ObjectFormat;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -15,16 +16,13 @@ import java.util.StringJoiner;
 /**
  * A call that a replica has received, and how its client wants the reply.
  *
- * <p>A call is {@link #DESCRIBED}, the {@linkplain Signature#description description} of the client's method, and the arguments.
+ * <p>A call is {@link ObjectFormat#DESCRIBED}, the {@linkplain Signature#description description} of the client's method, and the arguments.
  * Its reply is whether the method threw, a shape, and the value. The shape is empty for a result that is as the client described it.
  *
  * <p>Calls of the first format stay valid, because stored logs contain them. They begin with the method's {@linkplain Signature#id
  * id}. Their reply is 0 and the result, or the number of the exception and its parts.
  */
 final class Call {
-    /** Stands where the first format has the id. */
-    static final long DESCRIBED = 0x4c4c414354524f51L;
-
     /** The reply of a method that returns nothing. */
     static final Bytes NO_RESULT = Bytes.wrap(new byte[2]);
 
@@ -91,7 +89,7 @@ final class Call {
     static Bytes normalForm(Bytes call) {
         CodedInputStream in = CodedInputStream.newInstance(call.unsafeArray());
         try {
-            String description = in.readFixed64() == DESCRIBED ? in.readString() : "";
+            String description = in.readFixed64() == ObjectFormat.DESCRIBED ? in.readString() : "";
             return description.contains("<") && description.length() <= MAX_NORMALIZED_DESCRIPTION
                     ? NormalForm.of(MethodShape.parse(description).parameters(), call.unsafeArray(), in)
                     : call;

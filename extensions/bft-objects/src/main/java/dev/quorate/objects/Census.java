@@ -1,6 +1,7 @@
 package dev.quorate.objects;
 
 import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.codec.ObjectFormat;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.Set;
@@ -18,7 +19,7 @@ final class Census {
         stored.map(Bytes::unsafeBuffer).ifPresent(in -> {
             added = in.getLong();
             while (in.hasRemaining()) {
-                byte[] version = new byte[Layout.VERSION_BYTES];
+                byte[] version = new byte[ObjectFormat.VERSION_BYTES];
                 in.get(version);
                 entries.put(Bytes.wrap(version), in.getLong());
             }
@@ -26,7 +27,7 @@ final class Census {
     }
 
     Bytes encode() {
-        ByteBuffer out = ByteBuffer.allocate(Long.BYTES + entries.size() * (Layout.VERSION_BYTES + Long.BYTES));
+        ByteBuffer out = ByteBuffer.allocate(Long.BYTES + entries.size() * (ObjectFormat.VERSION_BYTES + Long.BYTES));
         out.putLong(added);
         entries.forEach((version, count) -> out.put(version.unsafeArray()).putLong(count));
         return Bytes.wrap(out.array());

@@ -10,6 +10,7 @@ import dev.quorate.core.StateMap;
 import dev.quorate.core.StateProof;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Codec;
+import dev.quorate.objects.codec.ObjectFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -92,7 +93,7 @@ public final class EntryProof {
         ProvenEntries proven = proof.check(cluster);
         Set<Bytes> versions = new TreeSet<>();
         for (StateMap.Entry entry : proven.entries()) {
-            if (entry.value().length() < Layout.VERSION_BYTES) {
+            if (entry.value().length() < ObjectFormat.VERSION_BYTES) {
                 throw new InvalidProofException(RejectionReason.MALFORMED, "the proof is not of a stored collection");
             }
             versions.add(Layout.versionOf(entry.value()));

@@ -19,6 +19,7 @@ import dev.quorate.core.map.UncontainedError;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.KeptIfTooLarge;
 import dev.quorate.objects.codec.Names;
+import dev.quorate.objects.codec.ObjectFormat;
 import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.journal.store.JournalStore;
 import java.io.IOException;
@@ -40,9 +41,6 @@ import java.util.stream.Stream;
 
 /** The objects of an {@link ObjectService}: hands each call to its object, and writes and restores their plain fields. */
 final class HostedObjects {
-    /** Listed like an object in the snapshot of a service that has written to its map. */
-    private static final String MAP_IN_USE = "(stored collections)";
-
     private final CurrentCall current = new CurrentCall();
     private final Tables tables = new Tables();
     /** By the stored names of their interfaces. */
@@ -77,7 +75,7 @@ final class HostedObjects {
 
         @Override
         public Optional<String> quorateDeclaration(byte[] version) {
-            return version == null || version.length != Layout.VERSION_BYTES
+            return version == null || version.length != ObjectFormat.VERSION_BYTES
                     ? Optional.empty()
                     : tables.findDeclaration(Bytes.wrap(version));
         }
@@ -419,7 +417,7 @@ final class HostedObjects {
             SortedMap<String, StateView> views = new TreeMap<>();
             namesIn(out.serviceVersion(), withMap).forEach(name -> views.put(name, all.get(name)));
             if (withMap) {
-                views.put(MAP_IN_USE, nothing -> {});
+                views.put(ObjectFormat.MAP_IN_USE, nothing -> {});
             }
             out.writeLong(changed);
             out.writeInt(views.size());
@@ -436,7 +434,7 @@ final class HostedObjects {
         SortedMap<String, HostedObject> absent = new TreeMap<>(objects);
         for (int left = in.readInt(); left > 0; left--) {
             String name = in.readString();
-            if (name.equals(MAP_IN_USE)) {
+            if (name.equals(ObjectFormat.MAP_IN_USE)) {
                 isMapInUse = true;
             } else if (absent.containsKey(name)) {
                 absent.remove(name).read(in);

@@ -9,6 +9,7 @@ import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Decoder;
 import dev.quorate.objects.codec.Evolution;
 import dev.quorate.objects.codec.KeyCodec;
+import dev.quorate.objects.codec.ObjectFormat;
 import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.UnfitException;
 import java.io.ByteArrayOutputStream;
@@ -37,15 +38,10 @@ import java.util.Optional;
  * the type with which it was written, a new version rewrites nothing, and a client can verify a declaration that it is handed.
  */
 final class Layout<K, V> {
-    static final int VERSION_BYTES = 12;
     static final Bytes CENSUSES = Bytes.wrap(new byte[] {0});
     static final Bytes OUTCOMES = Bytes.wrap(new byte[] {3});
     static final Bytes TIMERS = Bytes.wrap(new byte[] {4});
     static final Bytes SET_UP = Bytes.wrap(new byte[] {6});
-
-    private static final byte DECLARATION = 1;
-    private static final byte ENTRY = 2;
-    private static final int ID_BYTES = 8;
 
     private final String name;
     private final Shape shape;
@@ -63,8 +59,8 @@ final class Layout<K, V> {
         this.keyType = keyType;
         this.keys = KeyCodec.of(keyType);
         this.values = values;
-        this.id = digest(name + " " + keyType.shape(), ID_BYTES);
-        this.prefix = join(new byte[] {ENTRY}, id, new byte[1]);
+        this.id = digest(name + " " + keyType.shape(), ObjectFormat.ID_BYTES);
+        this.prefix = join(new byte[] {ObjectFormat.ENTRY}, id, new byte[1]);
         this.version = versionOf(declaration());
     }
 
@@ -98,18 +94,18 @@ final class Layout<K, V> {
     }
 
     static Bytes versionOf(String declaration) {
-        return Bytes.wrap(digest(declaration, VERSION_BYTES));
+        return Bytes.wrap(digest(declaration, ObjectFormat.VERSION_BYTES));
     }
 
     /** The version that wrote a stored value. */
     static Bytes versionOf(Bytes value) {
-        byte[] version = new byte[VERSION_BYTES];
+        byte[] version = new byte[ObjectFormat.VERSION_BYTES];
         value.unsafeBuffer().get(version);
         return Bytes.wrap(version);
     }
 
     static Bytes declarationKey(Bytes version) {
-        return Bytes.wrap(join(new byte[] {DECLARATION}, version.toArray()));
+        return Bytes.wrap(join(new byte[] {ObjectFormat.DECLARATION}, version.toArray()));
     }
 
     /** Reads the values of another version. Throws an {@link UnfitException} if this one cannot. */
@@ -185,7 +181,7 @@ final class Layout<K, V> {
     }
 
     private Bytes end() {
-        return Bytes.wrap(join(new byte[] {ENTRY}, id, new byte[] {1}));
+        return Bytes.wrap(join(new byte[] {ObjectFormat.ENTRY}, id, new byte[] {1}));
     }
 
     private Bytes bound(K key, boolean isAfter) {
@@ -254,7 +250,7 @@ final class Layout<K, V> {
     V decodeValue(Bytes stored, Decoder<Object> decoder) {
         try {
             CodedInputStream in = CodedInputStream.newInstance(stored.unsafeArray());
-            in.skipRawBytes(VERSION_BYTES);
+            in.skipRawBytes(ObjectFormat.VERSION_BYTES);
             return (V) decoder.read(new Codec.Source(in, false));
         } catch (IOException | RuntimeException e) {
             throw new IllegalStateException("this version cannot read a value of " + name, e);

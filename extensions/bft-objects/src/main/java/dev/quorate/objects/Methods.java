@@ -10,6 +10,7 @@ import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Decoder;
 import dev.quorate.objects.codec.Evolution;
 import dev.quorate.objects.codec.MethodShape;
+import dev.quorate.objects.codec.ObjectFormat;
 import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.UnfitException;
 import java.io.IOException;
@@ -92,7 +93,7 @@ final class Methods {
         CodedInputStream in = CodedInputStream.newInstance(operation.unsafeArray());
         try {
             long id = in.readFixed64();
-            if (id != Call.DESCRIBED) {
+            if (id != ObjectFormat.DESCRIBED) {
                 return Optional.ofNullable(byId.get(id)).map(Signature::name);
             }
             String description = in.readString();
@@ -128,7 +129,7 @@ final class Methods {
                 rules.has(Versions.Feature.CONTAINED_CALLS));
         return refusingMistakes(() -> {
             long id = operation.length() < Long.BYTES ? 0 : in.in().readFixed64();
-            return id == Call.DESCRIBED
+            return id == ObjectFormat.DESCRIBED
                     ? described(in.in().readString(), operation, in)
                     : firstFormat(id, operation, in);
         });

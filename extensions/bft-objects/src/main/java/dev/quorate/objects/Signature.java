@@ -11,6 +11,7 @@ import dev.quorate.objects.codec.Codecs;
 import dev.quorate.objects.codec.Evolution;
 import dev.quorate.objects.codec.MethodShape;
 import dev.quorate.objects.codec.Names;
+import dev.quorate.objects.codec.ObjectFormat;
 import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.evolution.SinceVersion;
@@ -169,7 +170,7 @@ final class Signature {
     /** What precedes the arguments in a call with this description. */
     static Bytes head(String description) {
         return Bytes.wrap(Codec.bytesOf(out -> {
-            out.writeFixed64NoTag(Call.DESCRIBED);
+            out.writeFixed64NoTag(ObjectFormat.DESCRIBED);
             out.writeStringNoTag(description);
         }));
     }
@@ -214,7 +215,7 @@ final class Signature {
         AlteredCalls calls = new AlteredCalls(random);
         MethodShape altered = calls.alter(shape());
         return Codec.bytesOf(out -> {
-            out.writeFixed64NoTag(Call.DESCRIBED);
+            out.writeFixed64NoTag(ObjectFormat.DESCRIBED);
             out.writeStringNoTag(altered.withoutConstants().toString());
             for (Shape parameter : altered.parameters()) {
                 calls.write(parameter, out);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.core.InvocationException;
 import dev.quorate.objects.codec.Codec;
+import dev.quorate.objects.codec.ObjectFormat;
 import dev.quorate.objects.evolution.KnownAs;
 import dev.quorate.objects.tools.Toolbox;
 import java.util.Arrays;
@@ -55,7 +56,7 @@ class MethodsTest {
     /** A call whose only argument is null. */
     private static byte[] described(String description) {
         return Codec.bytesOf(out -> {
-            out.writeFixed64NoTag(Call.DESCRIBED);
+            out.writeFixed64NoTag(ObjectFormat.DESCRIBED);
             out.writeStringNoTag(description);
             out.writeBoolNoTag(false);
         });
@@ -74,7 +75,7 @@ class MethodsTest {
     /** Each filter takes one byte, however many components it gets. */
     private static byte[] emptyFilters(int count) {
         return Codec.bytesOf(out -> {
-            out.writeFixed64NoTag(Call.DESCRIBED);
+            out.writeFixed64NoTag(ObjectFormat.DESCRIBED);
             out.writeStringNoTag("Journal.search(List<Filter()>)");
             out.writeBoolNoTag(true);
             out.writeBoolNoTag(false);

@@ -7,17 +7,16 @@ import dev.quorate.core.CallKey;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.MethodShape;
+import dev.quorate.objects.codec.ObjectFormat;
 import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.Untyped;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** Shows a call and its outcome as {@link Untyped} values. What cannot be read to its end as an object's call stays bytes. */
 public final class Calls {
-    private static final byte[] DESCRIBED = "QORTCALL".getBytes(UTF_8);
     private static final Shape TEXT = Shape.parse("String");
 
     private Calls() {}
@@ -35,7 +34,7 @@ public final class Calls {
         Map<String, Object> shown;
         try {
             CodedInputStream in = CodedInputStream.newInstance(operation.unsafeArray());
-            require(Arrays.equals(in.readRawBytes(DESCRIBED.length), DESCRIBED));
+            require(in.readFixed64() == ObjectFormat.DESCRIBED);
             MethodShape method = MethodShape.parse(in.readString());
             shown = Untyped.object(
                     "method",

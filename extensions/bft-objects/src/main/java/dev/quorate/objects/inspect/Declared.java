@@ -6,6 +6,7 @@ import dev.quorate.core.KeyRange;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.objects.codec.Codec;
+import dev.quorate.objects.codec.ObjectFormat;
 import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.Untyped;
 import java.io.IOException;
@@ -18,12 +19,7 @@ import java.util.Optional;
 
 /** One version of a stored collection, known only by its declaration. {@code Layout} describes the bytes. */
 record Declared(String name, Shape keys, Shape values) {
-    static final byte DECLARATION = 1;
-    static final byte ENTRY = 2;
-
-    private static final int VERSION_BYTES = 12;
-    private static final int ID_BYTES = 8;
-    private static final int PREFIX_BYTES = ID_BYTES + 2;
+    private static final int PREFIX_BYTES = ObjectFormat.ID_BYTES + 2;
 
     static Declared parse(String declaration) {
         String[] words = declaration.split(" ", 2);
@@ -33,7 +29,7 @@ record Declared(String name, Shape keys, Shape values) {
 
     /** The version with which a value, or the digest of a declaration, begins. */
     static Bytes version(Bytes value) {
-        return Bytes.wrap(Arrays.copyOf(value.unsafeArray(), VERSION_BYTES));
+        return Bytes.wrap(Arrays.copyOf(value.unsafeArray(), ObjectFormat.VERSION_BYTES));
     }
 
     static Bytes digest(String text) {
@@ -43,7 +39,7 @@ record Declared(String name, Shape keys, Shape values) {
     Map<String, Object> entry(Bytes key, Bytes value) {
         try {
             Codec.Source in = Calls.source(value.unsafeArray());
-            in.in().skipRawBytes(VERSION_BYTES);
+            in.in().skipRawBytes(ObjectFormat.VERSION_BYTES);
             return Untyped.object("key", Untyped.key(keys, inside(key)), "value", Untyped.read(values, in));
         } catch (IOException | RuntimeException e) {
             return bytes(key, value);
@@ -62,8 +58,8 @@ record Declared(String name, Shape keys, Shape values) {
     boolean holds(Bytes from, Bytes to) {
         byte[] id = digest(name + " " + keys.withoutConstants()).unsafeArray();
         KeyRange all = KeyRange.withPrefix(Bytes.wrap(ByteBuffer.allocate(PREFIX_BYTES)
-                .put(ENTRY)
-                .put(id, 0, ID_BYTES)
+                .put(ObjectFormat.ENTRY)
+                .put(id, 0, ObjectFormat.ID_BYTES)
                 .array()));
         return all.contains(from) && to.compareTo(all.to().orElseThrow()) <= 0;
     }

@@ -6,6 +6,7 @@ import dev.quorate.core.ProvenEntries;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Codec;
+import dev.quorate.objects.codec.ObjectFormat;
 import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.Untyped;
 import java.io.IOException;
@@ -17,8 +18,6 @@ import java.util.TreeMap;
 
 /** Shows the parts of one verified state as {@link Untyped} values, or as bytes if they are not of replicated objects. Not thread-safe. */
 public final class States {
-    private static final String MAP_IN_USE = "(stored collections)";
-
     private final Map<Bytes, Declared> versions = new TreeMap<>();
     private boolean hasCollections;
 
@@ -31,7 +30,7 @@ public final class States {
             for (int left = in.readInt(); left > 0; left--) {
                 String object = in.readString();
                 objects.add(object);
-                for (int count = object.equals(MAP_IN_USE) ? 0 : in.readInt(); count > 0; count--) {
+                for (int count = object.equals(ObjectFormat.MAP_IN_USE) ? 0 : in.readInt(); count > 0; count--) {
                     fields.put(object + "." + in.readString(), field(Shape.parse(in.readString()), in));
                 }
             }
@@ -39,7 +38,7 @@ public final class States {
         } catch (IOException | RuntimeException e) {
             return Optional.empty();
         }
-        hasCollections = objects.contains(MAP_IN_USE);
+        hasCollections = objects.contains(ObjectFormat.MAP_IN_USE);
         return hasCollections || !fields.isEmpty() ? Optional.of(fields) : Optional.empty();
     }
 
@@ -64,9 +63,9 @@ public final class States {
     public Optional<Map<String, Object>> entry(Bytes key, Bytes value) {
         if (!hasCollections) {
             return Optional.of(Declared.bytes(key, value));
-        } else if (key.at(0) == Declared.DECLARATION) {
+        } else if (key.at(0) == ObjectFormat.DECLARATION) {
             learn(new String(value.unsafeArray(), UTF_8));
-        } else if (key.at(0) == Declared.ENTRY) {
+        } else if (key.at(0) == ObjectFormat.ENTRY) {
             Declared declared = versions.get(Declared.version(value));
             Map<String, Object> shown = Untyped.object("collection", declared.name());
             shown.putAll(declared.entry(key, value));

@@ -1,0 +1,21 @@
+package dev.quorate.objects.codec;
+
+/** The marks and lengths in calls, snapshots and the map. Replicated objects write them, and the tools read them without the objects' classes. */
+public final class ObjectFormat {
+    /** Begins a call that describes its method, where the first format has the method's id: "QORTCALL" in little-endian order. */
+    public static final long DESCRIBED = 0x4c4c414354524f51L;
+
+    /** Listed like an object in the snapshot of a service that has written to its map. */
+    public static final String MAP_IN_USE = "(stored collections)";
+
+    /** The first byte in the key of a declaration. {@code Layout} lists all keys. */
+    public static final byte DECLARATION = 1;
+    /** The first byte in the key of a collection's entry. */
+    public static final byte ENTRY = 2;
+    /** The length of a collection's id. */
+    public static final int ID_BYTES = 8;
+    /** The length of a version's id. */
+    public static final int VERSION_BYTES = 12;
+
+    private ObjectFormat() {}
+}
