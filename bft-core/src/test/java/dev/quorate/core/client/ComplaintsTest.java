@@ -116,6 +116,17 @@ class ComplaintsTest {
     }
 
     @Test
+    void theFirstSlowCallAfterQuickOnesAddsToTheDebt() {
+        calls(100, 5);
+        pass(200);
+
+        calls(5, 99);
+        pass(100);
+
+        assertThat(complaints).extracting(Complaint::lateMillis).contains(99L - 50 - 4);
+    }
+
+    @Test
     void quickCallsAreNoCreditForLaterSlowOnes() {
         calls(100, 5);
 

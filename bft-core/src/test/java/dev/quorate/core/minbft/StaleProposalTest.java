@@ -42,6 +42,28 @@ final class StaleProposalTest extends History {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aProposalThatTheViewHasTakenOverStillWaits(boolean hasTimers) {
+        takeOverAProposal(hasTimers);
+
+        cluster.tick(150);
+
+        assertThat(suspicions(1).isEmpty()).as("%s", suspicions(1)).isEqualTo(!hasTimers);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aProposalBeyondThoseTakenOverWaitsToo(boolean hasTimers) {
+        takeOverAProposal(hasTimers);
+        var again = prepare(1, 1, batch(1));
+        tell(again, commit(3, again));
+        assertThat(self().executed).hasSize(1);
+        tell(prepare(1, 2, batch(2)));
+
+        cluster.tick(150);
+
+        assertThat(suspicions(1).isEmpty()).as("%s", suspicions(1)).isEqualTo(!hasTimers);
+    }
+
+    private void takeOverAProposal(boolean hasTimers) {
         Keys keys = new Keys(
                 TestCluster.of(Protocol.MINBFT, 5, 1, Limits.defaults()).at(Versions.newest()));
         cluster = new Cluster(rules, keys, List.of(2));
@@ -50,9 +72,5 @@ final class StaleProposalTest extends History {
         demand(1, 1, 3, 4);
         tell(viewChange(1, 1), viewChange(3, 1), newView(1, 0, 1, 2, 3));
         tell(begun(beginning(1, 0, batch(1)), 1, 3, 4));
-
-        cluster.tick(150);
-
-        assertThat(suspicions(1).isEmpty()).as("%s", suspicions(1)).isEqualTo(!hasTimers);
     }
 }

@@ -31,9 +31,9 @@ final class PendingSession {
         return !requests.containsKey(next);
     }
 
-    /** For how many ticks the session's next request has waited; 0 if it has not arrived. */
+    /** For how many ticks the session's next request has waited. The session must not be blocked. */
     long waited(long now) {
-        return isBlocked() ? 0 : now - since;
+        return now - since;
     }
 
     /** The tick from which the next request is due to be forwarded. */
