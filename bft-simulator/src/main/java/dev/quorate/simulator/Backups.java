@@ -108,6 +108,9 @@ final class Backups {
         world.note(Situation.BACKUP_COMPLETED, client.peer(), "has taken a backup of " + file.length + " bytes");
         if (!client.attempted().epoch().equals(client.cluster().epoch())) {
             world.coverage().count("backup outlasts its epoch");
+            if (checker.judge(file, client.cluster(), acknowledged).isPresent()) {
+                world.coverage().count("next configuration cannot prove a backup");
+            }
         }
         checker.judge(file, client.attempted(), acknowledged).ifPresent(world::violated);
     }

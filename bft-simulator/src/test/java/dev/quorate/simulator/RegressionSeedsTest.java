@@ -219,10 +219,11 @@ final class RegressionSeedsTest {
                         .protocol(MINBFT)
                         .manyChanges()
                         .withoutTimers()
-                        .reduced(Reduction.NONE.withOperations(7)),
-                2);
+                        .reduced(Reduction.NONE.withOperations(2)),
+                237);
 
         requireSituation("backup outlasts its epoch");
+        requireSituation("next configuration cannot prove a backup");
     }
 
     /** The primary's own proposal made a checkpoint stable, after the step that discards what lies below. */
