@@ -59,8 +59,8 @@ public final class HealthMonitor {
     }
 
     /** Makes a new verdict. For the rounds. */
-    void update(ProtocolStatus status, boolean hasDiverged, long now) {
-        verdict = judge.judge(status, hasDiverged, now);
+    void update(ProtocolStatus status, boolean needsRepair, long now) {
+        verdict = judge.judge(status, needsRepair, now);
     }
 
     ReplicaHealth health() {

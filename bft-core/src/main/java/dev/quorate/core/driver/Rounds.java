@@ -405,6 +405,6 @@ public final class Rounds {
     private void updateStatus() {
         lastStatusNanos = host.nanoTime();
         lastStatus = protocol.status();
-        driver.health().update(lastStatus, protocol.hasDiverged(), lastStatusNanos);
+        driver.health().update(lastStatus, protocol.hasDiverged() || protocol.lacksOwnMessage(), lastStatusNanos);
     }
 }

@@ -181,7 +181,7 @@ public final class HealthJudge {
     }
 
     /** Judges the replica. Call it several times a second. */
-    public Verdict judge(ProtocolStatus status, boolean hasDiverged, long now) {
+    public Verdict judge(ProtocolStatus status, boolean needsRepair, long now) {
         peers.values().removeIf(peer -> now - peer.heardUntil > 0);
         rejoiningUntil.values().removeIf(until -> now - until > 0);
         linkReports.values().removeIf(report -> now - report.until() > 0);
@@ -190,7 +190,7 @@ public final class HealthJudge {
         }
         // An epoch begins by installing its state, and the position is lower until that is done.
         executed = Math.max(executed, status.executed().value());
-        ReplicaHealth found = find(status, hasDiverged, now);
+        ReplicaHealth found = find(status, needsRepair, now);
         if (found != health) {
             health = found;
             healthSince = now;
@@ -200,7 +200,7 @@ public final class HealthJudge {
         return new Verdict(config, health, workingPeers(), heardByPeers, healthSince, now, grace);
     }
 
-    private ReplicaHealth find(ProtocolStatus status, boolean hasDiverged, long now) {
+    private ReplicaHealth find(ProtocolStatus status, boolean needsRepair, long now) {
         List<Long> reports = peers.entrySet().stream()
                 .filter(peer -> !rejoiningUntil.containsKey(peer.getKey()))
                 .map(peer -> peer.getValue().executed)
@@ -208,7 +208,7 @@ public final class HealthJudge {
                 .toList();
         if (status.rejoining().isPresent()) {
             return notReady(ReplicaHealth.REJOINING);
-        } else if (hasDiverged) {
+        } else if (needsRepair) {
             return notReady(ReplicaHealth.REPAIRING);
         } else if (reports.size() + 1 < config.protocol().quorum(config.n())) {
             boolean isStarting = health == ReplicaHealth.STARTING && now - healthSince <= grace;

@@ -29,6 +29,11 @@ public interface ReplicaProtocol {
         return false;
     }
 
+    /** Whether it lacks a message that its USIG has certified. Peers that lack it, too, count none of its later votes. */
+    default boolean lacksOwnMessage() {
+        return false;
+    }
+
     /** What it waits for that only people can bring about. On any thread. */
     default Optional<Trouble> trouble() {
         return Optional.empty();

@@ -58,6 +58,11 @@ public final class OwnCounter {
         return lastSealed;
     }
 
+    /** Whether this place of the replica's stream was given to a message, also before a restart. Does not call the USIG. */
+    public boolean hasSealed(long place) {
+        return place < firstPlace + lastSealed;
+    }
+
     /** The place that the next message with a UI gets in this replica's stream. */
     public long nextPlace() {
         return firstPlace + (mayBlock ? lastSealed : usig.lastCounter());

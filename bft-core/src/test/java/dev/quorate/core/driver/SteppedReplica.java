@@ -2,6 +2,7 @@ package dev.quorate.core.driver;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
+import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestUsigs;
@@ -148,6 +149,10 @@ public abstract class SteppedReplica extends MemoryHost implements Network {
         return core().protocol().status();
     }
 
+    public ReplicaHealth health() {
+        return driver.health().health();
+    }
+
     // --- the host
 
     @Override
@@ -238,6 +243,11 @@ public abstract class SteppedReplica extends MemoryHost implements Network {
         @Override
         public ProtocolStatus status() {
             return protocol.status();
+        }
+
+        @Override
+        public boolean lacksOwnMessage() {
+            return protocol.lacksOwnMessage();
         }
     }
 }

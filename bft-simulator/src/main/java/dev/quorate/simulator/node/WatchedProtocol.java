@@ -25,6 +25,11 @@ record WatchedProtocol(ReplicaProtocol protocol, SimReplica replica) implements 
     }
 
     @Override
+    public boolean lacksOwnMessage() {
+        return protocol.lacksOwnMessage();
+    }
+
+    @Override
     public boolean isSurplus(Prepare claimed) {
         return protocol.isSurplus(claimed);
     }
