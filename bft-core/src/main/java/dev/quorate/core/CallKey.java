@@ -70,12 +70,20 @@ public record CallKey(String text) {
         }
     }
 
-    /** A view of the client that gives this key to what it {@linkplain BftClient#invoke invokes}. Reads need none. Closing it does nothing. */
+    /**
+     * A view of the client that gives this key to what it {@linkplain BftClient#invoke invokes}. Reads need none. Closing it does nothing.
+     *
+     * <p>If the client's configuration is below level 3, and a call is too long for it, the view first learns the cluster's limits. Later
+     * calls may overtake such a call.
+     */
     public BftClient on(BftClient client) {
         return new ClientView(client) {
             @Override
             public CompletableFuture<byte[]> invoke(byte[] operation) {
-                return send(client, KeyedFormat.call(digest(), operation));
+                byte[] call = KeyedFormat.call(digest(), operation);
+                boolean needsNewLimits = isTooOld(client)
+                        && call.length > client.cluster().limits().get(Limit.MAX_OPERATION_BYTES);
+                return needsNewLimits ? sendWhenUpToDate(client, call) : send(client, call);
             }
 
             @Override
@@ -91,7 +99,7 @@ public record CallKey(String text) {
      * later repetition may run the call again.
      */
     public CompletableFuture<Optional<Outcome>> outcome(BftClient client) {
-        return send(client, KeyedFormat.question(digest())).thenApply(KeyedFormat::answer);
+        return sendWhenUpToDate(client, KeyedFormat.question(digest())).thenApply(KeyedFormat::answer);
     }
 
     /** Whether an operation is a call with a key, or asks for the outcome of one. */
@@ -137,6 +145,17 @@ public record CallKey(String text) {
                 .thenCompose(isRefused -> isRefused ? CompletableFuture.failedFuture(levelTooLow()) : call);
         var unused = result.whenComplete((answer, failure) -> call.cancel(false));
         return result;
+    }
+
+    /** A question changes nothing. Its own answer may still be from before level 3, and is dropped. */
+    private CompletableFuture<byte[]> sendWhenUpToDate(BftClient client, byte[] operation) {
+        if (!isTooOld(client)) {
+            return client.invoke(operation);
+        }
+        return send(client, KeyedFormat.question(digest()))
+                .handle((answer, failure) -> failure)
+                .thenCompose(failure ->
+                        isTooOld(client) ? CompletableFuture.failedFuture(failure) : client.invoke(operation));
     }
 
     private static InvocationException levelTooLow() {

@@ -274,6 +274,35 @@ class KeyedCallsTest {
     }
 
     @Test
+    void anAnswerFromBeforeLevel3IsNoOutcome() {
+        CallRules raised = rules;
+        rules = new CallRules(2, Limits.defaults());
+        Client client = new Client();
+        client.network = new CompletableFuture<>();
+        var outcome = new CallKey("a").outcome(client);
+
+        rules = raised;
+        client.network.complete(null);
+
+        assertThat(outcome.join()).isEmpty();
+    }
+
+    @Test
+    void aCallThatIsTooLongForAnOldConfigurationWaitsForTheNewOne() {
+        Client client = new Client();
+        client.network = new CompletableFuture<>();
+        byte[] zeros = new byte[client.cluster().limits().get(Limit.MAX_OPERATION_BYTES)];
+        Arrays.fill(zeros, (byte) '0');
+        CompletableFuture<byte[]> keyed = new CallKey("a").on(client).invoke(zeros);
+        assertThat(service.runs).isZero();
+
+        client.network.complete(null);
+
+        assertThat(keyed).isCompleted();
+        assertThat(service.runs).isOne();
+    }
+
+    @Test
     void aTimeoutIsNotBlamedOnTheLevel() {
         Client client = new Client();
         InvocationException timeout = new InvocationException(InvocationException.Reason.TIMEOUT, "no answer");
