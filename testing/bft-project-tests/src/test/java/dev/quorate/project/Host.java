@@ -6,6 +6,7 @@ import dev.quorate.junit.Ports;
 import dev.quorate.testing.Patience;
 import java.io.File;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
@@ -100,11 +101,21 @@ abstract class Host implements AutoCloseable {
     void awaitReady() {
         Patience.eventually().ignoreExceptionsInstanceOf(IOException.class).until(() -> {
             assertThat(process.isAlive()).as("%s runs: %s", this, log()).isTrue();
-            HttpURLConnection probe = (HttpURLConnection) URI.create("http://127.0.0.1:" + httpPort + "/ready")
-                    .toURL()
-                    .openConnection(Proxy.NO_PROXY);
-            return probe.getResponseCode() == HttpURLConnection.HTTP_OK;
+            return isReady(httpPort);
         });
+    }
+
+    /** Asks the readiness probe at a local port. A replica that does not listen yet is not ready. */
+    static boolean isReady(int port) throws IOException {
+        HttpURLConnection probe = (HttpURLConnection)
+                URI.create("http://127.0.0.1:" + port + "/ready").toURL().openConnection(Proxy.NO_PROXY);
+        try {
+            return probe.getResponseCode() == HttpURLConnection.HTTP_OK;
+        } catch (ConnectException e) {
+            return false;
+        } finally {
+            probe.disconnect();
+        }
     }
 
     /** Sends SIGTERM, starts the replica again, and waits until it is ready. */

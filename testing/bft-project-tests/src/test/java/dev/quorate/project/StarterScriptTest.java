@@ -7,9 +7,6 @@ import dev.quorate.junit.Ports;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.HttpURLConnection;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,7 +50,7 @@ class StarterScriptTest {
                 .isTrue();
         boolean isAnyReady = false;
         for (int id = 0; id < replicas; id++) {
-            isAnyReady |= isReady(port + PROBES_OFFSET + id);
+            isAnyReady |= Host.isReady(port + PROBES_OFFSET + id);
         }
         assertThat(isAnyReady).as("ready").isTrue();
         assertThat(Programs.run(shell(output.readLine()))).contains("ann has 12A");
@@ -66,8 +63,8 @@ class StarterScriptTest {
         assertThat(running).hasSize(replicas).noneMatch(ProcessHandle::isAlive);
     }
 
-    /** Maven would need an installed Quorate. In its place, a script delivers a jar that refers to this build's classes. */
-    private void install() throws Exception {
+    /** Maven would need an installed Quorate. So a stand-in for {@code mvn} supplies a jar that refers to this build's classes. */
+    private void install() throws IOException {
         for (String file : List.of("cluster", "java.options")) {
             Files.copy(Sources.ROOT.resolve("starter").resolve(file), dir.resolve(file));
         }
@@ -99,18 +96,6 @@ class StarterScriptTest {
                     return base;
                 }
             }
-        }
-    }
-
-    private static boolean isReady(int port) throws IOException {
-        HttpURLConnection probe = (HttpURLConnection)
-                URI.create("http://127.0.0.1:" + port + "/ready").toURL().openConnection();
-        try {
-            return probe.getResponseCode() == HttpURLConnection.HTTP_OK;
-        } catch (ConnectException e) {
-            return false;
-        } finally {
-            probe.disconnect();
         }
     }
 }
