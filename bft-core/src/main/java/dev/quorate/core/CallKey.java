@@ -73,8 +73,8 @@ public record CallKey(String text) {
     /**
      * A view of the client that gives this key to what it {@linkplain BftClient#invoke invokes}. Reads need none. Closing it does nothing.
      *
-     * <p>If the client's configuration is below level 3, and a call is too long for it, the view first learns the cluster's limits. Later
-     * calls may overtake such a call.
+     * <p>If the client's configuration is below level 3, and a call exceeds that configuration's {@link Limit#MAX_OPERATION_BYTES},
+     * the view first asks the cluster for its current limits. Later calls may overtake such a call.
      */
     public BftClient on(BftClient client) {
         return new ClientView(client) {
@@ -133,8 +133,8 @@ public record CallKey(String text) {
     }
 
     /**
-     * The client's file may be older than the cluster, so the operation is sent in any case, and keeps its turn. The answer brings the client
-     * up to date. Below level 3, the service gets bytes that are none of its operations.
+     * Sends the operation at once, so that no later call overtakes it. The client's configuration may be out of date, so the level is
+     * checked after the answer has updated the client. A service below level 3 does not recognise the operation.
      */
     private static CompletableFuture<byte[]> send(BftClient client, byte[] operation) {
         if (!isTooOld(client)) {
@@ -147,7 +147,7 @@ public record CallKey(String text) {
         return result;
     }
 
-    /** A question changes nothing. Its own answer may still be from before level 3, and is dropped. */
+    /** Updates the client first, by asking for the key's outcome. That answer is ignored, because it may date from before level 3. */
     private CompletableFuture<byte[]> sendWhenUpToDate(BftClient client, byte[] operation) {
         if (!isTooOld(client)) {
             return client.invoke(operation);

@@ -18,7 +18,7 @@ public enum ReplicaHealth {
     NO_QUORUM(3, "it hears too few voting replicas"),
     /** It has lost its store, and only listens until the next epoch. */
     REJOINING(4, "it has lost its store, and does not vote yet"),
-    /** Its state is damaged or has diverged, and it fetches the right one. Or it lacks a message that its USIG has certified. */
+    /** The replica is replacing a damaged or diverged state, or lacks a message that its USIG has certified. */
     REPAIRING(5, "it repairs its state"),
     /** It has not yet reached what <i>f</i>+1 peers reported, or has lagged behind them for more than the grace period. */
     CATCHING_UP(6, "it is behind its peers"),

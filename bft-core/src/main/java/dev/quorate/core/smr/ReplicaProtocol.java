@@ -29,7 +29,7 @@ public interface ReplicaProtocol {
         return false;
     }
 
-    /** Whether it lacks a message that its USIG has certified. Peers that lack it, too, count none of its later votes. */
+    /** Whether this replica lacks a message that its USIG has certified. Peers without that message ignore the replica's later votes. */
     default boolean lacksOwnMessage() {
         return false;
     }

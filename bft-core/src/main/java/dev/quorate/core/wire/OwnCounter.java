@@ -58,7 +58,7 @@ public final class OwnCounter {
         return lastSealed;
     }
 
-    /** Whether this place of the replica's stream was given to a message, also before a restart. Does not call the USIG. */
+    /** Whether a message has been sealed at this place of the replica's stream, in this run or an earlier one. Does not call the USIG. */
     public boolean hasSealed(long place) {
         return place < firstPlace + lastSealed;
     }

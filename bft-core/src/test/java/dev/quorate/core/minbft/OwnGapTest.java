@@ -65,7 +65,7 @@ final class OwnGapTest extends History {
         machine(2).restart();
         assertThatReplica2Becomes(REPAIRING);
 
-        // Its own vote comes first, or it would vote again.
+        // The replica must get its own vote before the PREPARE, or it would vote again.
         cluster.lose((from, to, type) -> type == MessageType.MIN_PREPARE);
         cluster.tick(30);
         cluster.lose((from, to, type) -> false);

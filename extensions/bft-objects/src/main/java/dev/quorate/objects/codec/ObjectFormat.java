@@ -2,7 +2,7 @@ package dev.quorate.objects.codec;
 
 /** The marks and lengths in calls, snapshots and the map. Replicated objects write them, and the tools read them without the objects' classes. */
 public final class ObjectFormat {
-    /** Begins a call that describes its method, where the first format has the method's id: "QORTCALL" in little-endian order. */
+    /** "QORTCALL" in little-endian order. Begins a call that describes its method. A call in the first format has the method's id here. */
     public static final long DESCRIBED = 0x4c4c414354524f51L;
 
     /** Listed like an object in the snapshot of a service that has written to its map. */
