@@ -30,11 +30,11 @@ import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
 /**
- * What the first release with level 4 has written opens whole. Never write these samples again.
+ * What releases with level 4 have written opens whole. Never write these samples again.
  *
  * <p>Each sample is the folder of a cluster of {@link Reminders}. Client 1, named acme, had two sessions. In each session it set a timer
  * that a pulse fired; set two timers for a century, in a call with a call key and a receipt; and closed the session. The session
@@ -48,10 +48,14 @@ class Level4SamplesTest {
     @TempDir
     private Path directory;
 
+    static List<String> samples() {
+        return List.of("level-4-pbft", "level-4-minbft", "84570080-pbft", "84570080-minbft");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"pbft", "minbft"})
-    void allIsThereAndTheWaitingTimersFire(String protocol) throws Exception {
-        unpack(protocol);
+    @MethodSource("samples")
+    void allIsThereAndTheWaitingTimersFire(String sample) throws Exception {
+        unpack(sample);
         Epoch stored = new ClusterFolder(directory).config().epoch();
         try (TestCluster cluster = open(directory)) {
             Reminders reminders = ObjectClient.of(Reminders.class, cluster.client(0));
@@ -77,9 +81,9 @@ class Level4SamplesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"pbft", "minbft"})
-    void theBackupsAreReadAndTheTailIsRestored(String protocol) throws Exception {
-        unpack(protocol);
+    @MethodSource("samples")
+    void theBackupsAreReadAndTheTailIsRestored(String sample) throws Exception {
+        unpack(sample);
         assertThat(run("dump-backup", directory.resolve("sample.backup"), "--cluster", directory))
                 .contains("state soon for 1", "state aa")
                 .doesNotContain("log aa");
@@ -93,9 +97,9 @@ class Level4SamplesTest {
 
     /** The decision refuses the last call, and names the digest of the resulting state. */
     @ParameterizedTest
-    @ValueSource(strings = {"pbft", "minbft"})
-    void aDecisionOfVersion2IsCarriedOut(String protocol) throws Exception {
-        unpack(protocol);
+    @MethodSource("samples")
+    void aDecisionOfVersion2IsCarriedOut(String sample) throws Exception {
+        unpack(sample);
         Path decision = directory.resolve("sample.decision");
         assertThat(decision).content(ISO_8859_1).contains("quorate-decision 2");
         Files.delete(new ClusterFolder(directory).administratorKey(0)); // So that no other decision can be signed.
@@ -145,8 +149,8 @@ class Level4SamplesTest {
         return text.toString();
     }
 
-    private void unpack(String protocol) throws IOException {
-        try (InputStream resource = getClass().getResourceAsStream("/clusters/level-4-" + protocol + ".zip");
+    private void unpack(String sample) throws IOException {
+        try (InputStream resource = getClass().getResourceAsStream("/clusters/" + sample + ".zip");
                 ZipInputStream in = new ZipInputStream(resource)) {
             for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
                 Path file = directory.resolve(entry.getName());

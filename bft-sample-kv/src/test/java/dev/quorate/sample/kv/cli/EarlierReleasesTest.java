@@ -55,7 +55,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * map. They were killed in the first epoch, with the last five to seven writes in the log only.
  *
  * <p>The clusters of {@code 4b9e4098} and {@code dcca7163} are at level 3, with a budget for calls, a quota and a revoked client.
- * Their first and last writes had a key. They were killed five writes after {@code sample.backup} was taken.
+ * Their first and last writes had a key. They were killed five writes after {@code sample.backup} was taken. The clusters of
+ * {@code 84570080} are at level 4, in RocksDB. They were killed in the first epoch, with the last six writes in the log only.
  */
 class EarlierReleasesTest {
     /** Entries that take two steps of a migration. */
@@ -98,7 +99,9 @@ class EarlierReleasesTest {
                 "4b9e4098-pbft",
                 "4b9e4098-minbft",
                 "dcca7163-pbft",
-                "dcca7163-minbft"
+                "dcca7163-minbft",
+                "84570080-pbft",
+                "84570080-minbft"
             })
     @FirstCasesInGate(3)
     void allIsThereAndTheClusterGoesOn(String release) throws Exception {
