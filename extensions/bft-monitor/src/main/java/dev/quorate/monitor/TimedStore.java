@@ -1,6 +1,7 @@
 package dev.quorate.monitor;
 
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.storage.DeferredLog;
 import dev.quorate.core.storage.DiskUse;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.LogEntry;
@@ -11,6 +12,7 @@ import dev.quorate.core.storage.StoreException;
 import io.micrometer.core.instrument.Timer;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** A store that takes the time of what a replica waits for. */
 record TimedStore(ReplicaStore store, Timer appends, Timer checkpoints) implements ReplicaStore {
@@ -24,6 +26,11 @@ record TimedStore(ReplicaStore store, Timer appends, Timer checkpoints) implemen
         Timer.Sample begun = Timer.start();
         store.append(group);
         begun.stop(appends);
+    }
+
+    @Override
+    public Optional<DeferredLog> deferredLog() {
+        return store.deferredLog().map(log -> new TimedLog(log, appends));
     }
 
     @Override
@@ -61,5 +68,37 @@ record TimedStore(ReplicaStore store, Timer appends, Timer checkpoints) implemen
     @Override
     public void close() throws StoreException {
         store.close();
+    }
+
+    /** A sync and the writes before it count as one append. */
+    private static final class TimedLog implements DeferredLog {
+        private final DeferredLog log;
+        private final Timer appends;
+        private long writingNanos;
+
+        TimedLog(DeferredLog log, Timer appends) {
+            this.log = log;
+            this.appends = appends;
+        }
+
+        @Override
+        public void write(List<LogEntry> group) throws StoreException {
+            long begun = System.nanoTime();
+            log.write(group);
+            writingNanos += System.nanoTime() - begun;
+        }
+
+        @Override
+        public void sync() throws StoreException {
+            long begun = System.nanoTime();
+            log.sync();
+            appends.record(writingNanos + System.nanoTime() - begun, TimeUnit.NANOSECONDS);
+            writingNanos = 0;
+        }
+
+        @Override
+        public boolean hasCapacity(int records, long bytes) {
+            return log.hasCapacity(records, bytes);
+        }
     }
 }
