@@ -25,6 +25,9 @@ final class GuideReader implements AutoCloseable {
     /** A block of code, and the name of its file if the sentence before it ends with one. */
     static final Pattern BLOCK = Pattern.compile("(?ms)(?:`([\\w/.]+)`:\n\n)?^```(\\w*)\n(.*?)^```$");
 
+    /** A command goes on in the lines that are indented by four spaces, and in a closing "done". */
+    static final String COMMAND = "(.*\n(?:(?:    .*|done)\n)*)";
+
     private static final Pattern PORT = Pattern.compile("\\b(17000|8400)\\b");
     /** What Java says about its options and about old libraries, what the shell says about killed jobs, and colours. */
     private static final Pattern NOISE = Pattern.compile(
@@ -92,9 +95,7 @@ final class GuideReader implements AutoCloseable {
 
     private void typeAll(String console) throws IOException {
         for (String step : Sources.groups("(?ms)^\\$ (.*?)(?=^\\$ |\\z)", console)) {
-            // A command goes on in the lines that are indented by four spaces, and in a closing "done".
-            String command =
-                    Sources.groups("\\A(.*\n(?:(?:    .*|done)\n)*)", step).get(0);
+            String command = Sources.groups("\\A" + COMMAND, step).get(0);
             String output = type(command);
             assertThat(output).as("%s%s", command, logs()).matches(pattern(step.substring(command.length())));
             if (command.contains(" init ")) {

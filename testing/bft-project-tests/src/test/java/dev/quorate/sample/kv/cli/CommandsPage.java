@@ -99,7 +99,7 @@ final class CommandsPage {
             paragraphs.add("*Every service.*");
         }
         paragraphs.add(prose(String.join("\n", description(command))));
-        paragraphs.add("```\n" + synopsis(command) + "\n```");
+        paragraphs.add("```text\n" + synopsis(command) + "\n```");
         addArguments(command, shared);
         var exitCodes = command.usageMessage().exitCodeList();
         if (isProgram || !exitCodes.equals(command.parent().usageMessage().exitCodeList())) {
