@@ -246,6 +246,19 @@ tests:
           - {labels: '{alertname="QuorateDiskLow", instance="b"}', value: 1}
           - {labels: '{alertname="QuorateGarbageWaits", instance="b"}', value: 1}
 
+  - name: a clock drifts
+    interval: 5m
+    input_series:
+      - {series: 'quorate_clock_offset_seconds{job="quorate", instance="a"}', values: 0.9x3}
+      - {series: 'quorate_clock_offset_seconds{job="quorate", instance="b"}', values: 0 -1.1x2}
+      - {series: 'quorate_clock_tolerance_seconds{job="quorate", instance="a"}', values: 10x3}
+      - {series: 'quorate_clock_tolerance_seconds{job="quorate", instance="b"}', values: 10x3}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing", instance!=""})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="QuorateClockDrifts", instance="b"}', value: 1}
+
   - name: clients spend the budget of the TPMs
     interval: 1m
     input_series:

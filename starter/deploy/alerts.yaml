@@ -92,6 +92,14 @@ groups:
           summary: "The map of {{ $labels.instance }} was corrupt or missing"
           description: "It repairs itself. Check its disk."
 
+      - alert: QuorateClockDrifts
+        expr: max by (job, instance) (abs(quorate_clock_offset_seconds) > quorate_clock_tolerance_seconds / 10)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from its peers' clocks"
+          description: "Repair NTP on this machine. Beyond maxClockSkewMillis, the replica cannot vote."
+
       - alert: QuorateDiskLow
         expr: max by (job, instance) (quorate_disk_free_bytes < 2 * quorate_disk_needed_bytes)
         for: 5m

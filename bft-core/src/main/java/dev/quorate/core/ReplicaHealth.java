@@ -35,7 +35,11 @@ public enum ReplicaHealth {
     /** Only an observer finds this: the replica says that it is ready, but <i>f</i>+1 ready peers do not see it keep up. */
     DISPUTED(12, "it says that it is ready, but its peers do not see it keep up"),
     /** It is not ready, for a reason that only a later release knows. */
-    UNKNOWN(13, "it is not ready, for a reason that only a later release knows");
+    UNKNOWN(13, "it is not ready, for a reason that only a later release knows"),
+    /** Its clock differs from those of its peers by more than {@link Limit#MAX_CLOCK_SKEW}, so it refuses their proposals. */
+    WRONG_CLOCK(14, "its clock differs too much from those of its peers"),
+    /** It keeps refusing proposals that the others commit, or its votes wait for the budget of its USIG. */
+    ABSTAINING(15, "it does not vote, because of its clock, its service or its USIG");
 
     private final int code;
     private final String description;

@@ -1,7 +1,9 @@
 package dev.quorate.core;
 
 import dev.quorate.core.storage.Durability;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -57,12 +59,14 @@ public record ReplicaStatus(
     /** Further facts about a replica. Later versions add methods here, so that the status needs no further constructor. Immutable. */
     public static final class Details {
         /** The details of a replica that reports none. */
-        public static final Details NONE = new Details(0, OptionalInt.empty());
+        public static final Details NONE = new Details(0, OptionalInt.empty(), Optional.empty());
 
         private final int javaVersion;
         private final OptionalInt linkedPeers;
+        private final Optional<Duration> clockOffset;
 
-        private Details(int javaVersion, OptionalInt linkedPeers) {
+        private Details(int javaVersion, OptionalInt linkedPeers, Optional<Duration> clockOffset) {
+            this.clockOffset = clockOffset;
             this.linkedPeers = linkedPeers;
             this.javaVersion = javaVersion;
         }
@@ -74,7 +78,7 @@ public record ReplicaStatus(
 
         /** A copy of these details with another {@link #javaVersion()}. */
         public Details withJavaVersion(int version) {
-            return new Details(version, linkedPeers);
+            return new Details(version, linkedPeers, clockOffset);
         }
 
         /** How many of the replica's working peers all hear each other, without those that were caught lying; empty below level 4. */
@@ -84,24 +88,36 @@ public record ReplicaStatus(
 
         /** A copy of these details with other {@link #linkedPeers()}. */
         public Details withLinkedPeers(int peers) {
-            return new Details(javaVersion, OptionalInt.of(peers));
+            return new Details(javaVersion, OptionalInt.of(peers), clockOffset);
+        }
+
+        /** How far the replica's clock is ahead of its peers' clocks; negative if it is behind. Empty below level 5, or if it hears too few peers. */
+        public Optional<Duration> clockOffset() {
+            return clockOffset;
+        }
+
+        /** A copy of these details with another {@link #clockOffset()}. */
+        public Details withClockOffset(Duration offset) {
+            return new Details(javaVersion, linkedPeers, Optional.of(offset));
         }
 
         @Override
         public boolean equals(Object other) {
             return other instanceof Details that
                     && javaVersion == that.javaVersion
-                    && linkedPeers.equals(that.linkedPeers);
+                    && linkedPeers.equals(that.linkedPeers)
+                    && clockOffset.equals(that.clockOffset);
         }
 
         @Override
         public int hashCode() {
-            return 31 * javaVersion + linkedPeers.hashCode();
+            return Objects.hash(javaVersion, linkedPeers, clockOffset);
         }
 
         @Override
         public String toString() {
-            return "Details[javaVersion=" + javaVersion + ", linkedPeers=" + linkedPeers + "]";
+            return "Details[javaVersion=" + javaVersion + ", linkedPeers=" + linkedPeers + ", clockOffset="
+                    + clockOffset + "]";
         }
     }
 

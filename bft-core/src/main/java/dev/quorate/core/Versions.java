@@ -12,7 +12,7 @@ public record Versions(int level, int service) {
     public static final Versions FIRST = new Versions(1, 0);
 
     private static final int OLDEST_LEVEL = 1;
-    private static final int NEWEST_LEVEL = 4;
+    private static final int NEWEST_LEVEL = 5;
 
     /** What a level adds. Later releases add constants. */
     public enum Feature {
@@ -57,7 +57,9 @@ public record Versions(int level, int service) {
         /** Level 4: a service's timers fire, if need be in a batch that has a time and no requests. */
         TIMERS(4),
         /** Level 4: the configuration may give clients names, which the service sees. */
-        CLIENT_NAMES(4);
+        CLIENT_NAMES(4),
+        /** Level 5: replicas compare their clocks. */
+        COMPARED_CLOCKS(5);
 
         private final int level;
 

@@ -1,6 +1,7 @@
 package dev.quorate.simulator;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
 import dev.quorate.core.Versions;
 import dev.quorate.core.message.CrossCheck;
 import dev.quorate.core.smr.ProtocolStatus;
@@ -17,6 +18,7 @@ import dev.quorate.simulator.node.Places;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.situation.Situation;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -30,6 +32,7 @@ final class HealthProbes {
     private static final double SHARE_WITH_OUTAGE = 0.2;
 
     private static final double SHARE_WITH_CUT_LINKS = 0.1;
+    private static final double SHARE_WITH_WRONG_CLOCK = 0.1;
 
     private final World world;
     private final SimCluster cluster;
@@ -112,7 +115,10 @@ final class HealthProbes {
     Optional<Violation> runOutage(Stepper stepper) {
         Randomness random = world.seed().stream("swarm: outage");
         if (!random.chance(SHARE_WITH_OUTAGE)) {
-            return random.chance(SHARE_WITH_CUT_LINKS) ? runWithCutLinks(stepper, random) : Optional.empty();
+            if (random.chance(SHARE_WITH_CUT_LINKS)) {
+                return runWithCutLinks(stepper, random);
+            }
+            return random.chance(SHARE_WITH_WRONG_CLOCK) ? runWithWrongClock(stepper, random) : Optional.empty();
         }
         cluster.stopLiars();
         injector.mendLinks();
@@ -147,6 +153,28 @@ final class HealthProbes {
         });
     }
 
+    /** One clock goes wrong while nobody calls, and is then set right again. */
+    private Optional<Violation> runWithWrongClock(Stepper stepper, Randomness random) {
+        ClusterConfig config = cluster.config();
+        if (config.f() == 0 || !config.versions().has(Versions.Feature.COMPARED_CLOCKS)) {
+            return Optional.empty();
+        }
+        cluster.stopLiars();
+        injector.mendLinks();
+        return settle(stepper).or(() -> {
+            SimReplica wrong = random.pick(cluster.correctReplicas());
+            world.note(Situation.ONE_CLOCK_WRONG, wrong.id(), "has a wrong clock from now on");
+            wrong.setWallClockOffset(
+                    config.limits().period(Limit.MAX_CLOCK_SKEW).multipliedBy(random.chance(0.5) ? 3 : -3));
+            stepper.runUntil(world.now() + checker.toleranceNanos(), () -> false);
+            Optional<Violation> unnoticed = reports()
+                    .flatMap(report -> HealthChecker.tooGoodForClock(report, wrong.peer()).stream())
+                    .findFirst();
+            wrong.setWallClockOffset(Duration.ZERO);
+            return unnoticed.or(() -> settle(stepper));
+        });
+    }
+
     /** @param isNoticed whether its connections break. If its machine loses power, they only fall silent */
     private void crash(SimReplica replica, boolean isNoticed) {
         world.note("outage at the end", replica.id(), "is down from now on");
@@ -164,9 +192,12 @@ final class HealthProbes {
         return tooBad();
     }
 
+    private Stream<HealthChecker.Report> reports() {
+        return cluster.correctReplicas().stream().flatMap(replica -> report(replica).stream());
+    }
+
     private Optional<Violation> tooBad() {
-        return cluster.correctReplicas().stream()
-                .flatMap(replica -> report(replica).stream())
+        return reports()
                 .flatMap(report -> HealthChecker.tooBad(report, working(report)).stream())
                 .findFirst();
     }
@@ -177,9 +208,16 @@ final class HealthProbes {
                 .map(new Places(report.config())::of)
                 .toList();
         Stream<SimReplica> recovered = cluster.convalescents().stream()
-                .filter(replica -> !caught.contains(replica.peer()) && !rejoining.contains(replica.peer()));
+                .filter(replica -> !caught.contains(replica.peer()) && !rejoining.contains(replica.peer()))
+                .filter(this::hasRightClock);
         return Stream.concat(cluster.correctReplicas().stream().filter(SimReplica::isUp), recovered)
                 .map(SimReplica::peer)
                 .toList();
+    }
+
+    private boolean hasRightClock(SimReplica replica) {
+        long skew = cluster.config().limits().get(Limit.MAX_CLOCK_SKEW);
+        return cluster.correctReplicas().stream()
+                .allMatch(other -> Math.abs(other.wallClockMillis() - replica.wallClockMillis()) <= skew);
     }
 }

@@ -1,15 +1,25 @@
 package dev.quorate.core.driver;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
 import dev.quorate.core.NamedCall;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.Trouble;
+import dev.quorate.core.Versions;
+import dev.quorate.core.health.ClockOffsets;
 import dev.quorate.core.health.HealthJudge;
 import dev.quorate.core.health.HealthJudge.Verdict;
+import dev.quorate.core.message.CrossCheck;
 import dev.quorate.core.smr.ProtocolStatus;
+import dev.quorate.core.smr.Voting;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -20,11 +30,22 @@ import org.slf4j.Logger;
  * without waiting, and so also notices when no new one comes.
  */
 public final class HealthMonitor {
+    /** The states in which the cause is on this machine. Peers learn of a rejoin from the REJOIN, which is never out of date. */
+    private static final Set<ReplicaHealth> CANNOT_VOTE = EnumSet.of(
+            ReplicaHealth.REPAIRING,
+            ReplicaHealth.WRONG_CLOCK,
+            ReplicaHealth.ABSTAINING,
+            ReplicaHealth.BLOCKED,
+            ReplicaHealth.HUNG);
+
+    private static final long DRIFT_WARNING_NANOS = TimeUnit.MINUTES.toNanos(10);
+
     private final Logger log;
     private final HealthJudge judge;
-    private final LongSupplier clock;
+    private final Host host;
     private final BooleanSupplier isRunning;
     private final ServiceSteps service;
+    private final UsigSteps usig;
     private final DiskMonitor disk;
     private final LongSupplier overdueNanos;
 
@@ -34,21 +55,24 @@ public final class HealthMonitor {
     // Guarded by this.
     private ReplicaHealth logged = ReplicaHealth.STARTING;
     private boolean hasBeenReady;
+    /** When the log last named the clock of a peer, by its number. */
+    private final Map<Integer, Long> driftLoggedAt = new TreeMap<>();
 
     /** @param overdueNanos how long the USIG has been late with a UI, or the tick that logs has lasted */
     HealthMonitor(
             ClusterConfig first,
-            LongSupplier clock,
+            Host host,
             BooleanSupplier isRunning,
             ServiceSteps service,
+            UsigSteps usig,
             DiskMonitor disk,
-            LongSupplier overdueNanos,
-            Logger log) {
-        this.log = log;
-        this.judge = new HealthJudge(first, clock.getAsLong());
-        this.clock = clock;
+            LongSupplier overdueNanos) {
+        this.log = host.log(HealthMonitor.class);
+        this.judge = new HealthJudge(first, host.nanoTime());
+        this.host = host;
         this.isRunning = isRunning;
         this.service = service;
+        this.usig = usig;
         this.disk = disk;
         this.overdueNanos = overdueNanos;
     }
@@ -59,8 +83,8 @@ public final class HealthMonitor {
     }
 
     /** Makes a new verdict. For the rounds. */
-    void update(ProtocolStatus status, boolean needsRepair, long now) {
-        verdict = judge.judge(status, needsRepair, now);
+    void update(ProtocolStatus status, Voting voting, long now) {
+        verdict = judge.judge(status, voting, now);
     }
 
     ReplicaHealth health() {
@@ -72,8 +96,14 @@ public final class HealthMonitor {
             return ReplicaHealth.STARTING;
         }
         // Without its USIG a replica cannot vote, so that counts like a thread that is blocked.
-        long blockedNanos = Math.max(clock.getAsLong() - last.at(), overdueNanos.getAsLong());
-        return last.healthAt(last.at() + blockedNanos, Math.max(service.busyNanos(), disk.waitingNanos()));
+        long blockedNanos = Math.max(host.nanoTime() - last.at(), overdueNanos.getAsLong());
+        ReplicaHealth health =
+                last.healthAt(last.at() + blockedNanos, Math.max(service.busyNanos(), disk.waitingNanos()));
+        return health.isReady() && isUsigStarved() ? ReplicaHealth.ABSTAINING : health;
+    }
+
+    private boolean isUsigStarved() {
+        return usig.starvedNanos() > verdict.grace();
     }
 
     /** The call in which the service has been for longer than the grace period, if there is one. */
@@ -87,13 +117,50 @@ public final class HealthMonitor {
     /** By their ids in {@code config}. None if the rounds no longer hear them. */
     List<ReplicaId> workingPeers(ClusterConfig config) {
         Verdict last = verdict;
-        return last == null || last.isStale(clock.getAsLong()) || !isRunning.getAsBoolean()
+        return last == null || last.isStale(host.nanoTime()) || !isRunning.getAsBoolean()
                 ? List.of()
                 : last.workingPeersIn(config);
     }
 
-    /** See {@link dev.quorate.core.ReplicaStatus.Details#linkedPeers}. */
-    int linkedPeers(ClusterConfig config, Network.Figures figures) {
+    /**
+     * See {@link CrossCheck#unheard}. A replica that is not ready works with nobody, so its peers' probes leave it out as the command
+     * {@code may-stop} does.
+     */
+    List<Integer> unheard(ClusterConfig config, ReplicaId self) {
+        if (!config.versions().has(Versions.Feature.REPORTED_LINKS)) {
+            return List.of();
+        }
+        ReplicaHealth health = health();
+        List<ReplicaId> working = health.isReady() ? workingPeers(config) : List.of();
+        return config.replicas().stream()
+                .map(ClusterConfig.ReplicaInfo::id)
+                .filter(replica -> replica.equals(self) ? CANNOT_VOTE.contains(health) : !working.contains(replica))
+                .map(ReplicaId::value)
+                .toList();
+    }
+
+    /** The time to tell the peer with this number. */
+    CrossCheck.Clock clockFor(int peer) {
+        return clocks().map(clocks -> clocks.reportTo(peer, host.wallClockMillis()))
+                .orElse(CrossCheck.Clock.NONE);
+    }
+
+    private Optional<ClockOffsets> clocks() {
+        return Optional.ofNullable(verdict).map(Verdict::clocks);
+    }
+
+    ReplicaStatus.Details details(ClusterConfig config, Network.Figures figures) {
+        ReplicaStatus.Details details =
+                ReplicaStatus.Details.NONE.withJavaVersion(Runtime.version().feature());
+        if (config.versions().has(Versions.Feature.REPORTED_LINKS)) {
+            details = details.withLinkedPeers(linkedPeers(config, figures));
+        }
+        return clocks().flatMap(ClockOffsets::fromQuorum)
+                .map(details::withClockOffset)
+                .orElse(details);
+    }
+
+    private int linkedPeers(ClusterConfig config, Network.Figures figures) {
         List<ReplicaId> peers = workingPeers(config).stream()
                 .filter(peer -> figures.connectedReplicas().contains(peer)
                         && !figures.faulty().contains(peer))
@@ -101,8 +168,9 @@ public final class HealthMonitor {
         return peers.isEmpty() ? 0 : verdict.linksIn(config).largestGroup(peers);
     }
 
-    /** Logs a change of health. Not from the rounds, which may be what is blocked. */
+    /** Logs a change of health, and clocks that drift. Not from the rounds, which may be what is blocked. */
     public synchronized void logChange(ReplicaId self) {
+        clocks().ifPresent(clocks -> logDrift(self, clocks));
         ReplicaHealth health = health();
         if (health == logged || health == ReplicaHealth.STOPPED) {
             return;
@@ -111,17 +179,56 @@ public final class HealthMonitor {
         if (health.isReady()) {
             hasBeenReady = true;
             log.info("{} is ready", self);
-        } else if (health == ReplicaHealth.BLOCKED || health == ReplicaHealth.HUNG) {
-            log.warn("{} is not ready ({}): {}", self, health.label(), blockage());
-        } else if (hasBeenReady) {
-            log.warn("{} is not ready ({}): {}", self, health.label(), health.description());
+        } else if (hasBeenReady || CANNOT_VOTE.contains(health)) {
+            log.warn("{} is not ready ({}): {}", self, health.label(), cause(health));
         } else {
             log.info("{} is not ready yet ({}): {}", self, health.label(), health.description());
         }
     }
 
+    private void logDrift(ReplicaId self, ClockOffsets clocks) {
+        long now = host.nanoTime();
+        driftLoggedAt.values().removeIf(at -> now - at > DRIFT_WARNING_NANOS);
+        clocks.millis().forEach((peer, offset) -> {
+            if (ClockOffsets.isDrift(clocks.config(), offset) && driftLoggedAt.putIfAbsent(peer, now) == null) {
+                log.warn(
+                        "The clock of {} is {} that of replica {}. Beyond {} ms, they refuse each other's proposals. Check NTP on both machines",
+                        self,
+                        ClockOffsets.describe(offset),
+                        peer,
+                        clocks.config().limits().get(Limit.MAX_CLOCK_SKEW));
+            }
+        });
+    }
+
+    private String cause(ReplicaHealth health) {
+        return switch (health) {
+            case BLOCKED, HUNG -> blockage();
+            case ABSTAINING -> abstention();
+            case WRONG_CLOCK ->
+                verdict.clocks()
+                        .fromQuorum()
+                        .map(offset -> "its clock is " + ClockOffsets.describe(offset.toMillis())
+                                + " those of its peers. Check NTP")
+                        .orElse(health.description());
+            default -> health.description();
+        };
+    }
+
+    private String abstention() {
+        if (isUsigStarved()) {
+            return "its votes wait for the budget of its USIG";
+        }
+        long age = verdict.voting().refusedAgeMillis();
+        return "it refuses the proposals that its peers commit, because "
+                + (Math.abs(age) > verdict.config().limits().get(Limit.MAX_CLOCK_SKEW)
+                        ? "its clock is " + ClockOffsets.describe(age)
+                                + " their time. Check NTP, and the link from the primary"
+                        : "its service does not accept their predictions");
+    }
+
     private String blockage() {
-        long now = clock.getAsLong();
+        long now = host.nanoTime();
         Verdict last = verdict;
         long overdue = overdueNanos.getAsLong();
         if (last.isStale(last.at() + overdue)) {

@@ -60,13 +60,7 @@ public final class ReplicaDriver {
         this.usig = new UsigSteps(lifecycle, host);
         this.disk = new DiskMonitor(lifecycle, host, usig);
         this.health = new HealthMonitor(
-                lifecycle.membership().config(),
-                host::nanoTime,
-                this::isRunning,
-                service,
-                disk,
-                this::overdueNanos,
-                host.log(HealthMonitor.class));
+                lifecycle.membership().config(), host, this::isRunning, service, usig, disk, this::overdueNanos);
     }
 
     // --- for the rounds

@@ -1,9 +1,7 @@
 package dev.quorate.core.driver;
 
-import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.Versions;
 import dev.quorate.core.message.CrossCheck;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Inspect;
@@ -190,16 +188,7 @@ public final class Rounds {
                 driver.health().health(),
                 driver.health().workingPeers(epoch.membership().config()),
                 checks.trouble().or(driver.health()::hang).or(protocol::trouble),
-                details(figures));
-    }
-
-    private ReplicaStatus.Details details(Network.Figures figures) {
-        ClusterConfig config = epoch.membership().config();
-        ReplicaStatus.Details details =
-                ReplicaStatus.Details.NONE.withJavaVersion(Runtime.version().feature());
-        return config.versions().has(Versions.Feature.REPORTED_LINKS)
-                ? details.withLinkedPeers(driver.health().linkedPeers(config, figures))
-                : details;
+                driver.health().details(epoch.membership().config(), figures));
     }
 
     /** The protocol has reported something. */
@@ -299,7 +288,7 @@ public final class Rounds {
             source.answer(core.sealer().seal(inspection).frame());
         } else if (message.message() instanceof CrossCheck check) {
             checks.onReceived(check, protocol.status().stable());
-            driver.health().judge().linksReported(check, roundNanos);
+            driver.health().judge().linksReported(check, host.wallClockMillis(), roundNanos);
         } else if (!(source.peer() instanceof Peer.OfReplica peer)) {
             handle(new Event.Received(message));
         } else if (checks.listensTo(peer.id())) {
@@ -405,6 +394,6 @@ public final class Rounds {
     private void updateStatus() {
         lastStatusNanos = host.nanoTime();
         lastStatus = protocol.status();
-        driver.health().update(lastStatus, protocol.hasDiverged() || protocol.lacksOwnMessage(), lastStatusNanos);
+        driver.health().update(lastStatus, protocol.voting(), lastStatusNanos);
     }
 }

@@ -110,9 +110,20 @@ public final class UsigSteps {
 
     /** For how long the UI that is under way has been overdue. One that waits for the budget is not: a restart would not help. */
     long overdueNanos() {
+        return isExhausted() ? 0 : lateNanos();
+    }
+
+    /** For how long the UI that is under way has waited for the budget. */
+    long starvedNanos() {
+        return isExhausted() ? lateNanos() : 0;
+    }
+
+    private long lateNanos() {
         OptionalLong due = dueNanos;
-        boolean waitsForBudget =
-                lifecycle.usigMeter().budget().filter(UsigBudget::isExhausted).isPresent();
-        return due.isPresent() && !waitsForBudget ? Math.max(0, host.nanoTime() - due.getAsLong()) : 0;
+        return due.isPresent() ? Math.max(0, host.nanoTime() - due.getAsLong()) : 0;
+    }
+
+    private boolean isExhausted() {
+        return lifecycle.usigMeter().budget().filter(UsigBudget::isExhausted).isPresent();
     }
 }

@@ -11,15 +11,18 @@ import dev.quorate.core.message.MinStatus;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.Status;
 import dev.quorate.core.smr.ProtocolStatus;
+import dev.quorate.core.smr.Voting;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Judges a replica from its progress and from the STATUS messages that its peers send anyway. It outlives epochs, so that the end
+ * Judges whether a replica's votes count, from its progress and from its peers' STATUS and CROSS-CHECK messages. It outlives epochs, so that the end
  * of one does not look like the loss of all peers. Times are in nanoseconds from any origin. Not thread-safe.
  */
 public final class HealthJudge {
@@ -54,6 +57,8 @@ public final class HealthJudge {
             ReplicaHealth health,
             List<ReplicaId> workingPeers,
             Map<Integer, Set<Integer>> heardByPeers,
+            ClockOffsets clocks,
+            Voting voting,
             long since,
             long at,
             long grace) {
@@ -100,7 +105,10 @@ public final class HealthJudge {
     /** The last report of each peer, by its number. */
     private final Map<Integer, LinkReport> linkReports = new TreeMap<>();
 
-    private record LinkReport(Set<Integer> heard, long until) {}
+    /** @param heard includes the peer itself unless it cannot vote */
+    private record LinkReport(Set<Integer> heard, OptionalLong clockOffset, long until) {}
+
+    private final RefusalStreak refusals = new RefusalStreak();
 
     private ClusterConfig config;
     private long grace;
@@ -123,6 +131,7 @@ public final class HealthJudge {
                 * Math.max(
                         SECOND, next.limits().period(Limit.IDLE_STATUS_INTERVAL).toNanos());
         peers.keySet().removeIf(number -> next.replicaNumbered(number).isEmpty());
+        linkReports.keySet().removeIf(number -> next.replicaNumbered(number).isEmpty());
         // If a change ended the epoch, a peer may still be rejoining. It counts again with its next STATUS.
         peers.keySet().removeAll(rejoiningUntil.keySet());
         rejoiningUntil.clear();
@@ -151,8 +160,8 @@ public final class HealthJudge {
         peer.pace.update(position, executed, now, grace);
     }
 
-    /** A peer has said whom it does not hear. That does not show that the peer itself works. */
-    public void linksReported(CrossCheck check, long now) {
+    /** A peer has said whom it does not hear, and what time it is. That does not show that the peer itself works. */
+    public void linksReported(CrossCheck check, long wallClockMillis, long now) {
         if (!config.versions().has(Versions.Feature.REPORTED_LINKS)) {
             return;
         }
@@ -160,7 +169,10 @@ public final class HealthJudge {
                 .filter(replica -> !check.unheard().contains(replica.id().value()))
                 .map(ClusterConfig.ReplicaInfo::number)
                 .collect(Collectors.toUnmodifiableSet());
-        linkReports.put(config.replica(check.replica()).number(), new LinkReport(heard, now + grace));
+        OptionalLong offset = check.clock().millis() > 0 && config.versions().has(Versions.Feature.COMPARED_CLOCKS)
+                ? OptionalLong.of(ClockOffsets.measure(check.clock(), wallClockMillis))
+                : OptionalLong.empty();
+        linkReports.put(config.replica(check.replica()).number(), new LinkReport(heard, offset, now + grace));
     }
 
     /** There is a new connection to a peer. */
@@ -181,7 +193,7 @@ public final class HealthJudge {
     }
 
     /** Judges the replica. Call it several times a second. */
-    public Verdict judge(ProtocolStatus status, boolean needsRepair, long now) {
+    public Verdict judge(ProtocolStatus status, Voting voting, long now) {
         peers.values().removeIf(peer -> now - peer.heardUntil > 0);
         rejoiningUntil.values().removeIf(until -> now - until > 0);
         linkReports.values().removeIf(report -> now - report.until() > 0);
@@ -190,26 +202,44 @@ public final class HealthJudge {
         }
         // An epoch begins by installing its state, and the position is lower until that is done.
         executed = Math.max(executed, status.executed().value());
-        ReplicaHealth found = find(status, needsRepair, now);
+        refusals.update(voting.refusals(), now);
+        ClockOffsets clocks = clocks();
+        ReplicaHealth found = find(status, voting, clocks, now);
         if (found != health) {
             health = found;
             healthSince = now;
         }
         Map<Integer, Set<Integer>> heardByPeers = new TreeMap<>();
         linkReports.forEach((number, report) -> heardByPeers.put(number, report.heard()));
-        return new Verdict(config, health, workingPeers(), heardByPeers, healthSince, now, grace);
+        return new Verdict(config, health, workingPeers(clocks), heardByPeers, clocks, voting, healthSince, now, grace);
     }
 
-    private ReplicaHealth find(ProtocolStatus status, boolean needsRepair, long now) {
+    private ClockOffsets clocks() {
+        SortedMap<Integer, Long> offsets = new TreeMap<>();
+        linkReports.forEach((number, report) -> report.clockOffset().ifPresent(offset -> offsets.put(number, offset)));
+        return new ClockOffsets(config, offsets);
+    }
+
+    /** Whether a peer's votes count. If this replica's own clock is wrong, it cannot judge the peer's. */
+    private boolean votes(int peer, ClockOffsets clocks) {
+        LinkReport report = linkReports.get(peer);
+        return !rejoiningUntil.containsKey(peer)
+                && (report == null || report.heard().contains(peer))
+                && (clocks.agreesWith(peer) || clocks.isOwnClockWrong());
+    }
+
+    private ReplicaHealth find(ProtocolStatus status, Voting voting, ClockOffsets clocks, long now) {
         List<Long> reports = peers.entrySet().stream()
-                .filter(peer -> !rejoiningUntil.containsKey(peer.getKey()))
+                .filter(peer -> votes(peer.getKey(), clocks))
                 .map(peer -> peer.getValue().executed)
                 .sorted(Comparator.reverseOrder())
                 .toList();
         if (status.rejoining().isPresent()) {
             return notReady(ReplicaHealth.REJOINING);
-        } else if (needsRepair) {
+        } else if (voting.needsRepair()) {
             return notReady(ReplicaHealth.REPAIRING);
+        } else if (clocks.isOwnClockWrong()) {
+            return notReady(ReplicaHealth.WRONG_CLOCK);
         } else if (reports.size() + 1 < config.protocol().quorum(config.n())) {
             boolean isStarting = health == ReplicaHealth.STARTING && now - healthSince <= grace;
             return notReady(isStarting ? ReplicaHealth.STARTING : ReplicaHealth.NO_QUORUM);
@@ -220,6 +250,8 @@ public final class HealthJudge {
                 status.executed().value(), Math.max(reported, status.stable().value()), now, grace);
         if (!pace.keepsUp()) {
             return ReplicaHealth.CATCHING_UP;
+        } else if (refusals.lasts(now)) {
+            return ReplicaHealth.ABSTAINING;
         }
         return now - progressAt > grace ? ReplicaHealth.STALLED : ReplicaHealth.READY;
     }
@@ -230,11 +262,11 @@ public final class HealthJudge {
         return reason;
     }
 
-    private List<ReplicaId> workingPeers() {
+    private List<ReplicaId> workingPeers(ClockOffsets clocks) {
         return config.replicas().stream()
                 .filter(replica -> {
                     Peer peer = peers.get(replica.number());
-                    return peer != null && peer.pace.keepsUp() && !rejoiningUntil.containsKey(replica.number());
+                    return peer != null && peer.pace.keepsUp() && votes(replica.number(), clocks);
                 })
                 .map(ClusterConfig.ReplicaInfo::id)
                 .toList();

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  * @param differing the first position at which the sender has seen the receiver differ; 0 if there is none
  * @param calls one checksum for each of the first calls at that position
  * @param writes one checksum for each of the first writes at that position
- * @param unheard from level 4 on, the ids of the peers that do not work as far as the sender can tell
+ * @param unheard from level 4 on, the ids of the peers that the sender does not work with, and its own if it cannot vote
+ * @param clock from level 5 on
  */
 public record CrossCheck(
         ReplicaId replica,
@@ -26,7 +27,8 @@ public record CrossCheck(
         SequenceNumber differing,
         List<Integer> calls,
         List<Integer> writes,
-        List<Integer> unheard)
+        List<Integer> unheard,
+        Clock clock)
         implements ReplicaMessage {
     /** The length of the longest list. */
     public static final int MAX_NUMBERS = 1024;
@@ -36,6 +38,22 @@ public record CrossCheck(
 
     /** Four lists, whose numbers take up to five bytes, and a byte for each replica. */
     public static final int MAX_BYTES = 4 * 5 * MAX_NUMBERS + ClusterConfig.MAX_REPLICAS;
+
+    /**
+     * The sender's wall clock.
+     *
+     * @param millis since 1970; 0 if the sender does not tell
+     * @param behindMillis how far the sender has found it to be behind the receiver's clock, at least
+     */
+    public record Clock(long millis, long behindMillis) {
+        public static final Clock NONE = new Clock(0, 0);
+
+        public Clock {
+            if (millis < 0 || behindMillis < 0) {
+                throw new IllegalArgumentException("a negative time");
+            }
+        }
+    }
 
     public CrossCheck {
         if (declarations.size() % 2 != 0

@@ -247,6 +247,7 @@ final class Ordering implements Proposer.Ordering {
     private void count(MinBftSlot slot, View view) {
         MinBftSlot.InView inView = slot.in(view);
         if (inView.proposal != null && inView.count() >= parts.quorums.certificate()) {
+            values.onCommitted(inView.judgement);
             decide(slot, view, inView.proposal.message().digest());
         }
     }

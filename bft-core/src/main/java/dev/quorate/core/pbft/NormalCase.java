@@ -335,6 +335,7 @@ final class NormalCase implements Proposer.Ordering {
             prepared(slot, digest, quorum - 1);
         }
         if (slot.commits.count(digest) >= quorum) {
+            values.onCommitted(slot.judgement);
             state.decide(slot, digest);
         }
     }

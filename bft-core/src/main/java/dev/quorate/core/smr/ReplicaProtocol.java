@@ -24,14 +24,9 @@ public interface ReplicaProtocol {
     /** Where the replica stands now: for people and tests. */
     ProtocolStatus status();
 
-    /** Whether its state is damaged or wrong, and not yet repaired. */
-    default boolean hasDiverged() {
-        return false;
-    }
-
-    /** Whether this replica lacks a message that its USIG has certified. Peers without that message ignore the replica's later votes. */
-    default boolean lacksOwnMessage() {
-        return false;
+    /** Whether the replica's votes count. */
+    default Voting voting() {
+        return Voting.NORMAL;
     }
 
     /** What it waits for that only people can bring about. On any thread. */

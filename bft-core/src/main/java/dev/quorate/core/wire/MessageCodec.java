@@ -361,7 +361,8 @@ final class MessageCodec {
                 new SequenceNumber(number(wire.getDiffering())),
                 wire.getCallsList(),
                 wire.getWritesList(),
-                wire.getUnheardList());
+                wire.getUnheardList(),
+                new CrossCheck.Clock(wire.getClockMillis(), wire.getBehindMillis()));
     }
 
     private static Inspect inspect(int sender, Wire.Inspect wire) {

@@ -270,6 +270,8 @@ final class PayloadWriter {
                 .addAllCalls(check.calls())
                 .addAllWrites(check.writes())
                 .addAllUnheard(check.unheard())
+                .setClockMillis(check.clock().millis())
+                .setBehindMillis(check.clock().behindMillis())
                 .build();
     }
 

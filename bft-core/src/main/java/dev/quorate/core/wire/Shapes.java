@@ -68,8 +68,8 @@ final class Shapes {
     static final WireShape PROPOSAL = new WireShape(BYTES, BYTES);
 
     private static final WireShape COMPLAINT = new WireShape(UINT64, UINT64, UINT64, UINT64);
-    private static final WireShape CROSS_CHECK =
-            new WireShape(PACKED_UINT32, UINT64, PACKED_UINT32, UINT64, PACKED_UINT32, PACKED_UINT32, PACKED_UINT32);
+    private static final WireShape CROSS_CHECK = new WireShape(
+            PACKED_UINT32, UINT64, PACKED_UINT32, UINT64, PACKED_UINT32, PACKED_UINT32, PACKED_UINT32, UINT64, UINT64);
     private static final WireShape ONE_NUMBER = new WireShape(UINT64);
     private static final WireShape REJOIN = new WireShape(UINT64, UINT64, BYTES, BYTES);
     private static final WireShape NEW_VIEW = new WireShape(UINT64, REPEATED_BYTES, UINT64, REPEATED_BYTES);

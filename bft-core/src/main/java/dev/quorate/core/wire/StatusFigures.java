@@ -12,6 +12,7 @@ import dev.quorate.core.SupportedVersions;
 import dev.quorate.core.Trouble;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -53,6 +54,8 @@ final class StatusFigures {
     private static final long TROUBLE_IS_FAST_READ = 21;
     private static final long JAVA_VERSION = 22;
     private static final long LINKED_PEERS = 23;
+    /** In milliseconds, with a sign. */
+    private static final long CLOCK_OFFSET = 24;
 
     /** The first of 32 keys for the trouble's method or name, each with eight ASCII characters. Zeros fill the last. */
     private static final long TROUBLE_TEXT = 32;
@@ -101,6 +104,7 @@ final class StatusFigures {
             add(pairs, JAVA_VERSION, status.details().javaVersion());
         }
         status.details().linkedPeers().ifPresent(peers -> add(pairs, LINKED_PEERS, peers));
+        status.details().clockOffset().ifPresent(offset -> add(pairs, CLOCK_OFFSET, offset.toMillis()));
         return pairs;
     }
 
@@ -165,6 +169,9 @@ final class StatusFigures {
     private ReplicaStatus.Details details() {
         ReplicaStatus.Details details =
                 ReplicaStatus.Details.NONE.withJavaVersion(small(values.getOrDefault(JAVA_VERSION, 0L)));
+        if (values.containsKey(CLOCK_OFFSET)) {
+            details = details.withClockOffset(Duration.ofMillis(values.get(CLOCK_OFFSET)));
+        }
         return values.containsKey(LINKED_PEERS) ? details.withLinkedPeers(small(number(LINKED_PEERS))) : details;
     }
 

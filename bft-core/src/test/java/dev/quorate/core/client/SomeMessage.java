@@ -103,7 +103,16 @@ final class SomeMessage {
             case STATUS -> new Status(REPLICA, View.ZERO, false, ONE, ONE);
             case COMPLAINT -> new Complaint(CLIENT, 1, 1);
             case CROSS_CHECK ->
-                new CrossCheck(REPLICA, List.of(), ONE, List.of(), ONE, List.of(), List.of(), List.of());
+                new CrossCheck(
+                        REPLICA,
+                        List.of(),
+                        ONE,
+                        List.of(),
+                        ONE,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        CrossCheck.Clock.NONE);
             case INSPECT -> new Inspect(CLIENT, 1);
             case FETCH_PROOF -> new FetchProof(ID, ProofQuery.key(Bytes.EMPTY), ONE, 0);
             case WATCH -> new Watch(ID, Watch.Kind.HOLD, KeyRange.key(Bytes.EMPTY), ONE);

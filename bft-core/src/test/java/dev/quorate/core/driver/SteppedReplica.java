@@ -16,6 +16,7 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.smr.ReplicaProtocol;
+import dev.quorate.core.smr.Voting;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
@@ -246,8 +247,8 @@ public abstract class SteppedReplica extends MemoryHost implements Network {
         }
 
         @Override
-        public boolean lacksOwnMessage() {
-            return protocol.lacksOwnMessage();
+        public Voting voting() {
+            return protocol.voting();
         }
     }
 }

@@ -25,6 +25,7 @@ import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Status;
 import dev.quorate.core.smr.ProtocolStatus;
+import dev.quorate.core.smr.Voting;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +60,7 @@ class HealthJudgeTest {
         return judge.judge(
                 new ProtocolStatus(
                         View.ZERO, id(0), at, at, new SequenceNumber(stable), pending, pending > 0, 0, 0, 0, rejoining),
-                hasDiverged,
+                new Voting(hasDiverged, 0, 0),
                 now);
     }
 
@@ -260,7 +261,17 @@ class HealthJudgeTest {
         List<Integer> none = List.of();
         for (int peer = 1; peer < 4; peer++) {
             judge.linksReported(
-                    new CrossCheck(id(peer), none, SequenceNumber.ZERO, none, SequenceNumber.ZERO, none, none, none),
+                    new CrossCheck(
+                            id(peer),
+                            none,
+                            SequenceNumber.ZERO,
+                            none,
+                            SequenceNumber.ZERO,
+                            none,
+                            none,
+                            none,
+                            CrossCheck.Clock.NONE),
+                    0,
                     now);
         }
         ClusterConfig raised = CONFIG.toBuilder().versions(new Versions(4, 0)).build();

@@ -77,7 +77,7 @@ final class OwnGapTest extends History {
     void aUiThatIsUnderWayLeavesNoGapEvenInACrash() {
         machine(2).hold(Event.Certified.class);
         cluster.execute(1);
-        assertThat(machine(2).core().protocol().lacksOwnMessage()).isFalse();
+        assertThat(machine(2).core().protocol().voting().needsRepair()).isFalse();
 
         machine(2).restart();
         machine(2).release();

@@ -103,9 +103,9 @@ class StoredStateStepsTest extends TestParts {
     @Test
     void aStateThatCannotBeInstalledIsFetchedFromPeers() {
         startAtStableState();
-        assertThat(replica.hasDiverged()).isFalse();
+        assertThat(replica.voting().needsRepair()).isFalse();
         on(new Event.StateNotInstalled("a node is missing"));
-        assertThat(replica.hasDiverged()).isTrue();
+        assertThat(replica.voting().needsRepair()).isTrue();
         assertThat(pass(1).sent(FetchState.class)).isNotEmpty();
     }
 

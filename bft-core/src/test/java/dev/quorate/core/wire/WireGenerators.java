@@ -103,7 +103,20 @@ final class WireGenerators {
                                 Arbitraries.integers().list().ofMaxSize(8),
                                 Arbitraries.integers().list().ofMaxSize(8),
                                 Arbitraries.integers().between(0, 99).list().ofMaxSize(4))
-                        .as(CrossCheck::new);
+                        .flatAs((replica, declarations, first, batches, differing, calls, writes, unheard) ->
+                                Arbitraries.longs()
+                                        .greaterOrEqual(0)
+                                        .tuple2()
+                                        .map(times -> new CrossCheck(
+                                                replica,
+                                                declarations,
+                                                first,
+                                                batches,
+                                                differing,
+                                                calls,
+                                                writes,
+                                                unheard,
+                                                new CrossCheck.Clock(times.get1(), times.get2()))));
             case INSPECT ->
                 Combinators.combine(clients(), Arbitraries.longs(), Arbitraries.of(true, false))
                         .as(Inspect::new);

@@ -10,7 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** Sends CROSS-CHECKs with other declarations, results and details than its peers have, also in their names. */
+/** Sends CROSS-CHECKs with other declarations, results, details and clocks than its peers have, also in their names. */
 final class CrossCheckLies implements Behaviour {
     private final double shareOfDeclarations;
 
@@ -50,7 +50,8 @@ final class CrossCheckLies implements Behaviour {
                 first.plus(random.below(2)),
                 checksums(random),
                 checksums(random),
-                List.of(heard.get().replica().value(), -1));
+                List.of(heard.get().replica().value(), -1),
+                new CrossCheck.Clock(random.skewed(1, Long.MAX_VALUE), random.skewed(1, Long.MAX_VALUE)));
         return adversary.toOthers(adversary.sealerAs(name.value()).seal(lie));
     }
 

@@ -133,7 +133,8 @@ final class Mutations {
                     c.differing(),
                     c.calls(),
                     c.writes(),
-                    c.unheard());
+                    c.unheard(),
+                    c.clock());
         }
         throw new IllegalArgumentException("no rule for " + message.type());
     }

@@ -136,6 +136,16 @@ public final class HealthChecker {
                 : Optional.empty();
     }
 
+    /** A violation if the report counts on a replica whose clock has been wrong for longer than the grace period. */
+    public static Optional<Violation> tooGoodForClock(Report report, Peer wrong) {
+        boolean counts = report.self().equals(wrong)
+                ? report.status().health().isReady()
+                : report.status().workingPeers().stream().map(report::machine).anyMatch(wrong::equals);
+        return counts
+                ? Optional.of(report.violated("counts on " + wrong + ", whose clock is wrong"))
+                : Optional.empty();
+    }
+
     /**
      * A violation if the report of a settled cluster is worse than the truth.
      *

@@ -218,6 +218,10 @@ public final class SimReplica implements SimNetwork.Node {
         clock.setWallClockOffset(offset);
     }
 
+    public long wallClockMillis() {
+        return clock.wallClockMillis();
+    }
+
     /** How long its timers take, measured by a right clock: 1 for one that is right, 2 for one that is slow. */
     public void setClockRate(double rate) {
         clock.setRate(rate);

@@ -5,6 +5,7 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.smr.ReplicaProtocol;
+import dev.quorate.core.smr.Voting;
 import java.util.List;
 
 /** A replica's protocol, whose events go through the {@link EpochRun} that the replica is in. */
@@ -20,13 +21,8 @@ record WatchedProtocol(ReplicaProtocol protocol, SimReplica replica) implements 
     }
 
     @Override
-    public boolean hasDiverged() {
-        return protocol.hasDiverged();
-    }
-
-    @Override
-    public boolean lacksOwnMessage() {
-        return protocol.lacksOwnMessage();
+    public Voting voting() {
+        return protocol.voting();
     }
 
     @Override

@@ -122,6 +122,7 @@ public enum Situation {
     EPOCHS_APART("replica is two changes behind another one"),
     REPLICA_REMOVED("replica was removed"),
     ONLY_ONE_HEARS_ALL("links are cut, so that only one replica hears all others"),
+    ONE_CLOCK_WRONG("one clock goes wrong in an idle cluster"),
     REMOVED_WHILE_AWAY("replica learns that it was removed while it was away"),
     KEY_REFUSED("replica stops because its peers no longer know its key"),
 

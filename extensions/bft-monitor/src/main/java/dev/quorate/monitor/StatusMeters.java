@@ -3,6 +3,7 @@ package dev.quorate.monitor;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterHealth;
 import dev.quorate.core.Epoch;
+import dev.quorate.core.Limit;
 import dev.quorate.core.MapStatistics;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.Replica;
@@ -44,6 +45,7 @@ final class StatusMeters {
 
     void register() {
         health();
+        clock();
         versions();
         positions();
         map();
@@ -57,7 +59,8 @@ final class StatusMeters {
                 "quorate.ready",
                 "1 while it is ready",
                 () -> flag(status().health().isReady()));
-        for (ReplicaHealth health : EnumSet.range(ReplicaHealth.READY, ReplicaHealth.STOPPED)) {
+        for (ReplicaHealth health : EnumSet.complementOf(
+                EnumSet.of(ReplicaHealth.NO_ANSWER, ReplicaHealth.DISPUTED, ReplicaHealth.UNKNOWN))) {
             Gauge.builder("quorate.health", () -> flag(status().health() == health))
                     .description("1 for the state that it is in")
                     .tag("state", health.label())
@@ -93,6 +96,20 @@ final class StatusMeters {
                 "quorate.tolerated.faults",
                 "Faulty replicas that the cluster tolerates",
                 () -> cluster().f());
+    }
+
+    private void clock() {
+        gauge(
+                "quorate.clock.offset.seconds",
+                "How far its clock is ahead of its peers' clocks",
+                () -> status().details()
+                        .clockOffset()
+                        .map(offset -> offset.toMillis() / 1e3)
+                        .orElse(Double.NaN));
+        gauge(
+                "quorate.clock.tolerance.seconds",
+                "The offset beyond which it cannot vote",
+                () -> cluster().limits().get(Limit.MAX_CLOCK_SKEW) / 1e3);
     }
 
     private void versions() {

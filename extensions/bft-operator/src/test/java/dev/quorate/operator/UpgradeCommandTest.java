@@ -37,7 +37,8 @@ class UpgradeCommandTest {
             assertThat(terminal.expect(2, "upgrade", "level", dir, "2")).contains("at level 2 already");
             assertThat(terminal.expect(0, "upgrade", "level", dir, "3")).contains("the level is 3 instead of 2");
             assertThat(terminal.expect(0, "upgrade", "level", dir, "4")).contains("the level is 4 instead of 3");
-            assertThat(terminal.expect(2, "upgrade", "level", dir, "5")).contains("the newest of this release");
+            assertThat(terminal.expect(0, "upgrade", "level", dir, "5")).contains("the level is 5 instead of 4");
+            assertThat(terminal.expect(2, "upgrade", "level", dir, "6")).contains("the newest of this release");
 
             for (int number = 0; number < 3; number++) {
                 // Without a quorum that can run it, not even force helps.
@@ -48,13 +49,13 @@ class UpgradeCommandTest {
                 cluster.awaitCaughtUp();
             }
             assertThat(terminal.expect(1, "upgrade", "service", dir, "1"))
-                    .contains("replica 3 runs up to level 4 and service version 0");
+                    .contains("replica 3 runs up to level 5 and service version 0");
             cluster.stop(3);
             cluster.start(3, new Newer());
             cluster.awaitCaughtUp();
 
             terminal.expect(0, "upgrade", "service", dir, "1");
-            assertThat(terminal.expect(0, "upgrade", dir)).contains("level 4, service version 1");
+            assertThat(terminal.expect(0, "upgrade", dir)).contains("level 5, service version 1");
         }
     }
 }

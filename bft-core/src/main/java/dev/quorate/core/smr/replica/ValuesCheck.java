@@ -12,6 +12,7 @@ import dev.quorate.crypto.Bytes;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
@@ -42,6 +43,9 @@ public final class ValuesCheck {
         private Verdict verdict;
 
         private boolean isPutOff;
+
+        /** The proposal's age when it was checked. Empty if its values were not checked, or once its commit has been counted. */
+        private OptionalLong ageMillis = OptionalLong.empty();
 
         /** Whether the service had too much to judge, so that the proposal has to be checked again later. */
         public boolean isPutOff() {
@@ -97,6 +101,10 @@ public final class ValuesCheck {
                 return Verdict.PENDING;
             }
             judgement.verdict = firstVerdict(at, batch);
+            if (batch.authentic()) {
+                judgement.ageMillis = OptionalLong.of(
+                        parts.readings.wallClockMillis() - batch.values().timeMillis());
+            }
         }
         return judgement.verdict;
     }
@@ -121,6 +129,16 @@ public final class ValuesCheck {
         askedBytes += bytes;
         parts.effects.add(new Effect.Judge(at, batch.digest(), operations, prediction));
         return Verdict.PENDING;
+    }
+
+    /** A quorum has voted for the proposal with this judgement. May be called again, as when the service's verdict comes later. */
+    public void onCommitted(Judgement judgement) {
+        if (parts.isPrimary() || judgement.verdict == Verdict.ACCEPTED) {
+            parts.dissent.onAgreed();
+        } else if (judgement.verdict != Verdict.PENDING) {
+            judgement.ageMillis.ifPresent(parts.dissent::onOutvoted);
+            judgement.ageMillis = OptionalLong.empty();
+        }
     }
 
     /** The service has judged the oldest proposal that it was asked about. */

@@ -137,7 +137,15 @@ class EarlierReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"dcca7163-pbft", "dcca7163-minbft", "3ca4e206-pbft", "3ca4e206-minbft"})
+    @ValueSource(
+            strings = {
+                "dcca7163-pbft",
+                "dcca7163-minbft",
+                "3ca4e206-pbft",
+                "3ca4e206-minbft",
+                "84570080-pbft",
+                "84570080-minbft"
+            })
     @FirstCasesInGate
     void theLevelIsRaisedRightAfterTheUpgrade(String release) throws Exception {
         KvFolder folder = unpack(release);

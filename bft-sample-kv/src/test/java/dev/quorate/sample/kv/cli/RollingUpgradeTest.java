@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Clients write while a cluster of the previous release gets this one. Build {@code dcca7163} in another checkout, and give the
+ * Clients write while a cluster of the previous release gets this one. Build {@code 84570080} in another checkout, and give the
  * absolute path of its {@code bft-sample-kv/target/kv.jar} as {@code -Dkv.test.previous}.
  */
 @Timeout(1200)
@@ -61,21 +61,21 @@ class RollingUpgradeTest {
             upgrade(1);
             awaitReady();
 
-            operate("upgrade", "level", folder.path().toString(), "4");
+            operate("upgrade", "level", folder.path().toString(), "5");
             writers.awaitMore(WRITES_BETWEEN);
             awaitReady();
             killAll();
             start(0, PREVIOUS);
             assertThat(replicas.get(0).waitFor())
-                    .as("the previous release would vote again")
+                    .as("the previous release does not speak the level")
                     .isNotZero();
-            assertThat(log("replica-0")).content().contains("level 4");
+            assertThat(log("replica-0")).content().contains("level 5");
             startAll(n, id -> CURRENT);
             writers.awaitMore(WRITES_BETWEEN);
             awaitReady();
 
             writers.stopAndCheck();
-            assertThat(folder.config().versions().level()).isEqualTo(4);
+            assertThat(folder.config().versions().level()).isEqualTo(5);
             for (int id = 0; id < n; id++) {
                 assertThat(log("replica-" + id)).content().doesNotContainIgnoringCase("rejoin");
             }
@@ -96,7 +96,7 @@ class RollingUpgradeTest {
                 "--clients=" + (WRITERS + 1));
         assertThat(init.waitFor()).as(Files.readString(log("init"))).isZero();
         EarlierReleasesTest.moveToReservedPorts(folder);
-        assertThat(folder.config().versions().level()).isEqualTo(3);
+        assertThat(folder.config().versions().level()).isEqualTo(4);
     }
 
     /** As docs/guides/upgrading.md says. */
@@ -140,6 +140,7 @@ class RollingUpgradeTest {
                         "replica",
                         folder.path().toString(),
                         String.valueOf(id),
+                        "--http=0",
                         "--until-end-of-input"));
     }
 

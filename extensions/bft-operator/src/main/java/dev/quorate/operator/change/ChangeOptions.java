@@ -102,7 +102,7 @@ class ChangeOptions {
 
     /** Makes a change, has the keys in the folder sign it, and waits until it has {@linkplain ChangeOutcome succeeded}. Returns the new configuration, or the current one after a dry run. */
     ClusterConfig carryOut(CommandSpec spec, Plan plan) throws IOException, InterruptedException {
-        try (BftClient client = key.connect(key.config(spec));
+        try (BftClient client = key.connectToProbe(spec);
                 FileChannel lock = openLock()) {
             PendingChange pending = begin(spec, client, lock);
             ClusterConfig inForce = pending.inForce();
@@ -152,7 +152,7 @@ class ChangeOptions {
     /** Carries out a change that was made and signed before. */
     ClusterConfig carryOut(CommandSpec spec, ChangeFile file) throws IOException, InterruptedException {
         SignedChange signed = file.read();
-        try (BftClient client = key.connect(key.config(spec));
+        try (BftClient client = key.connectToProbe(spec);
                 FileChannel lock = openLock()) {
             return carryOut(spec, client, begin(spec, client, lock), signed, file);
         }

@@ -71,4 +71,9 @@ public final class ClientKey {
     public BftClient connect(ClusterConfig config) throws IOException {
         return new ClusterFolder(path).connect(config, client(config));
     }
+
+    /** Connects for a command that judges the replicas by whether they answer in time. */
+    public BftClient connectToProbe(CommandSpec command) throws IOException, InterruptedException {
+        return StatusProbe.warmedUp(() -> connect(config(command)));
+    }
 }

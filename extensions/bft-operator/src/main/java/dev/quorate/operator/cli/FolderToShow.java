@@ -44,7 +44,7 @@ public final class FolderToShow {
             warn(spec, "without a client's key, the replicas cannot be asked", known);
             return known;
         }
-        try (BftClient client = folder.connect(here.get())) {
+        try (BftClient client = StatusProbe.warmedUp(() -> folder.connect(here.get()))) {
             if (!enoughAnswer(client, known.f())) {
                 warn(spec, "too few replicas have answered", client.cluster());
             }

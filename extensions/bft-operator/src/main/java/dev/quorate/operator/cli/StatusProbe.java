@@ -5,6 +5,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.SortedMap;
@@ -26,7 +27,35 @@ public final class StatusProbe {
     /** An older answer says too little about a replica's health. */
     private static final Duration FRESH = Duration.ofSeconds(2);
 
+    /** In a new JVM, the first handshakes take up to this many times as long as making the client did. */
+    private static final int WARM_UP_FACTOR = 4;
+
     private StatusProbe() {}
+
+    /** Makes a client. */
+    interface Connector {
+        BftClient connect() throws IOException;
+    }
+
+    /**
+     * Makes a client, and waits until a quorum has answered it once. On a busy machine, a new JVM needs many seconds for that, which
+     * must not count against the replicas. So the limit of this wait follows from how slow this process has just been.
+     */
+    static BftClient warmedUp(Connector connector) throws IOException, InterruptedException {
+        long began = System.nanoTime();
+        BftClient client = connector.connect();
+        ClusterConfig config = client.cluster();
+        try {
+            ask(
+                    client,
+                    Duration.ofNanos(System.nanoTime() - began).multipliedBy(WARM_UP_FACTOR),
+                    config.protocol().quorum(config.n()));
+            return client;
+        } catch (InterruptedException e) {
+            client.close();
+            throw e;
+        }
+    }
 
     /**
      * Asks again and again until the cluster's health is as wanted, or the time is up.
@@ -51,13 +80,18 @@ public final class StatusProbe {
     /** The latest answers, by replica: returns when all have answered, or else after {@code timeout}. */
     public static SortedMap<ReplicaId, ReplicaStatus> ask(BftClient client, Duration timeout)
             throws InterruptedException {
+        return ask(client, timeout, Integer.MAX_VALUE);
+    }
+
+    private static SortedMap<ReplicaId, ReplicaStatus> ask(BftClient client, Duration timeout, int enough)
+            throws InterruptedException {
         SortedMap<ReplicaId, ReplicaStatus> answers = new ConcurrentSkipListMap<>();
         long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
             Map<ReplicaId, CompletableFuture<ReplicaStatus>> asked = client.inspect();
             long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
             awaitAll(keep(asked, answers), Math.min(left, ROUND_MILLIS));
-            if (answers.size() == asked.size() || System.nanoTime() - deadline >= 0) {
+            if (answers.size() >= Math.min(enough, asked.size()) || System.nanoTime() - deadline >= 0) {
                 return new TreeMap<>(answers);
             }
             Thread.sleep(PAUSE_MILLIS);

@@ -51,7 +51,7 @@ public final class MayStopCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        try (BftClient client = key.connect(key.config(spec))) {
+        try (BftClient client = key.connectToProbe(spec)) {
             var answers = StatusProbe.askUntil(client, timeout, health -> health.mayStop(id(client.cluster())));
             ClusterConfig config = client.cluster();
             ClusterHealth health = ClusterHealth.of(config, answers);

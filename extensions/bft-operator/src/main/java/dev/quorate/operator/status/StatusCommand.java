@@ -67,9 +67,9 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        ClusterConfig config = key.config(spec);
+        ClusterConfig config;
         SortedMap<ReplicaId, ReplicaStatus> answers;
-        try (BftClient bft = key.connect(config)) {
+        try (BftClient bft = key.connectToProbe(spec)) {
             answers = ask(bft);
             config = bft.cluster(); // Perhaps it was changed since the file was written.
         }

@@ -9,7 +9,9 @@ import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.Trouble;
+import dev.quorate.core.health.ClockOffsets;
 import dev.quorate.operator.cli.DurabilityName;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +77,12 @@ final class StatusTable {
         answers.forEach((id, status) -> status.trouble()
                 .ifPresent(trouble ->
                         lines.add("replica " + number(config, id) + ": " + trouble + ". " + Trouble.ADVICE)));
+        answers.forEach((id, status) -> status.details()
+                .clockOffset()
+                .map(Duration::toMillis)
+                .filter(offset -> ClockOffsets.isDrift(config, offset))
+                .ifPresent(offset -> lines.add("the clock of replica " + number(config, id) + " is "
+                        + ClockOffsets.describe(offset) + " those of its peers: check NTP")));
         health.missingLinks()
                 .forEach(link -> lines.add(health.describe(link) + ": check their firewalls and their logs"));
         mixedJava(config, answers).ifPresent(lines::add);

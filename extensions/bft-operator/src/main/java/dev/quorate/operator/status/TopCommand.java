@@ -42,7 +42,7 @@ public final class TopCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
-        try (BftClient client = key.connect(key.config(spec))) {
+        try (BftClient client = key.connectToProbe(spec)) {
             long executed = -1;
             long before = System.nanoTime();
             for (int look = 0; look < times; look++) {
