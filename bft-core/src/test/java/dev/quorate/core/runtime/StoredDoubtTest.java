@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Which starts find a doubt in the store. */
 class StoredDoubtTest {
@@ -49,10 +51,11 @@ class StoredDoubtTest {
         }
     }
 
-    @Test
-    void aCrashLeavesADoubtThatOutlastsAnOrderlyStop() throws IOException {
+    @ParameterizedTest
+    @EnumSource(names = {"SYNC", "ASYNC"})
+    void aCrashLeavesADoubtThatOutlastsAnOrderlyStop(Durability durability) throws IOException {
         StoreProvider store =
-                FileStore.in(directory, new FileStoreSettings(Durability.SYNC, FileStoreSettings.MIN_SEGMENT_BYTES));
+                FileStore.in(directory, new FileStoreSettings(durability, FileStoreSettings.MIN_SEGMENT_BYTES));
         live(4, store, false);
 
         assertThat(live(4, store, true)).doesNotContainKey("doubt").containsEntry("unsynced", Bytes.EMPTY);

@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.core.storage.Condition;
 import dev.quorate.core.storage.DeferredLog;
+import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.LogEntry;
 import dev.quorate.core.storage.OpenedStore;
 import dev.quorate.core.storage.Recovered;
@@ -243,6 +244,66 @@ public abstract class ReplicaStoreContract {
         assertThat(afterKill().records()).isEmpty();
         assertThat(open.recovered().cells()).isEqualTo(Map.of("view", text("4")));
         assertThat(open.recovered().condition()).isEqualTo(Condition.INTACT);
+    }
+
+    // --- the deferred log
+
+    private DeferredLog deferredLog() {
+        assumeItRemembers();
+        Optional<DeferredLog> log = store().deferredLog();
+        assumeTrue(log.isPresent(), "a store with a deferred log");
+        return log.get();
+    }
+
+    @Test
+    void whatIsWrittenSurvivesTheProcess() throws Exception {
+        DeferredLog log = deferredLog();
+        // In any other mode, a store that is intact afterwards cannot have lost power.
+        boolean mayLoseTail = store().durability() == Durability.SYNC && place.mayLosePower();
+        store().append(records(1, 1));
+        log.write(records(2, 100));
+        log.write(records(101, 101));
+        List<LogEntry.Logged> found = afterKill().records();
+        assertThat(found).isNotEmpty().isEqualTo(records(1, mayLoseTail ? found.size() : 101));
+        assertThat(open.recovered().condition()).isEqualTo(Condition.INTACT);
+    }
+
+    @Test
+    void syncingAndAppendingKeepWhatIsWritten() throws Exception {
+        DeferredLog log = deferredLog();
+        log.write(List.of(logged(1, "a"), cell("view", "1")));
+        log.sync();
+        assertThat(afterKill().records()).containsExactly(logged(1, "a"));
+        assertThat(open.recovered().cells()).isEqualTo(Map.of("view", text("1")));
+        deferredLog().write(List.of(logged(2, "b")));
+        store().append(List.of(cell("view", "2")));
+        assertThat(afterKill().records()).containsExactly(logged(1, "a"), logged(2, "b"));
+    }
+
+    @Test
+    void closingKeepsWhatIsWrittenAndTakesNoMore() throws Exception {
+        DeferredLog log = deferredLog();
+        log.write(records(1, 3));
+        assertThat(afterClose().records()).isEqualTo(records(1, 3));
+        assertRefused(Reason.CLOSED, () -> log.write(records(4, 4)));
+    }
+
+    @Test
+    void discardingDoesNotOvertakeWhatIsWritten() throws Exception {
+        store().append(records(1, 4));
+        deferredLog().write(records(5, 10));
+        store().discardBelow(at(7));
+        assertThat(afterKill().records()).isEqualTo(records(7, 10));
+    }
+
+    @Test
+    void startingOverForgetsWhatIsWritten() throws Exception {
+        DeferredLog log = deferredLog();
+        log.write(records(1, 3));
+        store().startOver();
+        log.write(records(4, 5));
+        log.sync();
+        assertThat(afterKill().records()).isEqualTo(records(4, 5));
     }
 
     // --- snapshots

@@ -19,4 +19,12 @@ public interface StoreUnderTest {
      * {@link Condition#LOST} if it only remembers that it was used, {@link Condition#FRESH} if not even that.
      */
     Condition afterwards();
+
+    /**
+     * Whether {@link #kill} may also lose what is not synced, as a power failure does. If not, the contract checks in mode sync, too, that a {@link
+     * dev.quorate.core.storage.DeferredLog#write} survives.
+     */
+    default boolean mayLosePower() {
+        return true;
+    }
 }

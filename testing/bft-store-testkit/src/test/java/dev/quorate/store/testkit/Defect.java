@@ -2,6 +2,7 @@ package dev.quorate.store.testkit;
 
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.storage.Condition;
+import dev.quorate.core.storage.DeferredLog;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.LogEntry;
 import dev.quorate.core.storage.OpenedStore;
@@ -12,6 +13,7 @@ import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreOwner;
 import dev.quorate.core.storage.StoreProvider;
 import java.util.List;
+import java.util.Optional;
 
 /** A sound store, of which each defect overrides what it spoils. */
 class Defect {
@@ -31,6 +33,11 @@ class Defect {
             public Condition afterwards() {
                 return sound.afterwards();
             }
+
+            @Override
+            public boolean mayLosePower() {
+                return sound.mayLosePower();
+            }
         };
     }
 
@@ -45,6 +52,14 @@ class Defect {
 
     void append(ReplicaStore store, List<LogEntry> group) throws StoreException {
         store.append(group);
+    }
+
+    void write(DeferredLog log, List<LogEntry> group) throws StoreException {
+        log.write(group);
+    }
+
+    void sync(DeferredLog log) throws StoreException {
+        log.sync();
     }
 
     void keep(ReplicaStore store, Snapshot snapshot) throws StoreException {
@@ -67,7 +82,7 @@ class Defect {
         store.close();
     }
 
-    private final class Forwarding implements ReplicaStore {
+    private final class Forwarding implements ReplicaStore, DeferredLog {
         private final ReplicaStore store;
 
         Forwarding(ReplicaStore store) {
@@ -82,6 +97,26 @@ class Defect {
         @Override
         public void append(List<LogEntry> group) throws StoreException {
             Defect.this.append(store, group);
+        }
+
+        @Override
+        public Optional<DeferredLog> deferredLog() {
+            return store.deferredLog().map(sound -> this);
+        }
+
+        @Override
+        public void write(List<LogEntry> group) throws StoreException {
+            Defect.this.write(store.deferredLog().orElseThrow(), group);
+        }
+
+        @Override
+        public void sync() throws StoreException {
+            Defect.this.sync(store.deferredLog().orElseThrow());
+        }
+
+        @Override
+        public boolean hasCapacity(int records, long bytes) {
+            return true;
         }
 
         @Override

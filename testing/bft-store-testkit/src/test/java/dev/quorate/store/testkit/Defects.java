@@ -2,6 +2,7 @@ package dev.quorate.store.testkit;
 
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.storage.Condition;
+import dev.quorate.core.storage.DeferredLog;
 import dev.quorate.core.storage.LogEntry;
 import dev.quorate.core.storage.OpenedStore;
 import dev.quorate.core.storage.Recovered;
@@ -27,6 +28,7 @@ final class Defects {
         NavigableMap<String, Defect> all = new TreeMap<>();
         opening(all);
         recordsAndCells(all);
+        deferredLog(all);
         snapshots(all);
         startingOver(all);
         return all;
@@ -131,6 +133,32 @@ final class Defects {
                 // Keeps everything for ever.
             }
         });
+    }
+
+    private static void deferredLog(NavigableMap<String, Defect> all) {
+        all.put("whatIsWrittenSurvivesTheProcess", new Buffering());
+        all.put("syncingAndAppendingKeepWhatIsWritten", new Buffering());
+        all.put("closingKeepsWhatIsWrittenAndTakesNoMore", new Buffering());
+        all.put("discardingDoesNotOvertakeWhatIsWritten", new Buffering());
+        all.put("startingOverForgetsWhatIsWritten", new Buffering());
+    }
+
+    /** Keeps what is written in a buffer that only a sync knows of. */
+    private static final class Buffering extends Defect {
+        private final List<LogEntry> buffer = new ArrayList<>();
+
+        @Override
+        void write(DeferredLog log, List<LogEntry> group) throws StoreException {
+            log.write(List.of()); // Fails if the store is closed.
+            buffer.addAll(group);
+        }
+
+        @Override
+        void sync(DeferredLog log) throws StoreException {
+            log.write(buffer);
+            buffer.clear();
+            log.sync();
+        }
     }
 
     private static void snapshots(NavigableMap<String, Defect> all) {

@@ -46,4 +46,9 @@ final class DirectoryPlace implements StoreUnderTest {
     public Condition afterwards() {
         return durability == Durability.MEMORY ? Condition.LOST : Condition.INTACT;
     }
+
+    @Override
+    public boolean mayLosePower() {
+        return false;
+    }
 }

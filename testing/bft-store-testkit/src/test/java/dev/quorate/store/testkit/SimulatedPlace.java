@@ -31,4 +31,9 @@ record SimulatedPlace(SimulatedDisk disk, FileStoreSettings settings, boolean lo
     public Condition afterwards() {
         return settings.durability() == Durability.MEMORY ? Condition.LOST : Condition.INTACT;
     }
+
+    @Override
+    public boolean mayLosePower() {
+        return losingPower;
+    }
 }
