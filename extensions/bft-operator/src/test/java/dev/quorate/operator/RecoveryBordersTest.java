@@ -75,7 +75,6 @@ class RecoveryBordersTest {
 
     /** Gives each replica of a cluster that was not started another state. */
     private static void split(TestCluster cluster) throws Exception {
-        cluster.allowSplits();
         IntStream.range(0, cluster.config().n()).forEach(number -> cluster.start(number, new Notebook(number)));
         call(cluster, "a");
         var unused = Notebook.call(cluster.client(1), "draw");

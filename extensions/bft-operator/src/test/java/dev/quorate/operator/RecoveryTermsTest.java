@@ -177,7 +177,6 @@ class RecoveryTermsTest {
     void aRepetitionThatIsGivenUpGetsTheOutcomeOfItsKey(int level) throws Exception {
         try (TestCluster cluster =
                 cluster().versions(new Versions(level, 0)).manualStart().open()) {
-            cluster.allowSplits();
             for (int number = 0; number < cluster.config().n(); number++) {
                 cluster.start(number, new Notebook(number));
             }

@@ -74,7 +74,7 @@ final class Replicas {
     }
 
     void lookForSplit() {
-        halts.lookForSplit(running().stream().map(run -> run.replica).toList());
+        halts.lookForSplit(latest.values().stream().map(run -> run.replica).toList(), clusterFiles::config);
     }
 
     /** A call returns before all replicas have executed it. The wait for them is short, because a test may end with some that cannot. */
@@ -85,6 +85,12 @@ final class Replicas {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
         }
         lookForSplit();
+    }
+
+    /** At the end of a test. */
+    void failIfSplit() {
+        lookForSplitAtEnd();
+        halts.failIfSplit();
     }
 
     Run get(int number) {

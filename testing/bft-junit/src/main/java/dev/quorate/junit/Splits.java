@@ -23,8 +23,36 @@ import java.util.stream.IntStream;
 final class Splits {
     private Splits() {}
 
-    /** The first split among running replicas, in words. */
-    static Optional<String> among(List<ControlledReplica> replicas) {
+    /**
+     * @param isInCalls whether the checksums of the batch at that position show it. Otherwise only the checkpoint does
+     * @param witnesses the replicas that were running when it was found
+     */
+    record Split(
+            String description,
+            SequenceNumber at,
+            boolean isInCalls,
+            ClusterConfig config,
+            List<ControlledReplica> witnesses) {
+        /** Whether the cluster has left the epoch, as after a recovery, or a quorum agrees on the position. */
+        boolean isOver(ClusterConfig now, List<ControlledReplica> replicas) {
+            List<CallLog.Entry> calls = batches(replicas).get(at);
+            return !now.clusterId().equals(config.clusterId())
+                    || now.epoch().number() > config.epoch().number()
+                    || replicas.stream()
+                            .anyMatch(replica -> !at.isAfter(replica.status().stable()))
+                    || (isInCalls
+                            && calls != null
+                            && calls.size() - outsideLargestGroup(calls) >= config.n() - config.f());
+        }
+
+        /** Every repair begins with the stop of a replica. */
+        boolean isUntouched() {
+            return witnesses.stream().allMatch(ControlledReplica::isRunning);
+        }
+    }
+
+    /** The first split among running replicas. */
+    static Optional<Split> among(List<ControlledReplica> replicas) {
         if (replicas.isEmpty()) {
             return Optional.empty();
         }
@@ -37,12 +65,22 @@ final class Splits {
         return batches(replicas).entrySet().stream()
                 .filter(at -> outsideLargestGroup(at.getValue()) > config.f())
                 .findFirst()
-                .map(at -> describe(at.getKey(), at.getValue(), replicas.get(0).runner()))
+                .map(at -> new Split(
+                        describe(at.getKey(), at.getValue(), replicas.get(0).runner()),
+                        at.getKey(),
+                        true,
+                        config,
+                        replicas))
                 .or(() -> stalls.stream()
                         .skip(config.f())
                         .findFirst()
-                        .map(stall -> "their states differ at position "
-                                + stall.position().value()));
+                        .map(stall -> new Split(
+                                "their states differ at position "
+                                        + stall.position().value(),
+                                stall.position(),
+                                false,
+                                config,
+                                replicas)));
     }
 
     /** Whether some replicas differ in a batch that others have yet to execute. */

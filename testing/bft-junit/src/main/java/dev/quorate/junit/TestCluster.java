@@ -36,7 +36,7 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
  *
  * <p>Methods name a replica by its {@linkplain ClusterConfig.ReplicaInfo#number number}; the first is 0. A replica that
  * <em>halts</em>, which means that it stops because of a failure, fails the test with the cause. So does a <em>split</em>, in which more
- * than <i>f</i> replicas differ from the others. All clients are closed
+ * than <i>f</i> replicas differ from the others, unless the test repairs it, and stops a replica for that within 30 seconds. All clients are closed
  * then, so that no call waits for its timeout. A wait fails with an {@link AssertionError} after two minutes. An {@link
  * java.io.IOException} is thrown as an {@link java.io.UncheckedIOException}.
  *
@@ -323,7 +323,7 @@ public final class TestCluster
      * Closes all clients and replicas, and deletes a temporary folder. In any other folder the replicas {@linkplain
      * #stopAll stop at a checkpoint}, so that another version can open it. Further calls do nothing.
      *
-     * @throws AssertionError if a replica has halted or the replicas have split, and that was not allowed
+     * @throws AssertionError if a replica has halted or the replicas are still split, and that was not allowed
      */
     @Override
     public void close() {
@@ -332,7 +332,7 @@ public final class TestCluster
             return;
         }
         try {
-            open.replicas.lookForSplitAtEnd();
+            open.replicas.failIfSplit();
             open.clients.closeAll();
             if (!open.clusterFiles.isTemporary()) {
                 stopAll();
@@ -367,9 +367,10 @@ public final class TestCluster
         }
     }
 
-    /** A halt explains the failure better than the exception of a client that was closed because of it. */
+    /** A halt or a split explains the failure better than the exception of a client that was closed because of it. */
     @Override
     public void handleTestExecutionException(ExtensionContext context, Throwable thrown) throws Throwable {
+        Optional.ofNullable(parts).ifPresent(open -> open.replicas.failIfSplit());
         Optional<AssertionError> halt = Optional.ofNullable(parts).flatMap(open -> open.halts.failure());
         halt.ifPresent(failure -> failure.addSuppressed(thrown));
         throw halt.isPresent() ? halt.get() : thrown;
@@ -381,7 +382,7 @@ public final class TestCluster
             owner = null;
             close();
         } else if (parts != null) {
-            parts().replicas.lookForSplitAtEnd();
+            parts().replicas.failIfSplit();
             parts().halts.check();
         }
     }

@@ -70,4 +70,15 @@ class SplitTest {
     void killingTheReplicasHidesNoSplit() {
         assertThatThrownBy(() -> stamp("b", TestCluster::killAll, 1, 2, 3, 4)).hasMessageContaining("have split");
     }
+
+    @Test
+    @Tag("long")
+    void aRestartRepairsASplitOnlyIfTheReplicasAgreeAfterwards() {
+        Consumer<TestCluster> restart = cluster -> {
+            cluster.killAll();
+            cluster.startAll();
+        };
+        stamp("b", restart, 1, 2, 3, 4, 5, 5, 5, 5);
+        assertThatThrownBy(() -> stamp("b", restart, 1, 2, 3, 4, 1, 2, 3, 4)).hasMessageContaining("have split");
+    }
 }
