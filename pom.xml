@@ -681,6 +681,7 @@
             <include>dev/quorate/core/storage/*.java</include>
             <include>dev/quorate/core/storage/disk/*.java</include>
             <include>dev/quorate/core/timer/*.java</include>
+            <include>dev/quorate/core/wrapper/*.java</include>
             <include>dev/quorate/crypto/*.java</include>
             <include>dev/quorate/crypto/corretto/*.java</include>
             <include>dev/quorate/gateway/*.java</include>

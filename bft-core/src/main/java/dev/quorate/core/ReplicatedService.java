@@ -41,7 +41,7 @@ public interface ReplicatedService {
         return Optional.empty();
     }
 
-    /** The service's timers; none by default. A replica asks once, when it starts. A service that wraps another one has to pass this method on. */
+    /** The service's timers; none by default. A replica asks once, when it starts. A {@linkplain dev.quorate.core.wrapper wrapper} has to pass this method on. */
     default Optional<TimerSource> timerSource() {
         return Optional.empty();
     }

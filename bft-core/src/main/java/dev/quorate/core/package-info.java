@@ -45,7 +45,8 @@
  *   <dd>{@link ReplicaId}, {@link ClientId}, {@link SequenceNumber}, {@link View}, {@link Epoch}, {@link NumberRanges}
  * </dl>
  *
- * <p>{@linkplain dev.quorate.core.receipt Receipts}, {@linkplain dev.quorate.core.timer timers} and
+ * <p>{@linkplain dev.quorate.core.receipt Receipts}, {@linkplain dev.quorate.core.timer timers},
+ * {@linkplain dev.quorate.core.wrapper wrappers of services} and
  * {@linkplain dev.quorate.core.storage stores} have packages of their own.
  *
  * <p>API level: stable.

@@ -4,6 +4,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.MapService;
 import dev.quorate.core.PredictingService;
 import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.simulator.fault.MapPlan;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.service.AlarmClock;
@@ -69,10 +70,11 @@ record RunServices(Supplier<? extends ReplicatedService> services, RunPlan plan)
         return padding > 0 ? new PaddedResults(service, padding) : service;
     }
 
-    /** A wrapper would hide from the replica that a user's service predicts or has a map. */
+    /** A user's service that predicts or has a map runs with its own state alone. */
     private ReplicatedService withFaults(ReplicatedService plain) {
         ReplicatedService inner = plan.service().servesFirms() ? new AlarmClock(plain) : plain;
-        boolean grows = plan.stateParts() > 0 && !(inner instanceof PredictingService || inner instanceof MapService);
+        boolean grows = plan.stateParts() > 0
+                && !(inner instanceof PredictingService || ForwardingService.unwrap(inner) instanceof MapService);
         ReplicatedService service = grows ? new LargeState(inner, plan.stateParts()) : inner;
         if (plan.service().predicts()) {
             return new ErraticPredictor(

@@ -7,6 +7,7 @@ import dev.quorate.core.MapService;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
+import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.simulator.check.CallOrderChecker;
@@ -314,7 +315,7 @@ public final class Simulation {
         }
         boolean hasMap = isCommand
                 ? onMap || (!mild && MapRuns.isDrawn(new Seed(seed), plan))
-                : services.get() instanceof MapService;
+                : ForwardingService.unwrap(services.get()) instanceof MapService;
         if (hasMap) {
             plan = MapRuns.add(new Seed(seed), plan, isCommand, mild, watches);
         }

@@ -13,6 +13,7 @@ import dev.quorate.core.storage.Condition;
 import dev.quorate.core.storage.OpenedStore;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.core.wire.Envelope;
+import dev.quorate.core.wrapper.ForwardingService;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -47,8 +48,9 @@ public final class EarlierCalls {
     }
 
     private static void requireSameEffects(ReplicatedService service, StoredReplica store, Path usig) {
-        Optional<ServiceMap.EarlierCallWatcher> watcher =
-                service instanceof MapService own ? own.serviceMap().earlierCalls() : Optional.empty();
+        Optional<ServiceMap.EarlierCallWatcher> watcher = ForwardingService.unwrap(service) instanceof MapService own
+                ? own.serviceMap().earlierCalls()
+                : Optional.empty();
         if (watcher.isEmpty() || !mayBeOfThatRelease(store)) {
             return;
         }

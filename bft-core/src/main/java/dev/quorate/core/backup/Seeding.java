@@ -23,6 +23,7 @@ import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreOwner;
 import dev.quorate.core.storage.disk.DirectoryDisk;
 import dev.quorate.core.wire.Envelope;
+import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -119,7 +120,7 @@ public final class Seeding {
             store.loadMap(at, image, nodes, progress);
             state.add(image);
         });
-        if (service instanceof MapService own) {
+        if (ForwardingService.unwrap(service) instanceof MapService own) {
             own.serviceMap().attach(MapStore.open(store.engine(), MapStore.Memory.ofHeap()));
         }
         if (!state.isEmpty()) {
@@ -128,7 +129,7 @@ public final class Seeding {
     }
 
     static Bytes node(ReplicatedService service, NodeId id) throws IOException {
-        return ((MapService) service)
+        return ((MapService) ForwardingService.unwrap(service))
                 .serviceMap()
                 .store()
                 .find(id)

@@ -327,7 +327,7 @@ public final class ServiceMap {
     }
 
     /**
-     * Says that no other service wraps this map's. Only then do checkpoints keep the tree's shape, so that a budget may count its
+     * Says that no wrapper hides this map. Only then do checkpoints keep the tree's shape, so that a budget may count its
      * nodes. To be called before the first operation.
      */
     public void markUnwrapped() {

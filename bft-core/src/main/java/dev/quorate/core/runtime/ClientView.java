@@ -1,5 +1,7 @@
 package dev.quorate.core.runtime;
 
+import dev.quorate.core.Backup;
+import dev.quorate.core.BackupListener;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.KeyRange;
@@ -8,8 +10,14 @@ import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.SignedChange;
 import dev.quorate.core.StateProof;
+import dev.quorate.crypto.Bytes;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -64,6 +72,33 @@ public abstract class ClientView implements BftClient {
     @Override
     public Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect() {
         return client.inspect();
+    }
+
+    @Override
+    public Backup backUp(Path file) throws IOException, InterruptedException {
+        return client.backUp(file);
+    }
+
+    @Override
+    public Backup backUp(Path file, Map<String, Bytes> serviceFiles, BackupListener listener)
+            throws IOException, InterruptedException {
+        return client.backUp(file, serviceFiles, listener);
+    }
+
+    @Override
+    public Backup backUp(OutputStream out, Map<String, Bytes> serviceFiles, BackupListener listener)
+            throws IOException, InterruptedException {
+        return client.backUp(out, serviceFiles, listener);
+    }
+
+    @Override
+    public CompletableFuture<ClusterConfig> change(SignedChange change) {
+        return client.change(change);
+    }
+
+    @Override
+    public List<ReplicaId> contradicted() {
+        return client.contradicted();
     }
 
     @Override

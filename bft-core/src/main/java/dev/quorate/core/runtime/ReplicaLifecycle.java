@@ -27,6 +27,7 @@ import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreOwner;
 import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.OwnCounter;
+import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.UniqueIdentifier;
@@ -128,7 +129,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         enter();
 
         // 2. Write: the engine's files, the epoch, and what the USIG has certified and the log lacks.
-        if (setup.service() instanceof MapService service) {
+        if (ForwardingService.unwrap(setup.service()) instanceof MapService service) {
             openMap(service);
         }
         store.begin(config());

@@ -32,6 +32,8 @@ import dev.quorate.core.smr.execution.ReplayCheck;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.timer.TimerSource;
+import dev.quorate.core.wrapper.ForwardingService;
+import dev.quorate.core.wrapper.ServiceWrapper;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.io.IOException;
@@ -60,6 +62,7 @@ public final class ServiceRunner {
     private record RunningCall(Operation operation, boolean isFastRead) {}
 
     private final ReplicatedService service;
+    private final Optional<PredictingService> predictor;
 
     /** Empty unless the service is a {@link MapService}. */
     private final Optional<ServiceMap> map;
@@ -111,7 +114,10 @@ public final class ServiceRunner {
         this.service = service;
         this.rules = rules;
         this.version = version;
-        map = service instanceof MapService own ? Optional.of(own.serviceMap()) : Optional.empty();
+        map = ForwardingService.unwrap(service) instanceof MapService own
+                ? Optional.of(own.serviceMap())
+                : Optional.empty();
+        predictor = ServiceWrapper.find(service, PredictingService.class);
         timers = service.timerSource();
         maps = new MapRunner(map);
         states = new ServiceStates(service, map, maps);
@@ -175,7 +181,7 @@ public final class ServiceRunner {
 
     /** Whether the service predicts: see {@link PredictingService}. */
     public boolean predicts() {
-        return service instanceof PredictingService;
+        return predictor.isPresent();
     }
 
     /** What carries out the effects for the map's store, on other threads. */
@@ -529,7 +535,7 @@ public final class ServiceRunner {
 
     private Bytes prediction(Effect.Predict effect) {
         try {
-            byte[] prediction = ((PredictingService) service).predict(inVersion(effect.operations()));
+            byte[] prediction = predictor.orElseThrow().predict(inVersion(effect.operations()));
             if (prediction == null) {
                 throw new NullPointerException("the service returned null");
             }
@@ -548,7 +554,8 @@ public final class ServiceRunner {
     public Event.Judged judge(Effect.Judge effect) {
         boolean accepted = false;
         try {
-            accepted = ((PredictingService) service)
+            accepted = predictor
+                    .orElseThrow()
                     .accepts(inVersion(effect.operations()), effect.prediction().toArray());
         } catch (Exception e) {
             log("could not judge the prediction for", effect.sequenceNumber(), e);

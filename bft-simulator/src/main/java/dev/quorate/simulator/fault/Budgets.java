@@ -39,8 +39,7 @@ public final class Budgets {
         if (plan.service().map().isPresent()) {
             return random.chance(0.25) ? tighten(plan, random) : plan;
         }
-        // Below that level a wrapped map may split, as docs/guides/earlier-versions.md says. A wrapper would also hide
-        // predictions.
+        // Below that level a wrapped map may split, as docs/guides/earlier-versions.md says.
         boolean mayWrap = first.has(Versions.Feature.WRAPPED_MAP_BUDGET)
                 && !plan.service().predicts();
         return mayWrap && random.chance(0.15) ? tighten(wrap(plan, random), random) : plan;

@@ -258,4 +258,11 @@ public final class RevisedHistory implements Checker {
                 .flatMap(checker -> checker.finish().stream())
                 .findFirst();
     }
+
+    @Override
+    public List<String> undecided() {
+        return Stream.concat(ofProtocol.stream(), ofHistory.stream())
+                .flatMap(checker -> checker.undecided().stream())
+                .toList();
+    }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.simulator.node;
 
+import dev.quorate.core.Trouble;
 import dev.quorate.core.message.Prepare;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
@@ -7,6 +8,7 @@ import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.smr.ReplicaProtocol;
 import dev.quorate.core.smr.Voting;
 import java.util.List;
+import java.util.Optional;
 
 /** A replica's protocol, whose events go through the {@link EpochRun} that the replica is in. */
 record WatchedProtocol(ReplicaProtocol protocol, SimReplica replica) implements ReplicaProtocol {
@@ -28,5 +30,15 @@ record WatchedProtocol(ReplicaProtocol protocol, SimReplica replica) implements 
     @Override
     public boolean isSurplus(Prepare claimed) {
         return protocol.isSurplus(claimed);
+    }
+
+    @Override
+    public Optional<Trouble> trouble() {
+        return protocol.trouble();
+    }
+
+    @Override
+    public boolean hasResultsToReplay() {
+        return protocol.hasResultsToReplay();
     }
 }

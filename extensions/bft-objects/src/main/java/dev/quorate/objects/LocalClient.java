@@ -25,6 +25,8 @@ import dev.quorate.core.map.FailedAssertionException;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.core.service.DueTimers;
 import dev.quorate.core.timer.TimerSource;
+import dev.quorate.core.wrapper.ForwardingService;
+import dev.quorate.core.wrapper.ServiceWrapper;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Schedulers;
 import java.nio.ByteBuffer;
@@ -72,7 +74,7 @@ public final class LocalClient implements BftClient {
             this.rules = rules;
             this.service = service;
             this.timers = service.timerSource().filter(any -> rules.has(Versions.Feature.TIMERS));
-            if (service instanceof MapService own) {
+            if (ForwardingService.unwrap(service) instanceof MapService own) {
                 own.serviceMap().markUnwrapped();
             }
         }
@@ -187,10 +189,11 @@ public final class LocalClient implements BftClient {
 
     private Operation agree(Bytes operation) throws Exception {
         Operation proposed = operation(operation, Bytes.EMPTY);
-        if (!(host.service instanceof PredictingService predicting)) {
+        Optional<PredictingService> predictor = ServiceWrapper.find(host.service, PredictingService.class);
+        if (predictor.isEmpty()) {
             return proposed;
         }
-        Bytes prediction = Bytes.copyOf(predicting.predict(List.of(proposed)));
+        Bytes prediction = Bytes.copyOf(predictor.get().predict(List.of(proposed)));
         return operation(operation, prediction);
     }
 
@@ -273,7 +276,7 @@ public final class LocalClient implements BftClient {
 
     private CompletableFuture<MapChanges> changes(KeyRange range, SequenceNumber after) {
         return answer(() -> {
-            if (!(host.service instanceof MapService service)) {
+            if (!(ForwardingService.unwrap(host.service) instanceof MapService service)) {
                 throw new OperationRefusedException("the service has no map");
             }
             return service.serviceMap().changes(self, range, after, host.position);

@@ -25,6 +25,7 @@ class ArchitectureTest {
                             "dev.quorate.core",
                             "dev.quorate.core.receipt",
                             "dev.quorate.core.timer",
+                            "dev.quorate.core.wrapper",
                             "dev.quorate.crypto",
                             "com.google.protobuf",
                             "org.objectweb.asm",

@@ -5,12 +5,12 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
-import dev.quorate.core.ReadResult;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.timer.TimerSource;
+import dev.quorate.core.wrapper.ServiceWrapper;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -41,23 +41,18 @@ public final class AlarmClock extends ServiceWrapper {
     public byte[] execute(Operation operation) throws Exception {
         // Without a budget, because the checkers expect the results of the service alone.
         own.execute(operation.withRules(new CallRules(operation.rules().level(), Limits.defaults())));
-        return service.execute(operation);
-    }
-
-    @Override
-    public ReadResult read(Operation operation) throws Exception {
-        return service.read(operation);
+        return wrapped().execute(operation);
     }
 
     @Override
     public void snapshot(SnapshotWriter out) throws IOException {
         own.snapshot(out);
-        service.snapshot(out);
+        wrapped().snapshot(out);
     }
 
     @Override
     public void restore(SnapshotReader in) throws IOException {
         own.restore(in);
-        service.restore(in);
+        wrapped().restore(in);
     }
 }

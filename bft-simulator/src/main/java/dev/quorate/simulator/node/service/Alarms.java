@@ -118,6 +118,11 @@ public final class Alarms implements TimerSource {
         removed = null;
     }
 
+    @Override
+    public String nameOf(Bytes key) {
+        return timers.nameOf(key);
+    }
+
     private static Bytes bytesOf(Instant time) {
         return Bytes.wrap(
                 ByteBuffer.allocate(Long.BYTES).putLong(time.toEpochMilli()).array());

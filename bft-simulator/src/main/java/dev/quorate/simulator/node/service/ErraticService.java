@@ -6,6 +6,7 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateView;
+import dev.quorate.core.wrapper.ServiceWrapper;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
@@ -56,12 +57,12 @@ public class ErraticService extends ServiceWrapper {
 
     @Override
     public byte[] execute(Operation operation) throws Exception {
-        return asSeen(service.execute(operation));
+        return asSeen(wrapped().execute(operation));
     }
 
     @Override
     public ReadResult read(Operation operation) throws Exception {
-        ReadResult right = service.read(operation);
+        ReadResult right = wrapped().read(operation);
         return corruption == Corruption.VISIBLE ? ReadResult.of(asSeen(right.value())) : right;
     }
 
@@ -77,7 +78,7 @@ public class ErraticService extends ServiceWrapper {
 
     @Override
     public void snapshot(SnapshotWriter out) throws IOException {
-        service.snapshot(out);
+        wrapped().snapshot(out);
         out.writeUTF(corruption.name());
     }
 
@@ -96,7 +97,7 @@ public class ErraticService extends ServiceWrapper {
     @Override
     public void restore(SnapshotReader in) throws IOException {
         version = in.serviceVersion();
-        service.restore(in);
+        wrapped().restore(in);
         corruption = Corruption.valueOf(in.readUTF());
     }
 }

@@ -1,11 +1,11 @@
 package dev.quorate.simulator.node.service;
 
 import dev.quorate.core.Operation;
-import dev.quorate.core.ReadResult;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotPart;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.wrapper.ServiceWrapper;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -33,12 +33,7 @@ public final class LargeState extends ServiceWrapper {
     @Override
     public byte[] execute(Operation operation) throws Exception {
         operations++;
-        return service.execute(operation);
-    }
-
-    @Override
-    public ReadResult read(Operation operation) throws Exception {
-        return service.read(operation);
+        return wrapped().execute(operation);
     }
 
     @Override
@@ -52,7 +47,7 @@ public final class LargeState extends ServiceWrapper {
             }
             out.writePart(parts[i]);
         }
-        service.snapshot(out);
+        wrapped().snapshot(out);
     }
 
     @Override
@@ -63,7 +58,7 @@ public final class LargeState extends ServiceWrapper {
                 throw new IOException("part " + i + " is not what it was after " + operations + " operations");
             }
         }
-        service.restore(in);
+        wrapped().restore(in);
     }
 
     private long version(int part) {

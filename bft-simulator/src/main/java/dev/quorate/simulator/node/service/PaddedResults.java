@@ -4,13 +4,11 @@ import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.ReadResult;
 import dev.quorate.core.ReplicatedService;
-import dev.quorate.core.SnapshotReader;
-import dev.quorate.core.SnapshotWriter;
-import java.io.IOException;
+import dev.quorate.core.wrapper.ForwardingService;
 import java.util.Arrays;
 
 /** Wraps a service, and appends zeros to its results, so that they meet the limits for results. It turns some into refusals. */
-public final class PaddedResults extends ServiceWrapper {
+public final class PaddedResults extends ForwardingService {
     /** Results have one of this many lengths, which depends on the operation alone. */
     private static final int LENGTHS = 6;
 
@@ -31,12 +29,12 @@ public final class PaddedResults extends ServiceWrapper {
 
     @Override
     public byte[] execute(Operation operation) throws Exception {
-        return padded(service.execute(operation), operation);
+        return padded(wrapped().execute(operation), operation);
     }
 
     @Override
     public ReadResult read(Operation operation) throws Exception {
-        ReadResult read = service.read(operation);
+        ReadResult read = wrapped().read(operation);
         byte[] value = padded(read.value(), operation);
         return read.lastChanged().map(at -> ReadResult.of(value, at)).orElseGet(() -> ReadResult.of(value));
     }
@@ -51,15 +49,5 @@ public final class PaddedResults extends ServiceWrapper {
             throw new OperationRefusedException(padded);
         }
         return padded;
-    }
-
-    @Override
-    public void snapshot(SnapshotWriter out) throws IOException {
-        service.snapshot(out);
-    }
-
-    @Override
-    public void restore(SnapshotReader in) throws IOException {
-        service.restore(in);
     }
 }

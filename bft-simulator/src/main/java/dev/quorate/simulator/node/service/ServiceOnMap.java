@@ -18,6 +18,7 @@ import dev.quorate.core.StateView;
 import dev.quorate.core.map.ServiceMap;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.timer.TimerSource;
+import dev.quorate.core.wrapper.ServiceWrapper;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.kernel.Randomness;
 import java.io.ByteArrayInputStream;
@@ -151,6 +152,21 @@ public class ServiceOnMap extends MapService {
     }
 
     @Override
+    public Optional<String> methodOf(Operation operation) {
+        return wrapped.methodOf(operation);
+    }
+
+    @Override
+    public Optional<String> describeKey(Bytes key) {
+        return wrapped.describeKey(key);
+    }
+
+    @Override
+    public int oldestServiceVersion() {
+        return wrapped.oldestServiceVersion();
+    }
+
+    @Override
     public int newestServiceVersion() {
         return wrapped.newestServiceVersion();
     }
@@ -221,8 +237,8 @@ public class ServiceOnMap extends MapService {
         @Override
         public byte[] execute(Operation operation) throws Exception {
             Bytes before = load(operation.serviceVersion());
-            byte[] result = service.execute(operation);
-            Bytes after = snapshotOf(service, operation.serviceVersion());
+            byte[] result = super.execute(operation);
+            Bytes after = snapshotOf(super.wrapped(), operation.serviceVersion());
             if (!after.equals(before)) {
                 current.put(REGISTERS, after);
             }
@@ -232,20 +248,20 @@ public class ServiceOnMap extends MapService {
         @Override
         public ReadResult read(Operation operation) throws Exception {
             load(operation.serviceVersion());
-            return service.read(operation);
+            return super.read(operation);
         }
 
         @Override
         public void migrateToVersion(int next) throws Exception {
             load(next - 1);
-            service.migrateToVersion(next);
-            current.put(REGISTERS, snapshotOf(service, next));
+            super.migrateToVersion(next);
+            current.put(REGISTERS, snapshotOf(super.wrapped(), next));
         }
 
         private Bytes load(int inVersion) throws IOException {
-            initial = initial == null ? snapshotOf(service, inVersion) : initial;
+            initial = initial == null ? snapshotOf(super.wrapped(), inVersion) : initial;
             Bytes state = current.get(REGISTERS).orElse(initial);
-            service.restore(new SnapshotReader(new ByteArrayInputStream(state.unsafeArray()), inVersion));
+            super.wrapped().restore(new SnapshotReader(new ByteArrayInputStream(state.unsafeArray()), inVersion));
             return state;
         }
 

@@ -2,21 +2,18 @@ package dev.quorate.gateway.http;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
-import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.ProofQuery;
-import dev.quorate.core.ReplicaId;
-import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateProof;
 import dev.quorate.core.receipt.Receipt;
+import dev.quorate.core.runtime.ClientView;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.gateway.api.Futures;
 import dev.quorate.gateway.api.Problem;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -26,7 +23,7 @@ import java.util.function.ToLongFunction;
  * The cluster's client as the routes see it. Its futures complete on the {@link Workers}. A result counts from its arrival until a
  * worker is done with it, and is dropped if too many bytes wait already. Thread-safe.
  */
-final class WorkerClient implements BftClient {
+final class WorkerClient extends ClientView {
     /** What the objects of one change take, beside its key and its value. */
     private static final int CHANGE_BYTES = 128;
 
@@ -37,6 +34,7 @@ final class WorkerClient implements BftClient {
     private final AtomicLong largeResults = new AtomicLong();
 
     WorkerClient(BftClient client, Workers workers, long maxWaitingBytes) {
+        super(client);
         this.client = client;
         this.workers = workers;
         this.maxWaitingBytes = maxWaitingBytes;
@@ -145,16 +143,6 @@ final class WorkerClient implements BftClient {
                 : new Problem(
                         Problem.Kind.OUTCOME_UNKNOWN,
                         "The gateway had no room for the cluster's answer. Give such calls an Idempotency-Key");
-    }
-
-    @Override
-    public Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect() {
-        return client.inspect();
-    }
-
-    @Override
-    public ClusterConfig cluster() {
-        return client.cluster();
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.quorate.core.ProofText;
 import dev.quorate.core.ProvenEntries;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.StateProof;
+import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.EntryProof;
 import dev.quorate.objects.ObjectService;
@@ -74,7 +75,7 @@ public final class CheckProofCommand implements Callable<Integer> {
         } catch (InvalidProofException e) {
             throw from.refused(e.getMessage(), e);
         }
-        if (proven.entries().isEmpty() && service.get() instanceof ObjectService objects) {
+        if (proven.entries().isEmpty() && ForwardingService.unwrap(service.get()) instanceof ObjectService objects) {
             objects.description()
                     .lines()
                     .filter(line -> line.startsWith(STORED))

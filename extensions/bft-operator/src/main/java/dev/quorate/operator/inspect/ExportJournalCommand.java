@@ -3,6 +3,7 @@ package dev.quorate.operator.inspect;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.wrapper.ServiceWrapper;
 import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.codec.Untyped;
 import dev.quorate.objects.inspect.Calls;
@@ -77,7 +78,7 @@ public final class ExportJournalCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         ReplicatedService own = service.get();
-        if (own != null && !(own instanceof ObjectService)) {
+        if (own != null && ServiceWrapper.find(own, ObjectService.class).isEmpty()) {
             throw CliException.failure(NO_JOURNAL);
         } else if (Files.isDirectory(path)) {
             throw CliException.mistake(
