@@ -7,10 +7,8 @@ import dev.quorate.transport.thread.IoThreads;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,7 +34,7 @@ public final class Listener {
     private final Channel server;
     private volatile ChannelSetup setup;
     private volatile boolean isClosed;
-    /** In the order of their arrival. Guarded by itself. */
+    /** In the order in which their event loops have taken them up. Guarded by itself. */
     private final Set<Channel> unauthenticated = new LinkedHashSet<>();
     /** Guarded by the set. */
     private boolean paused;
@@ -45,17 +43,7 @@ public final class Listener {
     public Listener(EventLoopGroup loops, ChannelSetup setup, ReplicaInfo self) throws IOException {
         this.setup = setup;
 
-        ServerBootstrap bootstrap = new ServerBootstrap()
-                .group(loops)
-                .channel(NioServerSocketChannel.class)
-                .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .childHandler(new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        accept(channel);
-                    }
-                });
+        ServerBootstrap bootstrap = QuietSockets.server(loops, this::accept).option(ChannelOption.SO_BACKLOG, BACKLOG);
         ChannelFuture bound = IoThreads.bind(bootstrap, localAddress(self));
         if (!bound.isSuccess()) {
             throw new IOException(

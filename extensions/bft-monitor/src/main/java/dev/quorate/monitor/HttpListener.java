@@ -1,19 +1,16 @@
 package dev.quorate.monitor;
 
 import dev.quorate.monitor.Pages.Answer;
+import dev.quorate.transport.channel.QuietSockets;
 import dev.quorate.transport.thread.IoThreads;
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -77,17 +74,7 @@ final class HttpListener implements AutoCloseable {
             throws IOException {
         this.lifetime = lifetime;
         this.pages = pages;
-        ServerBootstrap bootstrap = new ServerBootstrap()
-                .group(loop)
-                .channel(NioServerSocketChannel.class)
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .childHandler(new ChannelInitializer<SocketChannel>() {
-                    @Override
-                    protected void initChannel(SocketChannel channel) {
-                        accept(channel);
-                    }
-                });
-        ChannelFuture bound = IoThreads.bind(bootstrap, at);
+        ChannelFuture bound = IoThreads.bind(QuietSockets.server(loop, this::accept), at);
         if (!bound.isSuccess()) {
             close();
             throw cannotListen(at, bound.cause());

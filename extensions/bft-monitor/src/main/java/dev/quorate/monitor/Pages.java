@@ -43,14 +43,15 @@ final class Pages implements AutoCloseable {
         NettyRuntime.requireNetty();
         this.requested = address;
         this.pages = Map.copyOf(pages);
-        this.listener = new HttpListener(address, CONNECTION_LIFETIME, this::answer);
+        this.listener =
+                new HttpListener(address, CONNECTION_LIFETIME, (request, from) -> answer(() -> answer(request, from)));
     }
 
     InetSocketAddress address() {
         return listener.address();
     }
 
-    private Answer answer(HttpRequest request, InetAddress from) {
+    private Answer answer(HttpRequest request, InetAddress from) throws Exception {
         String host = request.headers().get(HttpHeaderNames.HOST);
         // Another site may point its name at this machine, but a browser then sends that name.
         if (requested.getAddress().isLoopbackAddress() && host != null && !isThisMachine(host)) {
@@ -67,7 +68,7 @@ final class Pages implements AutoCloseable {
         if (method.equals(HttpMethod.POST) && !isOfOwnPage) {
             return Answer.text(403, "only the page that this server serves to its own machine may do that\n");
         }
-        return answer(page);
+        return page.answer();
     }
 
     private static Answer answer(Page page) {

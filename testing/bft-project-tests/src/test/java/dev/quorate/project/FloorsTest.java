@@ -66,7 +66,7 @@ class FloorsTest {
             .whereLayer("operator")
             .mayOnlyAccessLayers("crypto", "usig", "core", "monitor", "objects")
             .whereLayer("gateway")
-            .mayOnlyAccessLayers("crypto", "core", "operator", "objects")
+            .mayOnlyAccessLayers("crypto", "core", "transport", "operator", "objects")
             .whereLayer("sample")
             .mayOnlyAccessLayers("crypto", "usig", "core", "transport", "monitor", "operator", "objects", "gateway")
             .whereLayer("simulator")

@@ -240,9 +240,14 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
         shared.meters().onDropped(reason);
         shared.log()
                 .warn(
+                        hasToken(),
                         reason,
                         () -> (exchange == null ? peer() : exchange.toString()) + " closed, " + reason + ": " + detail);
-        // TLS would keep the connection and its memory while it tries to send its last message.
+        cutOff();
+    }
+
+    /** TLS would keep the connection and its memory while it tries to send its last message, and then log a warning. */
+    private void cutOff() {
         ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
         ignore(tls == null ? channel.close() : tls.close());
     }
@@ -253,6 +258,13 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
 
     void close() {
         ignore(channel.close());
+        if (!hasToken()) {
+            cutOff();
+        }
+    }
+
+    private boolean hasToken() {
+        return exchange != null && exchange.hasToken();
     }
 
     private void release() {

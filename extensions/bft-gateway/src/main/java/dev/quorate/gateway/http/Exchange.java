@@ -44,6 +44,7 @@ final class Exchange {
     /** Withdraws the step that is under way; null if there is none. */
     private Runnable withdrawal;
 
+    private boolean hasToken;
     private boolean isReceived;
     private boolean isAnswered;
     private boolean isSent;
@@ -96,6 +97,7 @@ final class Exchange {
             shared.guard().requireOwn(target.host(), head.headers(), connection.isTls());
             if (!target.path().equals(METRICS)) {
                 shared.guard().requireToken(head.headers(), false);
+                hasToken = true;
                 route = shared.routes().find(target.path());
                 shared.capacity().admit(connection);
             }
@@ -113,6 +115,10 @@ final class Exchange {
         if (HttpUtil.is100ContinueExpected(head)) {
             connection.proceed();
         }
+    }
+
+    boolean hasToken() {
+        return hasToken;
     }
 
     private boolean is(Route.Kind kind) {
@@ -236,7 +242,8 @@ final class Exchange {
         long nanos = System.nanoTime() - startNanos;
         Supplier<String> line = () -> this + " " + status + " " + TimeUnit.NANOSECONDS.toMillis(nanos) + " ms";
         problem.ifPresentOrElse(
-                some -> shared.log().problem(line, some), () -> shared.log().info(line));
+                some -> shared.log().problem(hasToken, line, some),
+                () -> shared.log().info(hasToken, line));
         if (!isAnswered) {
             shared.meters().onAnswer(route == null ? "" : route.path(), status, nanos);
         }
@@ -313,7 +320,7 @@ final class Exchange {
             shared.capacity().queue(route).remove(this);
         }
         if (!isAnswered) {
-            shared.log().info(() -> this + " closed before its answer");
+            shared.log().info(hasToken, () -> this + " closed before its answer");
         }
     }
 

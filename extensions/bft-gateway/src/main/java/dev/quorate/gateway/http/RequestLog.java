@@ -2,6 +2,7 @@ package dev.quorate.gateway.http;
 
 import dev.quorate.core.service.LogText;
 import dev.quorate.gateway.api.Problem;
+import dev.quorate.transport.channel.LogThrottle;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
@@ -13,21 +14,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
- * One line for each request. Every line is escaped here, and no exception is passed on, so a caller's text stays text under any
+ * One line for each request with a token, and lines at a bounded rate for all others. Every line is escaped here, and no exception is passed on, so a caller's text stays text under any
  * logging back end. For the event loop only.
  */
 final class RequestLog {
     private static final Logger LOG = LoggerFactory.getLogger(RequestLog.class);
 
-    /** Of each topic. A caller needs no token to cause warnings, and must neither fill the disk nor hide other topics. */
+    /** Of each topic, for callers with a token. */
     static final int WARNINGS_PER_MINUTE = 100;
 
     private static final int MAX_FRAMES = 8;
     private static final Pattern ID = Pattern.compile("[\\w.:-]{1,64}");
 
     private final Map<String, Integer> warnings = new HashMap<>();
+    private final Map<String, LogThrottle> strangers = new HashMap<>();
     private long minuteStartNanos = System.nanoTime();
 
     /** The id that a caller or its proxy has given, if that is plain; otherwise a new one. */
@@ -37,31 +40,37 @@ final class RequestLog {
                 : HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
     }
 
-    void info(Supplier<String> line) {
-        if (LOG.isInfoEnabled()) {
+    void info(boolean hasToken, Supplier<String> line) {
+        if (!hasToken) {
+            ofStranger(Level.INFO, "", line);
+        } else if (LOG.isInfoEnabled()) {
             LOG.info("{}", LogText.of(line.get()));
         }
     }
 
     /** A declared exception and a missing outcome are ordinary answers. */
-    void problem(Supplier<String> request, Problem problem) {
+    void problem(boolean hasToken, Supplier<String> request, Problem problem) {
         Supplier<String> line = () -> request.get() + " " + problem.kind().title() + ": " + problem.getMessage()
                 + (problem.getCause() == null ? "" : where(problem.getCause().getStackTrace()));
         if (problem.kind() == Problem.Kind.EXCEPTION || problem.kind() == Problem.Kind.NO_OUTCOME) {
-            info(line);
+            info(hasToken, line);
         } else {
-            warn(problem.kind().title(), line);
+            warn(hasToken, problem.kind().title(), line);
         }
     }
 
-    void warn(String topic, Supplier<String> line) {
+    void warn(boolean hasToken, String topic, Supplier<String> line) {
+        if (!hasToken) {
+            ofStranger(Level.WARN, topic, line);
+            return;
+        }
         if (System.nanoTime() - minuteStartNanos > TimeUnit.MINUTES.toNanos(1)) {
             minuteStartNanos = System.nanoTime();
             warnings.clear();
         }
         int count = warnings.merge(topic, 1, Integer::sum);
         if (count > WARNINGS_PER_MINUTE) {
-            info(line);
+            info(hasToken, line);
         } else {
             LOG.warn(
                     "{}{}",
@@ -70,6 +79,12 @@ final class RequestLog {
                             ? " (for the rest of this minute, such lines have the level INFO)"
                             : "");
         }
+    }
+
+    private void ofStranger(Level level, String topic, Supplier<String> line) {
+        strangers
+                .computeIfAbsent(topic, any -> new LogThrottle())
+                .log(left -> LOG.atLevel(level).log("{}{}", LogText.of(line.get()), left));
     }
 
     /** The top of a stack, in one line. It leaves out the JDK's frames, which would hide those of the service. */

@@ -3,16 +3,13 @@ package dev.quorate.gateway.http;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ConfigException;
 import dev.quorate.gateway.api.Api;
-import io.netty.bootstrap.ServerBootstrap;
+import dev.quorate.transport.channel.QuietSockets;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -63,19 +60,12 @@ public final class Server implements AutoCloseable {
         }
         this.loop = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("quorate-gateway", true), NioIoHandler.newFactory());
-        ChannelFuture bound = new ServerBootstrap()
-                .group(loop)
-                .channel(NioServerSocketChannel.class)
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-                .childHandler(new ChannelInitializer<SocketChannel>() {
-                    @Override
-                    protected void initChannel(SocketChannel channel) {
-                        tls.ifPresent(context ->
-                                channel.pipeline().addLast(context.get().newHandler(channel.alloc())));
-                        Connection.serve(channel, shared);
-                    }
+        ChannelFuture bound = QuietSockets.server(loop, channel -> {
+                    tls.ifPresent(
+                            context -> channel.pipeline().addLast(context.get().newHandler(channel.alloc())));
+                    Connection.serve(channel, shared);
                 })
+                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .bind(address)
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {

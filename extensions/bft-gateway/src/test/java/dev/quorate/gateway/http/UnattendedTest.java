@@ -2,6 +2,7 @@ package dev.quorate.gateway.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
@@ -95,8 +96,7 @@ class UnattendedTest {
         AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
             @Override
             protected void append(ILoggingEvent event) {
-                if (event.getLevel().toString().equals("WARN")
-                        && event.getFormattedMessage().contains("forged")) {
+                if (event.getFormattedMessage().contains("forged")) {
                     lines.add(event);
                 }
             }
@@ -104,13 +104,21 @@ class UnattendedTest {
         appender.start();
         try (Loopback gateway = new Loopback(client, Odd.class)) {
             Patience.eventually().until(() -> LoggerFactory.getLogger(RequestLog.class) instanceof Logger);
+            ((Logger) LoggerFactory.getLogger(RequestLog.class)).setLevel(Level.INFO);
             ((Logger) LoggerFactory.getLogger(RequestLog.class)).addAppender(appender);
             for (int i = 0; i <= RequestLog.WARNINGS_PER_MINUTE; i++) {
                 Loopback.status(gateway.send("GET /%0Aforged", "X-Request-Id: mine\r\n", ""));
             }
+            assertThat(lines).as("of strangers").hasSizeBetween(5, 10);
+            int ofStrangers = lines.size();
+            for (int i = 0; i <= RequestLog.WARNINGS_PER_MINUTE; i++) {
+                gateway.post("/forged", "");
+            }
             String answer = gateway.post("/Odd/say", "{'word':{'text':'refuse\\n\\u001bforged'}}");
             String id = answer.replaceFirst("(?s).*x-request-id: (\\w+).*", "$1");
-            assertThat(lines)
+            assertThat(lines.stream()
+                            .skip(ofStrangers)
+                            .filter(line -> line.getLevel().equals(Level.WARN)))
                     .hasSize(RequestLog.WARNINGS_PER_MINUTE + 1)
                     .allMatch(line -> line.getThrowableProxy() == null);
             assertThat(lines.get(0).getFormattedMessage()).startsWith("mine ").contains("GET /\\u000aforged 401");
