@@ -89,6 +89,8 @@
     <test.agent/>
     <!-- The profiles of the same names run these tests, too. -->
     <excludedGroups>long,lint</excludedGroups>
+    <!-- What test JVMs see on every machine. From four on, a replica has several event loops. -->
+    <test.processors>4</test.processors>
     <!-- See .mvn/test.options. -->
     <test.tier>1</test.tier>
     <test.compiler>-XX:TieredStopAtLevel=${test.tier} "@${maven.multiModuleProjectDirectory}/.mvn/test.options" "-XX:CompilerDirectivesFile=${maven.multiModuleProjectDirectory}/.mvn/test-compiler.json"</test.compiler>
@@ -419,7 +421,7 @@
         <excludedGroups/>
         <!-- With Java's own limits for inlining, most test JVMs end before the optimising compiler is done. -->
         <test.compiler>-XX:MaxInlineLevel=4 -XX:InlineSmallCode=500 -XX:FreqInlineSize=80</test.compiler>
-        <test.collector>-XX:+UseParallelGC</test.collector>
+        <test.collector>-XX:+UseParallelGC -XX:ParallelGCThreads=2</test.collector>
       </properties>
       <build>
         <plugins>
@@ -624,8 +626,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <!-- A larger young generation only costs page faults. -->
-            <argLine>${test.collector} -XX:MaxNewSize=192m ${test.compiler} ${test.jvmArguments} @{test.agent}</argLine>
+            <!-- A larger young generation only costs page faults, and more compiler threads only compete. -->
+            <argLine>-XX:ActiveProcessorCount=${test.processors} -XX:CICompilerCount=2 ${test.collector} -XX:MaxNewSize=192m ${test.compiler} ${test.jvmArguments} @{test.agent}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- What tests print is in target/surefire-reports/*-output.txt. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>

@@ -305,7 +305,8 @@ class BadPeersTest {
         restart(ReplicaRig.withHandshakes(limits(), Duration.ofMinutes(10), 3));
         List<TestPeer> silent = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            silent.add(TestPeer.plain(port()));
+            // Event loops take up connections in any order. After TLS, this one has its place.
+            silent.add(TestPeer.tls(port(), cluster.client(1)));
         }
         assertUndisturbed(); // takes one place, and gives it back
         silent.get(0).awaitClosed();
