@@ -17,4 +17,5 @@ services:
     command: [--http, "0.0.0.0:8400", --tls-cert, /data/tls.crt, --tls-key, /data/tls.key, --name, gateway]
     ports: ["127.0.0.1:8400:8400"]
     restart: on-failure
-    stop_grace_period: 30s
+    # A stop takes up to 5 s for --drain, 20 s for pooled connections, and 20 s for the last calls.
+    stop_grace_period: 60s

@@ -51,7 +51,8 @@ spec:
         prometheus.io/scheme: https
         prometheus.io/port: "8400"
     spec:
-      terminationGracePeriodSeconds: 30
+      # A stop takes up to 5 s for --drain, 20 s for pooled connections, and 20 s for the last calls.
+      terminationGracePeriodSeconds: 60
       automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true

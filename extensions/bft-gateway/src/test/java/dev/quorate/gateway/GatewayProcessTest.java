@@ -2,6 +2,7 @@ package dev.quorate.gateway;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.core.ClientId;
@@ -147,6 +148,27 @@ class GatewayProcessTest {
             assertThat(gateway.waitFor()).isNotZero();
             assertThat(log()).contains("admit this client's key");
         }
+    }
+
+    @Test
+    void itGoesOnServingAfterSigterm() throws Exception {
+        try (TestCluster cluster = open(Protocol.PBFT)) {
+            cluster.awaitCaughtUp();
+            start("--drain", "3600");
+            Patience.eventually().until(() -> status("GET /ready", "") == 200);
+            gateway.destroy();
+            Patience.eventually().until(() -> status("GET /ready", "") == 503);
+            assertThat(status("GET /openapi.json", token())).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void ctrlCDoesNotDrain() throws Exception {
+        assumeFalse(shell("kill -INT $$"), "a build in the background ignores SIGINT");
+        open(Protocol.PBFT).close();
+        start("--drain", "3600");
+        shell("kill -INT " + gateway.pid());
+        assertThat(gateway.waitFor()).isEqualTo(130);
     }
 
     @Test

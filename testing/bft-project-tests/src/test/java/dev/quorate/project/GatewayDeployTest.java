@@ -42,6 +42,15 @@ class GatewayDeployTest {
     }
 
     @Test
+    void eachFileAllowsTheTimeForAStopThatTheGuideAsksFor() {
+        String seconds = unit("TimeoutStopSec");
+        assertThat(Sources.read(Sources.ROOT.resolve("docs/guides/gateway.md")))
+                .contains("Allow " + seconds + " seconds");
+        assertThat(POD.at("spec.terminationGracePeriodSeconds").text()).isEqualTo(seconds);
+        assertThat(COMPOSE.at("stop_grace_period").text()).isEqualTo(seconds + "s");
+    }
+
+    @Test
     void theReplicasBudgetDoesNotCountAGateway() {
         assertThat(POD.at("metadata.labels.app"))
                 .isNotEqualTo(DeployFiles.kubernetes("PodDisruptionBudget", 0).at("spec.selector.matchLabels.app"));

@@ -95,6 +95,10 @@ public final class Capacity {
         return Stream.concat(strangers.stream(), callers.stream()).toList();
     }
 
+    List<Connection> connectionsExceptWatches() {
+        return connections().stream().filter(each -> !watches.contains(each)).toList();
+    }
+
     void requireFit(long bodyBytes) {
         if (bodyBytes > maxBodyBytes) {
             throw new Problem(

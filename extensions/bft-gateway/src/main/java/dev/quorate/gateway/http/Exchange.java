@@ -261,6 +261,7 @@ final class Exchange {
 
     private void sendHead(HttpResponse response) {
         isAnswered = true;
+        isLast |= shared.health().isDraining();
         response.headers()
                 .set(Responses.REQUEST_ID, id)
                 .set(HttpHeaderNames.CONNECTION, isLast ? HttpHeaderValues.CLOSE : HttpHeaderValues.KEEP_ALIVE);

@@ -12,9 +12,11 @@ import dev.quorate.gateway.api.Routes;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClientKey;
 import dev.quorate.operator.cli.HttpAddress;
+import dev.quorate.operator.cli.Seconds;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -73,6 +75,15 @@ public final class GatewayOptions {
             paramLabel = "HOST",
             description = "A further host name by which callers reach it. May be repeated.")
     private List<String> names = new ArrayList<>();
+
+    @Option(
+            names = "--drain",
+            paramLabel = "SECONDS",
+            defaultValue = "5",
+            converter = Seconds.class,
+            description =
+                    "After SIGTERM, serve at least this long while a load balancer moves the callers (default: ${DEFAULT-VALUE}). With 0, stop as after Ctrl-C.")
+    private Duration drain;
 
     @Option(names = "--openapi", help = true, description = "Print the description in OpenAPI, and exit. Needs no DIR.")
     private boolean describes;
@@ -163,9 +174,18 @@ public final class GatewayOptions {
     }
 
     /** Closing the client frees its session. */
-    private static void stop(Server server, BftClient client) {
+    private void stop(Server server, BftClient client) {
+        if (!drain.isZero() && !isCtrlC()) {
+            server.drain(drain);
+        }
         server.close();
         client.close();
+    }
+
+    /** Java has no supported API for signals, but the thread that waits for the shutdown hooks is named after its signal. */
+    private static boolean isCtrlC() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .anyMatch(thread -> thread.getName().equals("SIGINT handler"));
     }
 
     private void print(String text) {

@@ -33,6 +33,7 @@ final class Health {
     private final LongSupplier largeResults;
     private final AtomicReference<String> failure = new AtomicReference<>();
     private volatile Optional<String> notReady = Optional.of("the gateway is starting");
+    private volatile boolean isDraining;
     private CompletableFuture<?> inspection = CompletableFuture.completedFuture(null);
     private CompletableFuture<?> keyCheck = CompletableFuture.completedFuture(null);
     private int checksInInspection;
@@ -51,8 +52,18 @@ final class Health {
         return Optional.ofNullable(failure.get());
     }
 
+    /** The gateway still serves, but asks its callers to go elsewhere. */
+    void drain() {
+        isDraining = true;
+        LOG.info("Not ready: the gateway stops when its callers have left");
+    }
+
+    boolean isDraining() {
+        return isDraining;
+    }
+
     Optional<String> whyNotReady() {
-        return failure().or(() -> notReady);
+        return failure().or(() -> isDraining ? Optional.of("the gateway is stopping") : notReady);
     }
 
     /** Asks the replicas for their status, unless the last question is still open. Returns at once. */

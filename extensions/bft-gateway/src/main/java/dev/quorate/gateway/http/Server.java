@@ -18,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -106,6 +107,18 @@ public final class Server implements AutoCloseable {
         return (InetSocketAddress) listener.localAddress();
     }
 
+    /**
+     * Goes on serving until the callers have left. Closing an idle connection could cross its next request, so each one ends with an answer that says so,
+     * or at its usual deadline.
+     *
+     * @param notice how long a load balancer may still send new connections
+     */
+    void drain(Duration notice) {
+        shared.health().drain();
+        await(listener.closeFuture(), System.nanoTime() + notice.toNanos());
+        awaitClosed(shared.capacity()::connectionsExceptWatches);
+    }
+
     /** Takes no more requests, ends the watches, and waits a while for the calls that are under way. */
     @Override
     public synchronized void close() {
@@ -113,20 +126,25 @@ public final class Server implements AutoCloseable {
             return;
         }
         isClosed = true;
+        awaitClosed(() -> {
+            var unused = listener.close();
+            List<Connection> all = shared.capacity().connections();
+            all.forEach(Connection::stop);
+            return all;
+        });
+        stopThreads();
+    }
+
+    /** Waits a while for the connections that a step on the event loop returns. */
+    private void awaitClosed(Callable<List<Connection>> step) {
         long end = System.nanoTime() + (shared.health().failure().isEmpty() ? Capacity.PATIENCE : BRIEFLY).toNanos();
         if (!loop.isShuttingDown()) {
-            Future<List<Connection>> open = loop.submit(() -> {
-                var unused = listener.close();
-                List<Connection> all = shared.capacity().connections();
-                all.forEach(Connection::stop);
-                return all;
-            });
+            Future<List<Connection>> open = loop.submit(step);
             await(open, end);
             if (open.isSuccess()) {
                 open.getNow().forEach(connection -> await(connection.closed(), end));
             }
         }
-        stopThreads();
     }
 
     /** Every wait has an end, because the network thread may be what has failed. */

@@ -17,6 +17,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +67,25 @@ class ServerTest {
             call.complete(answer);
             assertThat(rest(caller)).startsWith("HTTP/1.1 200").contains("connection: close");
             closing.join();
+        }
+    }
+
+    @Test
+    void drainingServesPooledAndNewConnectionsOnceMore() throws Exception {
+        try (Loopback gateway = new Loopback(client, Bank.class)) {
+            Socket pooled = gateway.send("GET /live", "", "");
+            assertThat(Loopback.status(pooled)).isEqualTo(200);
+            assertThat(Loopback.status(gateway.send("GET /Bank/balances/watch", Loopback.TOKEN, "")))
+                    .isEqualTo(200);
+            Thread draining = new Thread(() -> gateway.server.drain(Duration.ZERO));
+            draining.start();
+            Patience.eventually().until(() -> draining.getState() == Thread.State.TIMED_WAITING);
+
+            assertThat(rest(gateway.send("GET /ready", "", ""))).contains(" 503 ", "stopping", "connection: close");
+            assertThat(draining.isAlive()).isTrue();
+            pooled.getOutputStream().write("GET /live HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(UTF_8));
+            assertThat(rest(pooled)).containsSubsequence("keep-alive", "HTTP/1.1 200", "connection: close");
+            draining.join();
         }
     }
 
