@@ -2,10 +2,16 @@ package dev.quorate.benchmark;
 
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
+import dev.quorate.core.storage.FileStore;
+import dev.quorate.core.storage.StoreProvider;
+import dev.quorate.monitor.ReplicaEndpoint;
 import dev.quorate.sample.kv.cli.local.FreePorts;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,7 +67,7 @@ record Turns(Path directory, int seconds, int rounds, int callers) {
         };
     }
 
-    /** Starts four replicas with PBFT in this process, and adds them to {@code open}. */
+    /** Starts four replicas with PBFT, probes and metrics in this process, and adds them to {@code open}. */
     ClusterFolder start(Supplier<ReplicatedService> service, int clients, Deque<AutoCloseable> open)
             throws IOException {
         Path path = Files.createTempDirectory(Files.createDirectories(directory), "cluster");
@@ -69,7 +75,16 @@ record Turns(Path directory, int seconds, int rounds, int callers) {
                 ClusterFolder.create(path, ClusterFolder.Choices.of(Protocol.PBFT), addresses(4), clients);
         folder.setVersions(Versions.newest(service.get()));
         for (int id = 0; id < 4; id++) {
-            open.push(folder.start(id, service.get()));
+            ReplicaEndpoint endpoint =
+                    ReplicaEndpoint.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            open.push(endpoint);
+            StoreProvider store = endpoint.timed(FileStore.in(folder.storeDirectory(id)));
+            Replica replica = folder.start(
+                    id,
+                    service.get(),
+                    builder -> builder.listener(endpoint.listener()).storage(store));
+            open.push(replica);
+            endpoint.watch(replica);
         }
         return folder;
     }

@@ -86,6 +86,9 @@ public final class CompareCommand implements Callable<Integer> {
                     "Add so many milliseconds to each sync of both systems: 2 is like a cloud volume. Implies --count-syncs.")
     private int syncDelayMillis;
 
+    @Option(names = "--probe-cost", description = "Also measure a cluster of Quorate without probes and metrics.")
+    private boolean measuresProbeCost;
+
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
@@ -111,16 +114,23 @@ public final class CompareCommand implements Callable<Integer> {
         String setting = checkMachine(tracer);
         try (EtcdCluster plain = new EtcdCluster(false);
                 EtcdCluster secure = new EtcdCluster(true);
-                QuorateCluster quorate = new QuorateCluster(protocol)) {
+                QuorateCluster quorate = new QuorateCluster(protocol, true);
+                QuorateCluster bare = measuresProbeCost ? new QuorateCluster(protocol, false) : null) {
             progress.say("starting etcd");
             plain.start(tracer);
             secure.start(tracer);
             progress.say("starting Quorate");
             quorate.start(tracer);
             warmUp(quorate, warmup, progress);
+            List<Contender> contenders = new ArrayList<>(List.of(quorate, plain, secure));
+            if (bare != null) {
+                bare.start(tracer);
+                warmUp(bare, warmup, progress);
+                contenders.add(bare);
+            }
             warmUp(secure, warmup.dividedBy(ETCD_WARMUP_DIVISOR), progress);
             warmUp(plain, warmup.dividedBy(ETCD_WARMUP_DIVISOR), progress);
-            Results results = measure(List.of(quorate, plain, secure), progress);
+            Results results = measure(contenders, progress);
             progress.end();
             PrintWriter out = spec.commandLine().getOut();
             out.println(setting);
@@ -144,7 +154,7 @@ public final class CompareCommand implements Callable<Integer> {
         String fileSystem = Files.getFileStore(stores).type();
         return String.format(
                 Locale.ROOT,
-                "Quorate: %s, %d replicas, TLS, Java %d. %s, 3 members, grpc-java on one event loop.%n"
+                "Quorate: %s, %d replicas, TLS, scraped every second, Java %d. %s, 3 members, grpc-java on one event loop.%n"
                         + "Cores: %d. Rounds: %d, with turns of %s. Added to each sync: %d ms. Stores on %s.%n",
                 protocol,
                 ProtocolName.smallestCluster(protocol),

@@ -52,11 +52,11 @@ class CompareCommandTest {
     }
 
     @Test
-    void eachLoadIsComparedWithBothKindsOfEtcd() throws Exception {
+    void eachLoadIsComparedWithEachRival() throws Exception {
         assumeInstalled("etcd");
-        assertThat(run(command(), 0).lines())
-                .filteredOn(line -> line.matches("\\d+x\\d+ +etcd(, TLS)?( +[0-9.]+ \\([0-9.-]+\\)){3}"))
-                .hasSize(6);
+        assertThat(run(command("--probe-cost"), 0).lines())
+                .filteredOn(line -> line.matches("\\d+x\\d+ +(etcd|etcd, TLS|no probes)( +[0-9.]+ \\([0-9.-]+\\)){3}"))
+                .hasSize(9);
     }
 
     @Test

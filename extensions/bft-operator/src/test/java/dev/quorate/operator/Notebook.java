@@ -4,18 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.BftClient;
-import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.KeyedCalls;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.OneLineErrors;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -38,9 +35,9 @@ final class Notebook extends MapService {
     }
 
     /** With {@code DIR FLAW}, runs the folder's replica. */
-    public static void main(String[] args) throws IOException {
-        ClusterFolder folder = new ClusterFolder(Path.of(args[0]));
-        folder.start(folder.ownReplica(), new Notebook(Integer.parseInt(args[1])));
+    public static void main(String[] args) {
+        System.exit(OperatorCommand.execute(
+                "notebook", () -> new Notebook(Integer.parseInt(args[1])), List.of(), "replica", args[0], "--http=0"));
     }
 
     /** Runs an operator's command with the corrected service, and returns what it has printed. */

@@ -8,6 +8,7 @@ import static dev.quorate.project.DeployFiles.unit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.project.DeployFiles.Node;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,6 +19,18 @@ import org.junit.jupiter.api.io.TempDir;
 class DeployFilesTest {
     private static final String MEMBERS_PORT = "17000";
     private static final String HTTP_PORT = "17100";
+
+    @Test
+    void theBenchmarksUseTheStartersJavaOptions() throws IOException {
+        assertThat(options("bft-sample-kv/src/main/resources/dev/quorate/sample/kv/cli/local/java.options"))
+                .isEqualTo(options("starter/java.options"));
+    }
+
+    private static List<String> options(String file) throws IOException {
+        return Files.readAllLines(Sources.ROOT.resolve(file)).stream()
+                .filter(line -> line.startsWith("-"))
+                .toList();
+    }
 
     @Test
     void theImageHasAFullNameAndAVolumeThatItsUserOwns() {

@@ -10,13 +10,11 @@ import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.replica.ReplicaCommand;
 import dev.quorate.sample.kv.KeyValueStore;
-import dev.quorate.sample.kv.cli.local.ReplicaTraffic;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.sample.kv.cli.shared.KvProgram;
-import dev.quorate.transport.NettyRuntime;
 import dev.quorate.usig.UsigStateException;
 import java.io.IOException;
-import java.io.PrintWriter;
+import java.io.OutputStream;
 import java.nio.file.FileSystemException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,7 +32,7 @@ import picocli.CommandLine.Option;
             "2:an argument or a file has to be corrected, or a port is in use"
         })
 final class KvReplicaCommand extends ReplicaCommand {
-    /** Whoever started this process is gone at the end of its input, and asks for its traffic with a line of it. */
+    /** Whoever started this process is gone at the end of its input. */
     @Option(names = "--until-end-of-input", hidden = true)
     private boolean untilEndOfInput;
 
@@ -65,7 +63,7 @@ final class KvReplicaCommand extends ReplicaCommand {
     @Override
     protected void onStarted(Replica replica, ReplicatedService code) throws InterruptedException {
         if (untilEndOfInput) {
-            answerUntilEndOfInput(replica);
+            exitAtEndOfInput();
         }
         KeyValueStore service = (KeyValueStore) code;
         if (!service.isMigrated() && awaitState(replica) && !service.isMigrated()) {
@@ -98,16 +96,11 @@ final class KvReplicaCommand extends ReplicaCommand {
         return false;
     }
 
-    private void answerUntilEndOfInput(Replica replica) {
-        PrintWriter out = spec.commandLine().getOut();
+    private static void exitAtEndOfInput() {
         Thread watch = new Thread(
                 () -> {
                     try {
-                        for (int read = System.in.read(); read >= 0; read = System.in.read()) {
-                            if (read == '\n') {
-                                out.println(ReplicaTraffic.of(NettyRuntime.metrics(replica)));
-                            }
-                        }
+                        System.in.transferTo(OutputStream.nullOutputStream());
                     } catch (IOException e) {
                         // Whoever started this process is gone all the same.
                     }

@@ -102,6 +102,9 @@ final class Cli {
     private static Process start(Map<String, String> environment, String... args) throws IOException {
         List<String> command = java(System.getProperty("java.class.path"));
         command.addAll(patient(args));
+        if (args.length > 0 && args[0].equals("replica") && !command.contains("--http")) {
+            command.add("--http=0"); // As it is deployed.
+        }
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().putAll(environment);
         return builder.start();

@@ -125,7 +125,7 @@ public class ReplicaCommand implements Callable<Integer>, Program.RunsReplica {
             ReplicatedService code = newService();
             try (Replica replica = start(code, endpoint)) {
                 endpoint.ifPresent(to -> to.watch(replica));
-                return serve(replica, code, address);
+                return serve(replica, code, address, endpoint);
             }
         } finally {
             endpoint.ifPresent(ReplicaEndpoint::close);
@@ -184,7 +184,8 @@ public class ReplicaCommand implements Callable<Integer>, Program.RunsReplica {
         return new ClusterFolder(choice.path()).storeDirectory(choice.id());
     }
 
-    private int serve(Replica replica, ReplicatedService code, Address address) throws InterruptedException {
+    private int serve(Replica replica, ReplicatedService code, Address address, Optional<ReplicaEndpoint> endpoint)
+            throws InterruptedException {
         Thread stop = new Thread(() -> {
             replica.close();
             onShutdown();
@@ -193,6 +194,7 @@ public class ReplicaCommand implements Callable<Integer>, Program.RunsReplica {
         PrintWriter out = spec.commandLine().getOut();
         boolean isShuttingDown;
         try {
+            endpoint.ifPresent(at -> out.println("probes and metrics are at " + HttpAddress.url(at.address())));
             out.println("replica " + choice.id() + " listens on " + address);
             out.flush();
             onStarted(replica, code);

@@ -107,7 +107,7 @@ final class Machine implements AutoCloseable {
     }
 
     Process startReplica(String home, String fingerprint) throws IOException {
-        replica = start(log(), "replica " + home + " " + fingerprint);
+        replica = start(log(), "replica " + home + " --http 0 --fingerprint " + fingerprint);
         return replica;
     }
 

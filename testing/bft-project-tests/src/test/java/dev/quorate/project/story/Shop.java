@@ -3,11 +3,8 @@ package dev.quorate.project.story;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
-import dev.quorate.core.Fingerprint;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
-import dev.quorate.core.Party;
-import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.operator.OperatorCommand;
 import dev.quorate.operator.cli.OneLineErrors;
@@ -39,18 +36,6 @@ public final class Shop {
 
     private static ReplicatedService service() {
         return Boolean.getBoolean(IN_CENTS) ? new Prices.InCents() : new Prices();
-    }
-
-    @Command(name = "replica")
-    int replica(@Parameters(index = "0") Path home, @Parameters(index = "1") String fingerprint)
-            throws IOException, InterruptedException {
-        ClusterFolder folder = new Party(home).join(Fingerprint.parse(fingerprint));
-        Replica replica = folder.start(folder.ownReplica(), service());
-        Runtime.getRuntime().addShutdownHook(new Thread(replica::close));
-        while (replica.isRunning()) {
-            Thread.sleep(PAUSE_MILLIS);
-        }
-        return 1;
     }
 
     /** Writes with four clients for each folder until it is killed. Prints each article when it is acknowledged, with its wait. */

@@ -132,7 +132,7 @@ final class BenchMeter {
                         .toList());
     }
 
-    private Optional<ReplicaTraffic> traffic() throws InterruptedException {
+    private Optional<ReplicaTraffic> traffic() {
         ReplicaTraffic sum = ReplicaTraffic.NONE;
         for (ReplicaProcess replica : replicas) {
             Optional<ReplicaTraffic> one = replica.traffic();

@@ -35,15 +35,21 @@ import java.util.stream.Stream;
  */
 public final class LocalCluster implements AutoCloseable {
     /** What a cluster is to be like. */
-    public record Plan(Choices choices, int replicas, int clients, List<String> javaOptions, Durability durability) {
-        /** With everything else as it is if nobody says otherwise. */
+    public record Plan(
+            Choices choices,
+            int replicas,
+            int clients,
+            List<String> javaOptions,
+            Durability durability,
+            boolean hasProbes) {
+        /** As replicas are deployed: with synced stores, probes and metrics. */
         public static Plan of(Protocol protocol, int replicas, int clients, List<String> javaOptions) {
             Choices usual = UsigChoice.choices(protocol, UsigChoice.defaultFor(protocol));
-            return new Plan(usual, replicas, clients, javaOptions, Durability.SYNC);
+            return new Plan(usual, replicas, clients, javaOptions, Durability.SYNC, true);
         }
 
         public Plan with(Choices others) {
-            return new Plan(others, replicas, clients, javaOptions, durability);
+            return new Plan(others, replicas, clients, javaOptions, durability, hasProbes);
         }
 
         /** With the USIG of that name; null stands for the protocol's default. */
@@ -65,7 +71,12 @@ public final class LocalCluster implements AutoCloseable {
         }
 
         public Plan with(Durability other) {
-            return new Plan(choices, replicas, clients, javaOptions, other);
+            return new Plan(choices, replicas, clients, javaOptions, other, hasProbes);
+        }
+
+        /** Only to measure what probes and metrics cost. */
+        public Plan withoutProbes() {
+            return new Plan(choices, replicas, clients, javaOptions, durability, false);
         }
     }
 
@@ -160,7 +171,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Starts a replica through a command such as a tracer. The {@code wrapper} has to leave its process id to Java. */
     public void start(ReplicaId id, KvFolder own, List<String> wrapper) throws IOException {
-        ReplicaProcess replica = ReplicaProcess.start(wrapper, plan.javaOptions, own, id, plan.durability, log(id));
+        ReplicaProcess replica = ReplicaProcess.start(wrapper, plan, own, id, log(id));
         synchronized (replicas) {
             replicas.put(id, replica);
         }

@@ -1,7 +1,6 @@
 package dev.quorate.sample.kv.cli.local;
 
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.storage.Durability;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.DurabilityName;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
@@ -9,6 +8,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -27,7 +30,8 @@ public final class ReplicaProcess {
     private static final String MAIN = "dev.quorate.sample.kv.cli.Main";
 
     private static final long KILL_SECONDS = 10;
-    private static final long ANSWER_MILLIS = 5_000;
+    private static final int ANSWER_MILLIS = 5_000;
+    private static final Pattern ENDPOINT = Pattern.compile("(?m)^probes and metrics are at (\\S+/)$");
     private static final long POLL_MILLIS = 5;
 
     /** Java options for replicas that should start quickly. */
@@ -83,23 +87,20 @@ public final class ReplicaProcess {
     }
 
     /** Starts {@code kv replica} with the Java and the class path of this process; its output goes to {@code log}. */
-    static ReplicaProcess start(
-            List<String> wrapper,
-            List<String> javaOptions,
-            KvFolder folder,
-            ReplicaId id,
-            Durability durability,
-            Path log)
+    static ReplicaProcess start(List<String> wrapper, LocalCluster.Plan plan, KvFolder folder, ReplicaId id, Path log)
             throws IOException {
         List<String> command = new ArrayList<>(wrapper);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(COMMON);
-        command.addAll(javaOptions);
+        command.addAll(plan.javaOptions());
         command.addAll(ARCHIVE);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN));
         command.addAll(
                 List.of("replica", folder.path().toString(), String.valueOf(id.value()), "--until-end-of-input"));
-        command.addAll(List.of("--durability", DurabilityName.nameOf(durability)));
+        command.addAll(List.of("--durability", DurabilityName.nameOf(plan.durability())));
+        if (plan.hasProbes()) {
+            command.addAll(List.of("--http", "0"));
+        }
         long logStart = log.toFile().length();
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
@@ -154,26 +155,28 @@ public final class ReplicaProcess {
     }
 
     /** What it has received and sent since its start; empty if it does not answer. */
-    public Optional<ReplicaTraffic> traffic() throws InterruptedException {
+    public Optional<ReplicaTraffic> traffic() {
         try {
-            int before = answers().size();
-            process.outputWriter().append('\n').flush();
-            for (long waited = 0; waited < ANSWER_MILLIS; waited += POLL_MILLIS) {
-                Thread.sleep(POLL_MILLIS);
-                List<ReplicaTraffic> answers = answers();
-                if (answers.size() > before) {
-                    return Optional.of(answers.get(before));
-                }
-            }
+            return Optional.of(ReplicaTraffic.of(get("metrics")));
         } catch (IOException e) {
-            // It has ended.
+            return Optional.empty();
         }
-        return Optional.empty();
     }
 
-    private List<ReplicaTraffic> answers() throws IOException {
-        try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
-            return lines.flatMap(line -> ReplicaTraffic.parse(line).stream()).toList();
+    /** The answer of one of its probes, or of {@code metrics}, whatever its HTTP status. */
+    public String get(String path) throws IOException {
+        Matcher endpoint = ENDPOINT.matcher(output());
+        if (!isAlive() || !endpoint.find()) {
+            throw new IOException(id + " answers no probes now");
+        }
+        HttpURLConnection http =
+                (HttpURLConnection) URI.create(endpoint.group(1) + path).toURL().openConnection(Proxy.NO_PROXY);
+        http.setConnectTimeout(ANSWER_MILLIS);
+        http.setReadTimeout(ANSWER_MILLIS);
+        try (InputStream in = http.getResponseCode() == HttpURLConnection.HTTP_UNAVAILABLE
+                ? http.getErrorStream()
+                : http.getInputStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 
