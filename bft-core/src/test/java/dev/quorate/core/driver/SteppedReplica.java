@@ -3,6 +3,7 @@ package dev.quorate.core.driver;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.ReplicaHealth;
+import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestUsigs;
@@ -154,6 +155,14 @@ public abstract class SteppedReplica extends MemoryHost implements Network {
         return driver.health().health();
     }
 
+    public ReplicaStatus reportedStatus() {
+        return driver.recentStatus();
+    }
+
+    public void crossCheck() {
+        runRounds(driver::crossCheck);
+    }
+
     // --- the host
 
     @Override
@@ -176,7 +185,10 @@ public abstract class SteppedReplica extends MemoryHost implements Network {
 
     @Override
     public Figures figures() {
-        return new Figures(List.of());
+        return new Figures(rounds.epoch().membership().config().replicas().stream()
+                .map(ClusterConfig.ReplicaInfo::id)
+                .filter(peer -> !peer.equals(core().id()))
+                .toList());
     }
 
     private Inbox inbox(Peer from) {

@@ -215,6 +215,23 @@ final class OrderingStepsTest extends Solo {
                 .isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRefusedPredictionThatTheOthersCommitIsCounted(boolean isJudgedFirst) {
+        predicts = true;
+        start(2, 3);
+        Verified<MinPrepare> proposal = prepare(0, 1, predicted(1));
+        Event refusal = new Event.Judged(seq(1), predicted(1).digest(), false);
+        on(proposal);
+        if (isJudgedFirst) {
+            on(refusal);
+        }
+        on(commit(1, proposal));
+        on(refusal);
+
+        assertThat(replica.voting().refusals()).isEqualTo(1);
+    }
+
     @Test
     void p10AJudgementCountsOnlyForItsBatchAndPosition() {
         predicts = true;

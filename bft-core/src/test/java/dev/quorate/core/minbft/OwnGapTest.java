@@ -4,10 +4,16 @@ import static dev.quorate.core.ReplicaHealth.READY;
 import static dev.quorate.core.ReplicaHealth.REPAIRING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClusterHealth;
+import dev.quorate.core.Limits;
+import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaHealth;
+import dev.quorate.core.TestCluster;
+import dev.quorate.core.Versions;
 import dev.quorate.core.driver.TestStore;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.smr.Event;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +48,28 @@ final class OwnGapTest extends History {
         assertThatReplica2Becomes(REPAIRING);
         assertThat(machine(2).executed).hasSize(cluster.requests());
         assertThat(goesOnWithoutReplica1()).isFalse();
+    }
+
+    @Test
+    void theProbesOfItsPeersAllowNoStop() {
+        TestCluster keys = TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults());
+        cluster = new Cluster(rules, new Keys(keys.at(new Versions(4, 0))), List.of(0, 1, 2));
+        assertThatReplica2Becomes(READY);
+        assertThatProbesAllowAStop(true, true, true);
+
+        machine(2).loseOneMessage();
+        machine(2).restart();
+        cluster.execute(1);
+        assertThatReplica2Becomes(REPAIRING);
+        assertThatProbesAllowAStop(false, false, true);
+    }
+
+    private void assertThatProbesAllowAStop(Boolean... expected) {
+        cluster.machines().forEach(Machine::crossCheck);
+        cluster.tick(10);
+        assertThat(cluster.machines())
+                .extracting(each -> ClusterHealth.mayStop(cluster.first, each.reportedStatus()))
+                .containsExactly(expected);
     }
 
     @Test

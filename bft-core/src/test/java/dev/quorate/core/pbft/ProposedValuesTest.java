@@ -164,6 +164,21 @@ class ProposedValuesTest {
         primary.predicted(0, 2, "of another position").nothingElse();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRefusedPredictionThatTheOthersCommitIsCounted(boolean isJudgedFirst) {
+        Steps backup = predicting(1).clock(NOW);
+        Batch batch = batchAt(NOW, "sunny", backup.request(0, 1, "a"));
+        backup.after(prePrepare(0, 1, batch));
+        if (isJudgedFirst) {
+            backup.judged(1, batch, false).whatever();
+        }
+        backup.after(commit(0, 0, 1, batch), commit(2, 0, 1, batch), commit(3, 0, 1, batch));
+        backup.judged(1, batch, false).whatever();
+
+        assertThat(backup.refusals()).isEqualTo(1);
+    }
+
     @Test
     void aBackupAsksItsServiceBeforeItVotes() {
         Steps backup = predicting(1).clock(NOW);

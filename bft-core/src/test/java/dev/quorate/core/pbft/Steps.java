@@ -400,6 +400,10 @@ final class Steps {
         return replica.isSurplus(vote);
     }
 
+    long refusals() {
+        return replica.voting().refusals();
+    }
+
     ProtocolStatus status() {
         return replica.status();
     }
