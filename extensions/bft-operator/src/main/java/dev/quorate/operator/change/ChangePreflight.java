@@ -9,6 +9,7 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ClusterHealth;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Identity;
+import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SignedChange;
@@ -26,6 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** What a change means for a cluster: what its operator has to know, and whether enough replicas will work afterwards. */
@@ -162,8 +164,14 @@ record ChangePreflight(ClusterConfig inForce, ClusterConfig next) {
     private long ready(BftClient client, List<Integer> atRisk) throws InterruptedException {
         Map<ReplicaId, ReplicaStatus> answers = StatusProbe.askUntil(client, Duration.ZERO, health -> true);
         ClusterConfig now = client.cluster();
-        return ClusterHealth.of(now, answers).ready().stream()
-                .map(now::replica)
+        return ready(now, ClusterHealth.of(now, answers)::health, atRisk);
+    }
+
+    /** A replica that abstains counts, because the change may be its remedy: a larger budget, or the removal of a faulty primary. */
+    long ready(ClusterConfig now, Function<ReplicaId, ReplicaHealth> health, List<Integer> atRisk) {
+        Set<ReplicaHealth> counting = Set.of(ReplicaHealth.READY, ReplicaHealth.ABSTAINING);
+        return now.replicas().stream()
+                .filter(replica -> counting.contains(health.apply(replica.id())))
                 .filter(replica -> stays(replica) && !atRisk.contains(replica.number()))
                 .count();
     }

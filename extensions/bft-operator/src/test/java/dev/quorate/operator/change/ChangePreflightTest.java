@@ -6,6 +6,7 @@ import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -42,6 +43,16 @@ class ChangePreflightTest {
         assertThat(said(change).contains("if any other one fails"))
                 .as(said(change))
                 .isEqualTo(warns);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"READY, 3", "ABSTAINING, 3", "REPAIRING, 0"})
+    void replicasThatAbstainDoNotBlockAChange(ReplicaHealth health, int counted) throws IOException {
+        ClusterChange change = changeOf(Protocol.MINBFT, 3).fastReads(true);
+        ChangePreflight preflight = new ChangePreflight(change.inForce(), change.next());
+
+        assertThat(preflight.ready(change.inForce(), replica -> health, List.of()))
+                .isEqualTo(counted);
     }
 
     /** Whoever makes a change could otherwise wipe lines off the screen of those who sign it. */
