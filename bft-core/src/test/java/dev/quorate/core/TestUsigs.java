@@ -93,6 +93,7 @@ public final class TestUsigs {
         private long epoch;
         private long last;
         private boolean isFull;
+        private Runnable inspection = () -> {};
         private Optional<UsigBudget> budget = Optional.empty();
         /** Its last UI, if it is durable. */
         private List<IssuedUi> kept = List.of();
@@ -122,6 +123,15 @@ public final class TestUsigs {
         /** Whether it has no room for another identifier. */
         public void setFull(boolean full) {
             isFull = full;
+        }
+
+        public void onInspection(Runnable action) {
+            inspection = action;
+        }
+
+        @Override
+        public void inspect() {
+            inspection.run();
         }
 
         public void setBudget(UsigBudget now) {

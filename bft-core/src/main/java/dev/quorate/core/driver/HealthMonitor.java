@@ -30,13 +30,12 @@ import org.slf4j.Logger;
  * without waiting, and so also notices when no new one comes.
  */
 public final class HealthMonitor {
-    /** The states in which the cause is on this machine. Peers learn of a rejoin from the REJOIN, which is never out of date. */
-    private static final Set<ReplicaHealth> CANNOT_VOTE = EnumSet.of(
-            ReplicaHealth.REPAIRING,
-            ReplicaHealth.WRONG_CLOCK,
-            ReplicaHealth.ABSTAINING,
-            ReplicaHealth.BLOCKED,
-            ReplicaHealth.HUNG);
+    /**
+     * The states in which the cause is on this machine. Peers learn of a rejoin from the REJOIN, which is never out of date. A faulty
+     * peer can cause an abstention, so that must not cost the others their quorum.
+     */
+    private static final Set<ReplicaHealth> CANNOT_VOTE =
+            EnumSet.of(ReplicaHealth.REPAIRING, ReplicaHealth.WRONG_CLOCK, ReplicaHealth.BLOCKED, ReplicaHealth.HUNG);
 
     private static final long DRIFT_WARNING_NANOS = TimeUnit.MINUTES.toNanos(10);
 
@@ -99,11 +98,7 @@ public final class HealthMonitor {
         long blockedNanos = Math.max(host.nanoTime() - last.at(), overdueNanos.getAsLong());
         ReplicaHealth health =
                 last.healthAt(last.at() + blockedNanos, Math.max(service.busyNanos(), disk.waitingNanos()));
-        return health.isReady() && isUsigStarved() ? ReplicaHealth.ABSTAINING : health;
-    }
-
-    private boolean isUsigStarved() {
-        return usig.starvedNanos() > verdict.grace();
+        return health.isReady() && usig.isExhausted() ? ReplicaHealth.ABSTAINING : health;
     }
 
     /** The call in which the service has been for longer than the grace period, if there is one. */
@@ -139,10 +134,10 @@ public final class HealthMonitor {
                 .toList();
     }
 
-    /** The time to tell the peer with this number. */
-    CrossCheck.Clock clockFor(int peer) {
-        return clocks().map(clocks -> clocks.reportTo(peer, host.wallClockMillis()))
-                .orElse(CrossCheck.Clock.NONE);
+    /** The time to tell the peer with this number, or any peer in a greeting. That makes a wrong clock known before its replica counts. */
+    CrossCheck.Clock clockFor(ClusterConfig config, Optional<Integer> peer) {
+        long offset = clocks().flatMap(clocks -> peer.map(clocks.millis()::get)).orElse(0L);
+        return ClockOffsets.report(config, host.wallClockMillis(), offset);
     }
 
     private Optional<ClockOffsets> clocks() {
@@ -179,7 +174,7 @@ public final class HealthMonitor {
         if (health.isReady()) {
             hasBeenReady = true;
             log.info("{} is ready", self);
-        } else if (hasBeenReady || CANNOT_VOTE.contains(health)) {
+        } else if (hasBeenReady || CANNOT_VOTE.contains(health) || health == ReplicaHealth.ABSTAINING) {
             log.warn("{} is not ready ({}): {}", self, health.label(), cause(health));
         } else {
             log.info("{} is not ready yet ({}): {}", self, health.label(), health.description());
@@ -216,7 +211,7 @@ public final class HealthMonitor {
     }
 
     private String abstention() {
-        if (isUsigStarved()) {
+        if (usig.isExhausted()) {
             return "its votes wait for the budget of its USIG";
         }
         long age = verdict.voting().refusedAgeMillis();

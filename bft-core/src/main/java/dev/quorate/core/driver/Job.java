@@ -27,7 +27,7 @@ public enum Job {
     READ_MAP(Lane.MAP_READS),
     /** Checks that the store is still there, and measures it. */
     INSPECT_STORE(Lane.MAP_READS),
-    /** Checks that the USIG's files are still there. Not on its own lane, where a UI may wait for long. */
+    /** Checks that the USIG is still there, and waits if it hangs. Not on its own lane, where a UI may wait for long. */
     INSPECT_USIG(Lane.MAP_READS),
     /** Has the USIG make a UI. */
     CERTIFY(Lane.USIG);

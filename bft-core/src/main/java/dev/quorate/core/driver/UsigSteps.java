@@ -26,6 +26,7 @@ public final class UsigSteps {
     private volatile OptionalLong dueNanos = OptionalLong.empty();
 
     private final AtomicBoolean isInspecting = new AtomicBoolean();
+    private volatile OptionalLong inspectionBeganNanos = OptionalLong.empty();
 
     // Whether these were logged since the budget was last ample.
     private volatile boolean hasWarnedOfBudget;
@@ -67,11 +68,13 @@ public final class UsigSteps {
         });
     }
 
-    /** Stops the replica if the USIG's files are gone, and warns if its budget is spent. */
+    /** Stops the replica if the USIG is gone, and warns if its budget is spent. */
     void inspect() {
         if (isInspecting.compareAndSet(false, true)) {
             host.run(Job.INSPECT_USIG, () -> {
+                inspectionBeganNanos = OptionalLong.of(host.nanoTime());
                 lifecycle.inspectUsig();
+                inspectionBeganNanos = OptionalLong.empty();
                 lifecycle.usigMeter().budget().ifPresent(this::warnIfSpent);
                 return () -> isInspecting.set(false);
             });
@@ -108,22 +111,17 @@ public final class UsigSteps {
         return lastUiTime;
     }
 
-    /** For how long the UI that is under way has been overdue. One that waits for the budget is not: a restart would not help. */
+    /** For how long an inspection or a UI has been overdue. A UI that waits for the budget is not: a restart would not help. */
     long overdueNanos() {
-        return isExhausted() ? 0 : lateNanos();
+        return Math.max(nanosSince(inspectionBeganNanos), isExhausted() ? 0 : nanosSince(dueNanos));
     }
 
-    /** For how long the UI that is under way has waited for the budget. */
-    long starvedNanos() {
-        return isExhausted() ? lateNanos() : 0;
+    private long nanosSince(OptionalLong time) {
+        return time.isPresent() ? Math.max(0, host.nanoTime() - time.getAsLong()) : 0;
     }
 
-    private long lateNanos() {
-        OptionalLong due = dueNanos;
-        return due.isPresent() ? Math.max(0, host.nanoTime() - due.getAsLong()) : 0;
-    }
-
-    private boolean isExhausted() {
+    /** Whether the next vote has to wait for the budget. */
+    boolean isExhausted() {
         return lifecycle.usigMeter().budget().filter(UsigBudget::isExhausted).isPresent();
     }
 }

@@ -26,10 +26,10 @@ public record ClockOffsets(ClusterConfig config, SortedMap<Integer, Long> millis
         return Math.min(Math.max(0, ownMillis) - theirs.millis(), theirs.behindMillis());
     }
 
-    /** What to tell a peer. */
-    public CrossCheck.Clock reportTo(int peer, long ownMillis) {
+    /** What to tell a peer, given the offset from its clock. */
+    public static CrossCheck.Clock report(ClusterConfig config, long ownMillis, long offsetMillis) {
         return config.versions().has(Versions.Feature.COMPARED_CLOCKS)
-                ? new CrossCheck.Clock(Math.max(1, ownMillis), Math.max(0, -millis.getOrDefault(peer, 0L)))
+                ? new CrossCheck.Clock(Math.max(1, ownMillis), Math.max(0, -offsetMillis))
                 : CrossCheck.Clock.NONE;
     }
 

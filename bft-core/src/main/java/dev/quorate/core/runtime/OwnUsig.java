@@ -145,7 +145,7 @@ final class OwnUsig implements AutoCloseable {
         inspectedDirectory = Optional.of(context.directory()).filter(Files::isDirectory);
     }
 
-    /** Throws if the files of the open USIG are gone. Otherwise nobody would notice that before the next start. */
+    /** Throws if the open USIG or its files are gone. Otherwise nobody would notice that before the next start. */
     synchronized void inspect() throws IOException {
         if (inspected == null) {
             return;

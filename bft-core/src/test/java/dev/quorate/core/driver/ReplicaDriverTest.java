@@ -290,6 +290,30 @@ class ReplicaDriverTest {
     }
 
     @Test
+    void aUsigThatHangsInAnIdleReplicaIsNamed() {
+        counter.onInspection(() -> {
+            clockMillis += 6_000;
+            apply();
+            driver.health().logChange(new ReplicaId(0));
+        });
+        Logger logger = (Logger) LoggerFactory.getLogger(HealthMonitor.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(lines);
+        try {
+            driver.disk().inspect();
+        } finally {
+            logger.detachAppender(lines);
+        }
+
+        assertThat(lines.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .anyMatch(line -> line.contains("(blocked): its USIG has not answered for 6 s"));
+        assertThat(driver.health().health()).as("once it has answered").isEqualTo(ReplicaHealth.NO_QUORUM);
+    }
+
+    @Test
     void aSpentBudgetAndReserveAreLoggedOnceUntilTheBudgetIsAmpleAgain() {
         counter.setBudget(new UsigBudget(32, 32, 1000));
         for (int at = 1; at <= 128; at++) {

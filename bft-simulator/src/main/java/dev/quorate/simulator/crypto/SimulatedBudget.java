@@ -28,6 +28,12 @@ public final class SimulatedBudget {
         refilledNanos = nanos.getAsLong();
     }
 
+    /** From now on the reserve is gone too, and nothing refills. */
+    public void exhaust() {
+        limit(0, () -> 0);
+        left = -RESERVE;
+    }
+
     /** From now on the budget is always full. */
     public void raise() {
         isAmple = true;

@@ -21,6 +21,7 @@ import dev.quorate.simulator.byzantine.Adversary;
 import dev.quorate.simulator.check.Invariants;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.crypto.SimulatedBudget;
 import dev.quorate.simulator.crypto.SimulatedSignatures;
 import dev.quorate.simulator.crypto.SimulatedUsigs;
 import dev.quorate.simulator.journal.Journal;
@@ -224,6 +225,11 @@ public final class Scenario {
     /** Gives a replica that the test plays a USIG of a new epoch, with which it seals from now on. */
     public UsigIdentity renewUsig(int replica) {
         return world.usigs().renew(played(replica).id(), 1);
+    }
+
+    /** The budget of a replica's USIG. */
+    SimulatedBudget budget(int replica) {
+        return world.usigs().budget(replica(replica).id());
     }
 
     /** Gives a replica a USIG that has never been used, for a change from PBFT to MinBFT. */

@@ -8,6 +8,7 @@ import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.Versions;
+import dev.quorate.simulator.node.Ending;
 import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -136,5 +137,56 @@ final class HealthScenariosTest {
         scenario.replica(2).hangService();
         write(8);
         assertLeftOut(2, ReplicaHealth.BLOCKED);
+    }
+
+    /** A rolling restart asks until it hears yes, so one wrong moment is enough. */
+    @ParameterizedTest
+    @CsvSource({"PBFT, 12", "PBFT, -12", "MINBFT, 12", "MINBFT, -12"})
+    void aReplicaThatBootsWithAWrongClockNeverCounts(Protocol protocol, int seconds) {
+        start(protocol, 5);
+        scenario.replica(2).crash(Ending.KILLED);
+        scenario.runFor(MOMENT.multipliedBy(2));
+        setClock(2, seconds);
+        scenario.restart(2);
+        for (int step = 0; step < 80; step++) {
+            scenario.runFor(Duration.ofMillis(50));
+            assertMayStop(1, false);
+        }
+        assertLeftOut(2, ReplicaHealth.WRONG_CLOCK);
+    }
+
+    @Test
+    void aUsigWithoutReserveShowsInAnIdleCluster() {
+        start(Protocol.MINBFT, 5);
+        scenario.budget(2).exhaust();
+        scenario.runFor(MOMENT);
+        assertLeftOut(2, ReplicaHealth.ABSTAINING);
+
+        scenario.budget(2).raise();
+        scenario.runFor(MOMENT);
+        assertHealthy();
+    }
+
+    @Test
+    void replicasThatAbstainTogetherKeepNamingTheCause() {
+        start(Protocol.MINBFT, 5);
+        IntStream.range(0, n).forEach(replica -> scenario.budget(replica).exhaust());
+        for (int step = 0; step < 20; step++) {
+            scenario.runFor(Duration.ofMillis(200));
+            assertThat(status(1).health()).isEqualTo(ReplicaHealth.ABSTAINING);
+        }
+    }
+
+    /** A faulty primary can make a backup abstain, and then fall silent. The next primary has that backup's vote. */
+    @Test
+    void aPeerThatAbstainsDoesNotTakeTheOthersOutOfService() {
+        start(Protocol.PBFT, 4);
+        setClock(2, 12);
+        write(12);
+        setClock(2, 0);
+        scenario.lose(Flow.all().from(0));
+        scenario.runFor(MOMENT.multipliedBy(2));
+        assertThat(status(2).health()).isEqualTo(ReplicaHealth.ABSTAINING);
+        assertThat(status(1).health()).isEqualTo(ReplicaHealth.READY);
     }
 }

@@ -24,6 +24,9 @@ final class Lanes {
     private final LaneThread snapshots;
     private final LaneThread mapReads;
     private final LaneThread usig;
+    /** A USIG that hangs must hold up neither the reads of the map nor the closing of the store. */
+    private final LaneThread usigInspections;
+
     private volatile boolean stopped;
 
     /** @param failed stops the replica. It does not hear of jobs that {@link #stop} has cut short */
@@ -33,6 +36,7 @@ final class Lanes {
         snapshots = new LaneThread(name + "-service-snapshot");
         mapReads = new LaneThread(name + "-service-map-reader");
         usig = new LaneThread(name + "-usig");
+        usigInspections = new LaneThread(name + "-usig-inspector");
     }
 
     /** The service's thread takes over this thread's context, such as its class loader. */
@@ -47,7 +51,7 @@ final class Lanes {
                     case ROUNDS -> Runnable::run;
                     case SERVICE -> service.executor;
                     case SNAPSHOT -> snapshots.executor;
-                    case MAP_READS -> mapReads.executor;
+                    case MAP_READS -> (job == Job.INSPECT_USIG ? usigInspections : mapReads).executor;
                     case USIG -> usig.executor;
                 };
         try {
@@ -63,7 +67,8 @@ final class Lanes {
             if (!isForService(job)) {
                 step.perform().run();
             } else if (!stopped) {
-                (job.usesStore() ? storeUse.run(step) : step.perform()).run();
+                boolean isShielded = job.usesStore() && job != Job.INSPECT_USIG;
+                (isShielded ? storeUse.run(step) : step.perform()).run();
             }
         } catch (Throwable e) {
             fail(job, e); // Errors too: other replicas may not get the same one, so this replica must stop.
@@ -128,7 +133,9 @@ final class Lanes {
      */
     boolean leaveUsig(long timeoutMillis) throws InterruptedException {
         usig.executor.shutdown();
-        return usig.join(timeoutMillis);
+        usigInspections.executor.shutdown();
+        boolean inspectionEnded = usigInspections.join(timeoutMillis); // First, because a UI may wait behind it.
+        return usig.join(timeoutMillis) && inspectionEnded;
     }
 
     /** Bars the service's lanes from the store. Returns whether they have stopped using it. */

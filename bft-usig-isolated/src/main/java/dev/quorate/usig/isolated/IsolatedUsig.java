@@ -14,15 +14,20 @@ import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** The replica's side of a connection to a USIG process. When the connection ends it has to be opened again. */
 final class IsolatedUsig implements Usig {
     private final SocketChannel channel;
     private final Greeting greeting;
     private final AtomicBoolean busy = new AtomicBoolean();
+    /** Held from a request to its answer, because {@link #inspect} comes from another thread. */
+    private final Lock exchange = new ReentrantLock();
+
     private long last;
     private long confirmed;
-    private boolean failed;
+    private volatile boolean failed;
 
     /** Who the USIG is, and how far it is. */
     private record Greeting(long last, long confirmed, int maxUnconfirmed, UsigIdentity identity) {
@@ -150,6 +155,18 @@ final class IsolatedUsig implements Usig {
         });
     }
 
+    /** Confirms nothing, which the process of every release answers without a write. A request that is under way shows as much. */
+    @Override
+    public void inspect() throws IOException {
+        if (exchange.tryLock()) {
+            try {
+                ask(Wire.request(Wire.CONFIRM, 0));
+            } finally {
+                exchange.unlock();
+            }
+        }
+    }
+
     @Override
     public void close() throws IOException {
         channel.close();
@@ -170,11 +187,14 @@ final class IsolatedUsig implements Usig {
                     + " counter got");
         }
         Wire.Answer answer;
+        exchange.lock();
         try {
             Wire.send(channel, request);
             answer = Wire.receiveAnswer(channel);
         } catch (IOException e) {
             throw broken(new IOException("the USIG's process does not answer: " + e.getMessage(), e));
+        } finally {
+            exchange.unlock();
         }
         if (answer.status() != Wire.OK) {
             throw broken(new IOException("the USIG's process refuses: " + answer.text()));

@@ -24,6 +24,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,6 +63,29 @@ class ServerTest {
             channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
         }
         return channel;
+    }
+
+    @Test
+    void inspectionsDisturbNoIdentifierAndNoticeThatTheProcessHasEnded() throws Exception {
+        UsigProcess process = UsigProcess.serve(context.directory());
+        try (Usig usig = open()) {
+            FutureTask<Long> uis = new FutureTask<>(() -> {
+                for (int i = 0; i < 50; i++) {
+                    usig.confirm(usig.createUi(MESSAGE).counter() - 1);
+                }
+                return usig.lastCounter();
+            });
+            new Thread(uis).start();
+            while (!uis.isDone()) {
+                usig.inspect();
+            }
+            assertThat(uis.get()).isEqualTo(50);
+            usig.inspect();
+            assertThat(usig.certificatesAfter(49)).hasSize(1);
+
+            assertThat(process.terminate()).isZero();
+            assertThatThrownBy(usig::inspect).hasMessageContaining("the USIG's process does not answer");
+        }
     }
 
     @Test
