@@ -18,6 +18,7 @@ import dev.quorate.operator.change.MembersCommand;
 import dev.quorate.operator.change.ProtocolCommand;
 import dev.quorate.operator.change.SignCommand;
 import dev.quorate.operator.change.UpgradeCommand;
+import dev.quorate.operator.cli.CommandGroups;
 import dev.quorate.operator.cli.OneLineErrors;
 import dev.quorate.operator.found.CardCommand;
 import dev.quorate.operator.found.FingerprintCommand;
@@ -175,6 +176,7 @@ public final class OperatorCommand implements Runnable {
             }
             program.addSubcommand(own);
         }
+        CommandGroups.in(program, CommandGroups.OF_OPERATORS);
         // The name of a folder may begin with @.
         return OneLineErrors.in(program.setExpandAtFiles(false));
     }
@@ -207,7 +209,7 @@ public final class OperatorCommand implements Runnable {
                 program.addSubcommand(command);
             }
         }
-        return program;
+        return CommandGroups.in(program, CommandGroups.OF_OPERATORS);
     }
 
     private static boolean lacks(CommandLine program, Class<?> command) {

@@ -37,4 +37,26 @@ class OwnCommandsTest {
                         OperatorCommand.execute("depot", Depot::service, List.of(new Own(), new Own()), "check-proof"))
                 .hasMessageContaining("'check-proof' already exists");
     }
+
+    @Test
+    void theHelpListsAProgramsOwnCommandsBeforeTheGroups() {
+        CommandLine program = OperatorCommand.commandLine();
+        assertThat(program.getUsageMessage()).doesNotContain("Commands:");
+        assertThat(program.getSubcommands().get("clients").getUsageMessage())
+                .contains("Commands:")
+                .doesNotContain("Back up and repair:");
+
+        assertThat(OperatorCommand.addTo(new CommandLine(new InspectingTest.Top()))
+                        .addSubcommand("book", new Own())
+                        .getUsageMessage())
+                .containsSubsequence("Commands:", "  book", "Run and watch a cluster:", "  status");
+    }
+
+    @Test
+    void aProgramKeepsItsOwnListOfCommands() {
+        CommandLine program = new CommandLine(new InspectingTest.Top());
+        program.getHelpSectionMap().put("commandList", help -> "see the manual");
+
+        assertThat(OperatorCommand.addTo(program).getUsageMessage()).contains("see the manual");
+    }
 }

@@ -1,6 +1,8 @@
 package dev.quorate.sample.kv.cli;
 
 import dev.quorate.operator.OperatorCommand;
+import dev.quorate.operator.cli.CommandGroups;
+import dev.quorate.operator.cli.CommandGroups.Group;
 import dev.quorate.operator.found.FoundCommand;
 import dev.quorate.operator.found.InitCommand;
 import dev.quorate.operator.inspect.CheckProofCommand;
@@ -49,7 +51,7 @@ final class KvCommand extends KvProgram implements Runnable {
             CheckReceiptCommand.class,
             KvCheckReceiptCommand.class);
 
-    /** All commands, in the order of the help. */
+    /** All commands, in the order of their reference page. */
     static final List<Class<?>> COMMANDS = Stream.<Stream<Class<?>>>of(
                     Stream.of(DemoCommand.class, PlayCommand.class, KvReplicaCommand.class),
                     Stream.of(OperatorCommand.class.getAnnotation(Command.class).subcommands())
@@ -69,6 +71,18 @@ final class KvCommand extends KvProgram implements Runnable {
                             WorkloadCommand.class,
                             SoakCommand.class))
             .flatMap(commands -> commands)
+            .toList();
+
+    static final List<Group> GROUPS = Stream.of(
+                    List.of(
+                            new Group("Try it out", "demo", "play"),
+                            new Group(
+                                    "Use the store", "put", "get", "delete", "cas", "scan", "watch", "size", "shell")),
+                    CommandGroups.OF_OPERATORS,
+                    List.of(
+                            new Group("Measure and test", "bench", "workload", "soak"),
+                            new Group("Convert a store of an earlier release", "migrate")))
+            .flatMap(List::stream)
             .toList();
 
     @Spec

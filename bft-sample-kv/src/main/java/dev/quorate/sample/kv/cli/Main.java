@@ -2,6 +2,7 @@ package dev.quorate.sample.kv.cli;
 
 import dev.quorate.core.HostNames;
 import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.CommandGroups;
 import dev.quorate.operator.cli.OneLineErrors;
 import dev.quorate.sample.kv.KvException;
 import java.io.FileDescriptor;
@@ -50,7 +51,8 @@ public final class Main {
     static CommandLine commands(PrintWriter out, PrintWriter err, IFactory factory, List<Class<?>> known) {
         CommandLine commands = new CommandLine(new KvCommand(), factory).setCommandName("kv");
         known.forEach(commands::addSubcommand);
-        commands.setOut(out)
+        CommandGroups.in(commands, KvCommand.GROUPS)
+                .setOut(out)
                 .setErr(err)
                 .setExpandAtFiles(false) // A value may begin with @.
                 .setExecutionStrategy(Main::execute);

@@ -3,7 +3,10 @@ package dev.quorate.sample.kv.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.operator.OperatorCommand;
+import dev.quorate.operator.cli.CommandGroups.Group;
 import dev.quorate.usig.UsigProvider;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -38,5 +41,19 @@ class KvCommandTest {
                 OperatorCommand.class.getAnnotation(Command.class).subcommands();
         assertThat(KvCommand.COMMANDS.stream().map(KvCommand::nameOf))
                 .containsAll(Stream.of(operators).map(KvCommand::nameOf).toList());
+    }
+
+    @Test
+    void everyCommandHasOneGroupAndEverydayOnesComeFirst() {
+        StringWriter help = new StringWriter();
+        Main.run(new PrintWriter(help), new PrintWriter(help), "--help");
+
+        assertThat(KvCommand.GROUPS)
+                .flatMap(Group::commands)
+                .containsExactlyInAnyOrderElementsOf(
+                        KvCommand.COMMANDS.stream().map(KvCommand::nameOf).toList());
+        assertThat(help.toString())
+                .containsSubsequence("Use the store:", "  put ", "  status ", "  recover ")
+                .doesNotContain("Commands:");
     }
 }
