@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The buttons of {@code kv play}, and what they have done to each replica. Thread-safe. */
 final class Faults {
@@ -19,20 +21,31 @@ final class Faults {
     /** By process, because a replica that is killed and started again is no longer paused. */
     private final Set<ReplicaProcess> paused = ConcurrentHashMap.newKeySet();
 
+    private volatile boolean isEnabled;
+
     Faults(LocalCluster cluster, Wiring wiring) {
         this.cluster = cluster;
         this.wiring = wiring;
     }
 
+    /** Until this call, all buttons are disabled, because a fault would make the cluster's start fail. */
+    void enable() {
+        isEnabled = true;
+    }
+
     /** Each fault, followed by its remedy. */
     List<Action> actions() {
         return List.of(
-                new Action("kill", id -> cluster.replica(id).kill(), this::runs),
-                new Action("start", this::start, id -> !runs(id)),
-                new Action("pause", id -> pause(id, true), id -> runs(id) && !isPaused(id)),
-                new Action("resume", id -> pause(id, false), this::isPaused),
-                new Action("isolate", id -> wiring.isolate(id, true), id -> !wiring.isIsolated(id)),
-                new Action("reconnect", id -> wiring.isolate(id, false), wiring::isIsolated));
+                button("kill", id -> cluster.replica(id).kill(), this::runs),
+                button("start", this::start, id -> !runs(id)),
+                button("pause", id -> pause(id, true), id -> runs(id) && !isPaused(id)),
+                button("resume", id -> pause(id, false), this::isPaused),
+                button("isolate", id -> wiring.isolate(id, true), id -> !wiring.isIsolated(id)),
+                button("reconnect", id -> wiring.isolate(id, false), wiring::isIsolated));
+    }
+
+    private Action button(String name, Consumer<ReplicaId> act, Predicate<ReplicaId> applies) {
+        return new Action(name, act, id -> isEnabled && applies.test(id));
     }
 
     List<String> conditions(ReplicaId id) {

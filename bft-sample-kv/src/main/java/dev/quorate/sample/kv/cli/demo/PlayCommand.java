@@ -74,6 +74,7 @@ public final class PlayCommand implements Callable<Integer> {
             progress.say("starting " + cluster.config().n() + " replicas");
             cluster.config().replicas().forEach(replica -> faults.start(replica.id()));
             cluster.awaitReady(watcher);
+            faults.enable();
             progress.end();
             spec.commandLine()
                     .getOut()
