@@ -7,6 +7,7 @@ import dev.quorate.core.MapService;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
+import dev.quorate.core.map.SharedWarnings;
 import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.SignatureScheme;
@@ -48,6 +49,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -71,6 +73,7 @@ public final class Simulation {
 
     private final Supplier<? extends ReplicatedService> services;
     private final OperationGenerator operations;
+    private final Set<String> logged = new ConcurrentSkipListSet<>();
     private boolean drawsTimers = true;
     private ServiceWords words = ServiceWords.BYTES;
     /** Whether the command {@code simulate} runs the same, with the built-in service. */
@@ -333,6 +336,10 @@ public final class Simulation {
 
     /** Runs one seed. */
     public SimulationResult run(long seed) {
+        return SharedWarnings.during(logged, () -> simulate(seed));
+    }
+
+    private SimulationResult simulate(long seed) {
         RunPlan plan = plan(seed);
         Keyring keyring = new Keyring(cores, new Seed(seed), SignatureScheme.named(signatureScheme));
         Optional<Incident> incident = incident(seed);

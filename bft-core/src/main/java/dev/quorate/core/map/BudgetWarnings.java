@@ -31,7 +31,8 @@ final class BudgetWarnings {
     void onEnded(Operation operation, Budget budget) {
         budget.forEachHalfSpent((limit, used) -> {
             long count = counts.merge(limit, 1L, Long::sum);
-            if (Long.bitCount(count) == 1 || used > largestLogged.get(limit) * 1.1) {
+            if (SharedWarnings.isNew(limit.configName())
+                    && (Long.bitCount(count) == 1 || used > largestLogged.get(limit) * 1.1)) {
                 largestLogged.merge(limit, used, Math::max);
                 LOG.warn(
                         "A call has used more than half of its budget: {} of {}={}, in {}. This is number {} of such calls. Make the call smaller,"

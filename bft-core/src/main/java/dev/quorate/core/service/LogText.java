@@ -50,6 +50,16 @@ public final class LogText {
         return copier.hasChanged ? copy : thrown;
     }
 
+    /** The type of an exception, and the innermost place outside the JDK from which it comes. */
+    static String origin(Throwable thrown) {
+        return thrown.getClass().getName()
+                + Stream.of(thrown.getStackTrace())
+                        .filter(frame -> !frame.getClassName().matches("(java|jdk|sun)\\..*"))
+                        .findFirst()
+                        .map(frame -> " at " + frame)
+                        .orElse("");
+    }
+
     private static final class Copier {
         private int copies;
         private boolean hasChanged;

@@ -21,6 +21,7 @@ import dev.quorate.core.map.ChangedKeys;
 import dev.quorate.core.map.FailedAssertionException;
 import dev.quorate.core.map.MapDamagedException;
 import dev.quorate.core.map.ServiceMap;
+import dev.quorate.core.map.SharedWarnings;
 import dev.quorate.core.map.UncontainedError;
 import dev.quorate.core.message.Origin;
 import dev.quorate.core.message.RequestId;
@@ -521,7 +522,13 @@ public final class ServiceRunner {
             return; // The service is not to blame.
         }
         long times = failures.merge(what + " " + e.getClass().getName(), 1L, Long::sum);
-        if (Long.bitCount(times) == 1) {
+        if (SharedWarnings.areShared()) {
+            String kind = LogText.origin(e);
+            if (SharedWarnings.isNew(kind)) {
+                LOG.warn("The service {} {}: {}. A simulation logs this once", what, where, kind);
+                LOG.debug("Its stack trace", LogText.of(e));
+            }
+        } else if (Long.bitCount(times) == 1) {
             LOG.warn("The service {} {}. This is exception number {} of its type", what, where, times, LogText.of(e));
         }
     }

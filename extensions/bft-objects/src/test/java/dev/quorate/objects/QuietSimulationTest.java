@@ -1,0 +1,50 @@
+package dev.quorate.objects;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.slf4j.LoggerFactory;
+
+@Isolated
+@Tag("long")
+class QuietSimulationTest {
+    public interface Names {
+        int add(String name);
+    }
+
+    static final class Careless implements Names {
+        @Override
+        public int add(String name) {
+            throw new NullPointerException();
+        }
+    }
+
+    @Test
+    void aPassingSimulationLogsOneLineForEachPlaceThatThrows() {
+        Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        root.addAppender(lines);
+        try {
+            ObjectSimulation.of(Names.class, Careless::new).requireHolds(1);
+        } finally {
+            root.detachAppender(lines);
+        }
+
+        assertThat(lines.list)
+                .filteredOn(line -> line.getLevel().isGreaterOrEqual(Level.INFO))
+                .allMatch(line -> line.getThrowableProxy() == null)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .hasSizeLessThan(4)
+                .filteredOn(line -> line.contains("Careless"))
+                .singleElement()
+                .asString()
+                .contains("NullPointerException at", "Careless.add");
+    }
+}
