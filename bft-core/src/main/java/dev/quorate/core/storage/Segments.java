@@ -12,7 +12,8 @@ import java.util.List;
  * and a segment that is not needed any more becomes a new one, because writing its length once more takes longest.
  */
 final class Segments {
-    private static final int ZEROS_BYTES = 1 << 20;
+    /** Linux caches a file in the pieces in which it was written, and charges a whole piece for each later write to it. */
+    private static final int ZEROS_BYTES = 64 << 10;
 
     private final Disk disk;
     private final Bytes salt;
