@@ -23,10 +23,19 @@ def sha256(data):
     return hashlib.sha256(data).digest()
 
 
+def decode_point(encoded):
+    """RFC 8032, section 5.1.3. The library also accepts encodings that are not canonical, which Quorate refuses."""
+    sign, y = divmod(int.from_bytes(encoded, "little"), 2**255)
+    p = Ed25519.curve.p()
+    if y >= p or (sign and y in (1, p - 1)):
+        raise MalformedPointError("the encoding is not canonical")
+    return PointEdwards.from_bytes(Ed25519.curve, encoded)
+
+
 def verifies(key, signed, signature):
     """RFC 8032, section 5.1.7, with the factor 8. Without it, a faulty replica could sign so that only Quorate accepts."""
     try:
-        a, r = (PointEdwards.from_bytes(Ed25519.curve, point) for point in (key, signature[:32]))
+        a, r = decode_point(key), decode_point(signature[:32])
     except MalformedPointError:
         return False
     s = int.from_bytes(signature[32:], "little")

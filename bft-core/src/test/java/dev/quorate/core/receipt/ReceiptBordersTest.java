@@ -116,6 +116,21 @@ class ReceiptBordersTest {
                 .startsWith(counts ? "valid" : "refused");
     }
 
+    /** The neutral point, with y = p + 1, and with a sign although x = 0. */
+    @ParameterizedTest
+    @ValueSource(ints = {-18, 1})
+    void theScriptRefusesAPointThatIsNotCanonical(int offset) throws Exception {
+        Bytes odd =
+                signWith(bytes(BigInteger.TWO.pow(255).add(BigInteger.valueOf(offset))), BigInteger.ZERO, 1, signed(0));
+
+        assertThat(new ReplicaKeys(first).verifies(new ReplicaId(1), signed(0), odd))
+                .isFalse();
+        assertThat(script(
+                        first.toYaml(),
+                        receipt(0, List.of(), sign(0, signed(0)), odd).toText()))
+                .startsWith("refused");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"pbft", "minbft"})
     void theScriptFollowsTheChangesInAStoredReceipt(String name) throws Exception {
@@ -179,18 +194,20 @@ class ReceiptBordersTest {
     /** Adds the point of order 2 to R. RFC 8032, section 5.1.7, lets a verifier accept or refuse that. */
     private Bytes signWithTorsion(int key, byte[] message) throws Exception {
         BigInteger prime = BigInteger.TWO.pow(255).subtract(BigInteger.valueOf(19));
-        BigInteger order = BigInteger.TWO.pow(252).add(new BigInteger("27742317777372353535851937790883648493"));
+
         int nonce = 77;
         BigInteger point = number(publicKey(nonce).encoded().toArray());
         BigInteger y = prime.subtract(point.clearBit(255));
-        byte[] r = bytes(point.testBit(255) ? y : y.setBit(255));
+        return signWith(bytes(point.testBit(255) ? y : y.setBit(255)), scalar(nonce), key, message);
+    }
+
+    private Bytes signWith(byte[] r, BigInteger nonce, int key, byte[] message) throws Exception {
+        BigInteger order = BigInteger.TWO.pow(252).add(new BigInteger("27742317777372353535851937790883648493"));
         MessageDigest hash = MessageDigest.getInstance("SHA-512");
         hash.update(r);
         hash.update(publicKey(key).encoded().toArray());
-        BigInteger s = number(hash.digest(message))
-                .multiply(scalar(key))
-                .add(scalar(nonce))
-                .mod(order);
+        BigInteger s =
+                number(hash.digest(message)).multiply(scalar(key)).add(nonce).mod(order);
         return Bytes.wrap(ByteBuffer.allocate(64).put(r).put(bytes(s)).array());
     }
 
