@@ -1,11 +1,5 @@
 package dev.quorate.transport.channel;
 
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.handler.ssl.ApplicationProtocolConfig;
-import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.IdentityCipherSuiteFilter;
-import io.netty.handler.ssl.JdkSslContext;
-import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -53,45 +47,39 @@ public final class ChannelSecurity {
      */
     private static final int STORED_SESSIONS = 64;
 
-    private final SslContext dialling;
-    private final SslContext accepting;
+    private final SSLContext tls;
 
     /** For a side that authenticates as {@code own}. */
     public ChannelSecurity(KeyCertificate own) {
         try {
-            SSLContext tls = SSLContext.getInstance(PROTOCOL, PROVIDER);
+            tls = SSLContext.getInstance(PROTOCOL, PROVIDER);
             tls.init(new KeyManager[] {new OwnKey(own)}, new TrustManager[] {new AnyMembersKey()}, null);
             tls.getServerSessionContext().setSessionCacheSize(STORED_SESSIONS);
-            dialling = context(tls, true);
-            accepting = context(tls, false);
+
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this Java platform lacks TLS 1.3 with Ed25519", e);
         }
     }
 
-    /** Does without netty's builder, which first probes the platform for a large part of a second. */
-    private static SslContext context(SSLContext tls, boolean dials) {
-        return new JdkSslContext(
-                tls,
-                dials,
-                CIPHERS,
-                IdentityCipherSuiteFilter.INSTANCE,
-                ApplicationProtocolConfig.DISABLED,
-                dials ? ClientAuth.NONE : ClientAuth.REQUIRE,
-                new String[] {PROTOCOL},
-                false);
+    /** Does without Netty's {@code SslContext}, which first probes the platform and reads all its trusted certificates. */
+    private static SslHandler handler(SSLEngine engine, boolean dials, Executor tasks) {
+        engine.setUseClientMode(dials);
+        engine.setNeedClientAuth(!dials);
+        engine.setEnabledProtocols(new String[] {PROTOCOL});
+        engine.setEnabledCipherSuites(CIPHERS.toArray(String[]::new));
+        return new SslHandler(engine, tasks);
     }
 
     /** For a channel that this side dials. */
-    SslHandler dial(InetSocketAddress address, ByteBufAllocator buffers, Executor tasks) {
+    SslHandler dial(InetSocketAddress address, Executor tasks) {
         // A name would be sent in the clear.
         String host = address.getAddress().getHostAddress();
-        return dialling.newHandler(buffers, host, address.getPort(), tasks);
+        return handler(tls.createSSLEngine(host, address.getPort()), true, tasks);
     }
 
     /** For a channel that the other side dials. */
-    SslHandler accept(ByteBufAllocator buffers, Executor tasks) {
-        return accepting.newHandler(buffers, tasks);
+    SslHandler accept(Executor tasks) {
+        return handler(tls.createSSLEngine(), false, tasks);
     }
 
     /** The peer presented a key that nobody can have in a cluster configuration. */

@@ -93,12 +93,12 @@ public record ChannelSetup(
      * @param outcome is told how the handshake ends
      */
     void dial(Channel channel, InetSocketAddress address, ChannelSecurity key, Peer target, HandshakeOutcome outcome) {
-        prepare(channel, key.dial(address, channel.alloc(), tlsTasks), Optional.of(target), outcome);
+        prepare(channel, key.dial(address, tlsTasks), Optional.of(target), outcome);
     }
 
     /** Prepares a channel that the other side dialled. As above. */
     void accept(Channel channel, HandshakeOutcome outcome) {
-        prepare(channel, security.accept(channel.alloc(), tlsTasks), Optional.empty(), outcome);
+        prepare(channel, security.accept(tlsTasks), Optional.empty(), outcome);
     }
 
     private void prepare(Channel channel, SslHandler tls, Optional<Peer> dialled, HandshakeOutcome outcome) {

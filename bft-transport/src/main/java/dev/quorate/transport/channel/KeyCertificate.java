@@ -11,6 +11,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -19,16 +20,18 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.X509EncodedKeySpec;
-import java.time.Instant;
 import java.util.Arrays;
-import java.util.Date;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.bouncycastle.asn1.ASN1GeneralizedTime;
+import org.bouncycastle.asn1.ASN1UTCTime;
+import org.bouncycastle.asn1.BERTags;
 import org.bouncycastle.asn1.edec.EdECObjectIdentifiers;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.asn1.x509.Time;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.operator.ContentSigner;
 
@@ -54,8 +57,10 @@ public record KeyCertificate(PrivateKey privateKey, X509Certificate certificate)
     private static final String KEYS = "SunEC";
 
     private static final X500Name NAME = new X500Name("CN=quorate");
+    private static final Time ALWAYS = time(BERTags.UTC_TIME, "700101000000Z");
+
     /** "No well-defined expiration date" (RFC 5280, section 4.1.2.5). */
-    private static final Date NEVER = Date.from(Instant.parse("9999-12-31T23:59:59Z"));
+    private static final Time NEVER = time(BERTags.GENERALIZED_TIME, "99991231235959Z");
 
     /**
      * The certificate of an identity.
@@ -82,18 +87,19 @@ public record KeyCertificate(PrivateKey privateKey, X509Certificate certificate)
         byte[] spki = Arrays.copyOf(SPKI_PREFIX, SPKI_PREFIX.length + KEY_BYTES);
         System.arraycopy(key, 0, spki, SPKI_PREFIX.length, KEY_BYTES);
         byte[] encoded = new X509v3CertificateBuilder(
-                        NAME,
-                        BigInteger.ONE,
-                        Date.from(Instant.EPOCH),
-                        NEVER,
-                        NAME,
-                        SubjectPublicKeyInfo.getInstance(spki))
+                        NAME, BigInteger.ONE, ALWAYS, NEVER, NAME, SubjectPublicKeyInfo.getInstance(spki))
                 .build(new DerSigner(signature))
                 .getEncoded();
         X509Certificate certificate = (X509Certificate)
                 CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(encoded));
         return new PlatformCertificate(
                 certificate, KeyFactory.getInstance("Ed25519", KEYS).generatePublic(new X509EncodedKeySpec(spki)));
+    }
+
+    /** From its encoding, because Bouncy Castle would load Java's locale data to format a date, which slows every start. */
+    private static Time time(int tag, String digits) {
+        byte[] der = ("" + (char) tag + (char) digits.length() + digits).getBytes(StandardCharsets.US_ASCII);
+        return new Time(tag == BERTags.UTC_TIME ? ASN1UTCTime.getInstance(der) : ASN1GeneralizedTime.getInstance(der));
     }
 
     /** The raw Ed25519 key that a certificate holds; empty if it holds a key of another kind. */

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.testing.ClusterKeys;
-import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -58,10 +57,8 @@ class ChannelSecurityTest {
     private record Sessions(SSLSession near, SSLSession far) {}
 
     private Sessions handshake(ChannelSecurity dialling, ChannelSecurity accepting) throws IOException {
-        SSLEngine near =
-                dialling.dial(ADDRESS, ByteBufAllocator.DEFAULT, Runnable::run).engine();
-        SSLEngine far =
-                accepting.accept(ByteBufAllocator.DEFAULT, Runnable::run).engine();
+        SSLEngine near = dialling.dial(ADDRESS, Runnable::run).engine();
+        SSLEngine far = accepting.accept(Runnable::run).engine();
         ByteBuffer there = ByteBuffer.allocate(BUFFER_BYTES);
         ByteBuffer back = ByteBuffer.allocate(BUFFER_BYTES);
         for (int quiet = 0; quiet < QUIET_ROUNDS; quiet++) {
