@@ -82,10 +82,9 @@ lock_is_stale() {
   ! kill -0 "$pid" 2>/dev/null
 }
 
-# One build at a time: commands that were started together wait for the first one.
-# The arguments are a command to run on the new jars, whoever has built them.
-build_if_needed() {
-  is_built && return
+# unless CHECK STEP: runs the step unless the check holds. Commands that were started together wait for the first one.
+unless() {
+  "$1" && return
   mkdir -p "$target" && [ -w "$target" ] || fail "cannot write to $target: run this once as its owner"
   until mkdir "$lock" 2>/dev/null; do
     if lock_is_stale; then
@@ -93,21 +92,36 @@ build_if_needed() {
     fi
     sleep 0.2
   done
-  trap 'rm -rf "$lock"' EXIT
-  echo $$ >"$lock/pid"
-  if ! is_built; then
-    # What changes from now on is newer than this build.
-    touch "$stamp.new"
-    if ! is_packaged; then
-      command -v mvn >/dev/null || fail "no mvn found: install Maven 3.8 or newer to build this"
-      echo "$program: building from source; this takes a minute, and longer where Maven has to download libraries" >&2
-      # Removed rather than overwritten: processes that run keep the files that they have opened.
-      rm -rf "$stamp" "$jar" ${libraries[@]+"${libraries[@]}"}
-      build
-    fi
-    "$@"
-    mv "$stamp.new" "$stamp"
+  # The step goes on if only this script is killed, so the step's own process holds the lock.
+  (
+    trap 'rm -rf "$lock"' EXIT
+    sh -c 'echo $PPID' >"$lock/pid"
+    "$1" || "$2"
+  )
+  # In Bash 3, a failed subshell does not end the script.
+  return $?
+}
+
+update_jars() {
+  local name
+  if [ -f "$stamp.new" ]; then
+    # The last build did not finish. A jar that it has half written would count as up to date.
+    for name in "${modules[@]}"; do
+      find "$root/$name/target" -maxdepth 1 -name '*.jar' -newer "$stamp.new" -delete 2>/dev/null || true
+    done
   fi
-  rm -rf "$lock"
-  trap - EXIT
+  # What changes from now on is newer than this build.
+  touch "$stamp.new"
+  if ! is_packaged; then
+    command -v mvn >/dev/null || { rm "$stamp.new" && fail "no mvn found: install Maven 3.8 or newer to build this"; }
+    echo "$program: building from source; this takes a minute, and longer where Maven has to download libraries" >&2
+    # Removed rather than overwritten: processes that run keep the files that they have opened.
+    rm -rf "$stamp" "$jar" ${libraries[@]+"${libraries[@]}"}
+    build
+  fi
+  mv "$stamp.new" "$stamp"
+}
+
+build_if_needed() {
+  unless is_built update_jars
 }

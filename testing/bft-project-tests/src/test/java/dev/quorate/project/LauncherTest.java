@@ -54,6 +54,27 @@ class LauncherTest {
         assertThat(run(KV, "gateway") + run(KV, "replica")).doesNotContain("TieredStopAtLevel");
     }
 
+    @Test
+    void theJarOfAnInterruptedBuildIsNotUsed() throws Exception {
+        Files.setLastModifiedTime(Files.createFile(packaged(KV).resolve("kv.stamp.new")), FileTime.fromMillis(0));
+
+        assertThat(run(KV, "demo")).contains(BUILDS);
+    }
+
+    @Test
+    void aMissingArchiveIsReportedOnceAndTriedAgainForNewJars() throws Exception {
+        Path target = packaged(KV);
+        assertThat(run(KV, "put")).contains("made no archive").doesNotContain("SharedArchiveFile");
+        assertThat(run(KV, "put")).doesNotContain("made no archive");
+
+        write("bin/java", "#!/bin/sh\ntouch '" + target + "/rehearsal/kv.jsa' 2>/dev/null\necho \"$@\"\n");
+        Files.setLastModifiedTime(target.resolve("kv.jsa.key"), FileTime.fromMillis(0));
+
+        assertThat(run(KV, "put")).contains("SharedArchiveFile");
+        assertThat(run(KV, "replica")).doesNotContain("bootclasspath");
+        assertThat(target.resolve("rehearsal")).doesNotExist();
+    }
+
     /** Returns the folder of the script's jar. */
     private Path packaged(String script) throws IOException {
         String text = Sources.read(Sources.ROOT.resolve(script));

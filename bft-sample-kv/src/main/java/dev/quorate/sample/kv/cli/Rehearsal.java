@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs a small cluster in this process, for a moment. The script {@code kv} has Java note then which classes replicas and clients
- * need: with such an archive a process has a quarter less to do until it is ready.
+ * Runs a small cluster in this process, for a moment. The script {@code kv} has Java note which classes that loads, and
+ * archives them, so that short commands start faster.
  */
 public final class Rehearsal {
     private static final int REPLICAS = 4;
