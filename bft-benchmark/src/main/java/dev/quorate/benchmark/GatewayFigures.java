@@ -9,6 +9,7 @@ import dev.quorate.gateway.GatewayCommand;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.StoredMap;
+import dev.quorate.sample.kv.cli.local.Children;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -81,7 +82,7 @@ public final class GatewayFigures {
 
     private static Caller startGateway(ClusterFolder folder, Deque<AutoCloseable> open) throws IOException {
         String address = Turns.addresses(1).get(0);
-        Process gateway = new ProcessBuilder(
+        Process gateway = Children.start(new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx128m",
                         "-cp",
@@ -92,8 +93,7 @@ public final class GatewayFigures {
                         "" + CALLERS,
                         "--http",
                         address)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+                .redirectError(ProcessBuilder.Redirect.INHERIT));
         open.push(gateway::destroy);
         if (gateway.inputReader().lines().noneMatch(line -> line.startsWith("The gateway listens"))) {
             throw new IOException("the gateway did not start");

@@ -9,14 +9,12 @@ import dev.quorate.core.storage.LogEntry;
 import dev.quorate.core.storage.ReplicaStore;
 import dev.quorate.core.storage.StoreOwner;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Scratch;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * What it costs to append a group of records, until it is durable. Not a JMH benchmark: single syncs are wanted, and
@@ -47,12 +45,13 @@ public final class StoreFigures {
     }
 
     private static void measure(Path parent, Durability durability, int records, int bytes) throws IOException {
-        Path directory = Files.createTempDirectory(parent, "store-figures");
+
         long[] nanos = new long[(int) Math.min(MAX_GROUPS, MAX_TOTAL_BYTES / records / bytes)];
         StoreOwner owner = new StoreOwner(Bytes.wrap(new byte[StoreOwner.CLUSTER_ID_BYTES]), new ReplicaId(0));
-        try (ReplicaStore store = FileStore.in(directory, FileStoreSettings.of(durability))
-                .open(owner)
-                .store()) {
+        try (Scratch scratch = Scratch.in(parent, "store-figures", "");
+                ReplicaStore store = FileStore.in(scratch.path().resolve("store"), FileStoreSettings.of(durability))
+                        .open(owner)
+                        .store()) {
             for (int group = -WARM_UP; group < nanos.length; group++) {
                 SequenceNumber at = new SequenceNumber(group + WARM_UP + 1L);
                 LogEntry logged = new LogEntry.Logged(at, Bytes.wrap(new byte[bytes]));
@@ -67,8 +66,6 @@ public final class StoreFigures {
                     store.discardBelow(at);
                 }
             }
-        } finally {
-            delete(directory);
         }
         Arrays.sort(nanos);
         System.out.printf(
@@ -79,13 +76,5 @@ public final class StoreFigures {
                 bytes,
                 nanos[nanos.length / 2] / 1000,
                 nanos[nanos.length * 99 / 100] / 1000);
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (Stream<Path> paths = Files.walk(directory)) {
-            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
     }
 }

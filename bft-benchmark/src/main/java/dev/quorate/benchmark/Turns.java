@@ -7,6 +7,7 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.storage.StoreProvider;
+import dev.quorate.crypto.Scratch;
 import dev.quorate.monitor.ReplicaEndpoint;
 import dev.quorate.sample.kv.cli.local.FreePorts;
 import java.io.IOException;
@@ -70,9 +71,10 @@ record Turns(Path directory, int seconds, int rounds, int callers) {
     /** Starts four replicas with PBFT, probes and metrics in this process, and adds them to {@code open}. */
     ClusterFolder start(Supplier<ReplicatedService> service, int clients, Deque<AutoCloseable> open)
             throws IOException {
-        Path path = Files.createTempDirectory(Files.createDirectories(directory), "cluster");
+        Scratch scratch = Scratch.in(Files.createDirectories(directory), "figures-cluster", "");
+        open.push(scratch);
         ClusterFolder folder =
-                ClusterFolder.create(path, ClusterFolder.Choices.of(Protocol.PBFT), addresses(4), clients);
+                ClusterFolder.create(scratch.path(), ClusterFolder.Choices.of(Protocol.PBFT), addresses(4), clients);
         folder.setVersions(Versions.newest(service.get()));
         for (int id = 0; id < 4; id++) {
             ReplicaEndpoint endpoint =

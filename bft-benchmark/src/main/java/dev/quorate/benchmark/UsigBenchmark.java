@@ -1,6 +1,7 @@
 package dev.quorate.benchmark;
 
 import dev.quorate.crypto.Digest;
+import dev.quorate.crypto.Scratch;
 import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.Usig;
 import dev.quorate.usig.UsigContext;
@@ -8,14 +9,11 @@ import dev.quorate.usig.UsigProvider;
 import dev.quorate.usig.UsigVerifier;
 import dev.quorate.usig.isolated.Main;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -43,7 +41,7 @@ public class UsigBenchmark {
     @Param({"hmac log", "hmac synced", "ed25519 log", "ed25519 synced", "isolated"})
     public String kind;
 
-    private Path folder;
+    private Scratch folder;
     private Process process;
     private Usig usig;
     private UsigVerifier verifier;
@@ -52,13 +50,13 @@ public class UsigBenchmark {
     @Setup
     public void open() throws IOException {
         // Where the disk is, not in a temporary folder that may be in memory.
-        folder = Files.createTempDirectory(Path.of("").toAbsolutePath(), "usig-benchmark");
+        folder = Scratch.in(Path.of("").toAbsolutePath(), "usig-benchmark", "");
         String[] words = kind.split(" ", 2);
         Map<String, String> settings = new TreeMap<>();
         if (words.length == 2) {
             settings.put("counter", words[1]);
         }
-        UsigContext context = new UsigContext(folder.resolve("usig"), settings);
+        UsigContext context = new UsigContext(folder.path().resolve("usig"), settings);
         UsigProvider provider = UsigProvider.named(words[0]);
         verifier = provider.verifier(context, provider.init(context, 0));
         if (kind.equals("isolated")) {
@@ -90,11 +88,7 @@ public class UsigBenchmark {
             process.destroy();
             process.waitFor();
         }
-        try (Stream<Path> paths = Files.walk(folder)) {
-            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
+        folder.close();
     }
 
     @Benchmark

@@ -5,6 +5,7 @@ import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.crypto.DurableWrite;
+import dev.quorate.crypto.FolderAttempt;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.KeyFiles;
 import dev.quorate.crypto.PrivateFiles;
@@ -195,19 +196,30 @@ public record ClusterFolder(Path path) {
                 choices.fastReads()));
 
         // Only the USIGs can still refuse a choice. So they come first, and a mistake leaves no file behind.
-        Files.createDirectories(path);
-        if (choices.protocol() == Protocol.MINBFT) {
-            config = config.withUsigs(folder.newUsigs(choices.usig(), choices.usigSettings(), replicas));
+        try (FolderAttempt attempt = new FolderAttempt(path)) {
+            attempt.claim(folder.filesOfMembers(config));
+            if (choices.protocol() == Protocol.MINBFT) {
+                config = config.withUsigs(folder.newUsigs(choices.usig(), choices.usigSettings(), replicas));
+            }
+            for (int id = 0; id < keys.size(); id++) {
+                KeyFiles.writeForFolder(folder.replicaKey(id), keys.get(id));
+                folder.neverStarted(id);
+            }
+            for (int id = 0; id < clients; id++) {
+                KeyFiles.writeForFolder(folder.clientKey(id), clientKeys.get(id));
+            }
+            DurableWrite.FOLDER_FILE.replace(folder.configFile(), config.toYaml());
         }
-        for (int id = 0; id < keys.size(); id++) {
-            KeyFiles.writeForFolder(folder.replicaKey(id), keys.get(id));
-            folder.neverStarted(id);
-        }
-        for (int id = 0; id < clients; id++) {
-            KeyFiles.writeForFolder(folder.clientKey(id), clientKeys.get(id));
-        }
-        DurableWrite.FOLDER_FILE.replace(folder.configFile(), config.toYaml());
         return folder;
+    }
+
+    /** What a new folder may get for the replicas and clients of a configuration. */
+    Stream<Path> filesOfMembers(ClusterConfig config) {
+        return Stream.concat(
+                config.replicas().stream()
+                        .map(ReplicaInfo::number)
+                        .flatMap(id -> Stream.of(replicaKey(id), firstStart(id), usigDirectory(id))),
+                config.clients().stream().map(client -> clientKey(client.id().value())));
     }
 
     private static ReplicaInfo replica(ReplicaId id, String address, PublicKey key) {

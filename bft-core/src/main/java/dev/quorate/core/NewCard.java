@@ -2,11 +2,13 @@ package dev.quorate.core;
 
 import dev.quorate.core.Card.Role;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.FolderAttempt;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.KeyFiles;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.PublicKey;
+import dev.quorate.crypto.Scratch;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigEnrolment;
@@ -14,11 +16,9 @@ import dev.quorate.usig.UsigIdentity;
 import dev.quorate.usig.UsigProvider;
 import dev.quorate.usig.UsigStateException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
@@ -44,6 +44,8 @@ public final class NewCard {
     private Optional<UsigSource> usig = Optional.empty();
 
     private List<X509Certificate> deviceCertificates = List.of();
+
+    private Optional<String> newUsigProvider = Optional.empty();
 
     private interface UsigSource {
         Card.Usig in(Path directory) throws IOException;
@@ -90,10 +92,8 @@ public final class NewCard {
 
     /** The replica gets a new trusted counter of this {@link UsigProvider}, for MinBFT. */
     public NewCard usig(String provider, Map<String, String> settings) {
-        usig = Optional.of(directory -> {
-            Card.Usig.requireNoSharedSecret(provider);
-            return makeUsig(UsigProvider.named(provider), new UsigContext(directory, settings));
-        });
+        newUsigProvider = Optional.of(provider);
+        usig = Optional.of(directory -> makeUsig(UsigProvider.named(provider), new UsigContext(directory, settings)));
         return this;
     }
 
@@ -141,15 +141,12 @@ public final class NewCard {
                 throw e;
             }
         }
-        try (Stream<Path> files = Files.walk(context.directory())) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        Scratch.deleteTree(context.directory());
     }
 
     /** The replica has a trusted counter that another program made, and that was never used. */
     public NewCard usig(Card.Usig madeElsewhere) {
+        newUsigProvider = Optional.empty();
         usig = Optional.of(directory -> {
             madeElsewhere.requireUsable(madeElsewhere.identity().provider(), madeElsewhere.settings(), directory);
             return madeElsewhere;
@@ -170,7 +167,6 @@ public final class NewCard {
      * @throws ConfigException if the folder is not empty, or the options make no sense
      */
     public Party create(Path folder) throws IOException {
-        requireEmpty(folder);
         try {
             return create(new Party(folder), SignatureScheme.named(signatureScheme));
         } catch (IllegalArgumentException | InvalidKeyException e) {
@@ -191,8 +187,36 @@ public final class NewCard {
             keys.put(Role.ADMIN, new PublicKey(scheme.name(), outsideAdministrator.get()));
             scheme.verifier(keys.get(Role.ADMIN));
         }
-        Card card = withUsig(new Card(name, keys, address, Optional.empty()), party);
-        PrivateFiles.createDirectory(party.path());
+        Card card = new Card(name, keys, address, Optional.empty());
+        if (usig.isPresent() && address.isEmpty()) {
+            throw new IllegalArgumentException("only a replica has a USIG");
+        }
+        newUsigProvider.ifPresent(Card.Usig::requireNoSharedSecret);
+        Stream<Path> undone = filesToUndo(party);
+        try (FolderAttempt attempt =
+                new FolderAttempt(party.path(), PrivateFiles.ownerOnly(party.path(), "rwx------"))) {
+            if (!attempt.isAlone()) {
+                throw new ConfigException(party.path() + " is not empty; make each card in a new folder");
+            }
+            attempt.claim(undone);
+            return write(party, withUsig(card, party), scheme, secrets);
+        }
+    }
+
+    /** None if the USIG is in a device: only its files lead to it, so they stay until the user removes that USIG. */
+    private Stream<Path> filesToUndo(Party party) {
+        return newUsigProvider
+                        .map(UsigProvider::named)
+                        .flatMap(UsigProvider::enrolment)
+                        .isPresent()
+                ? Stream.empty()
+                : Stream.concat(
+                        roles.stream().map(party::unnumberedKey), Stream.of(party.ownCard(), party.unnumberedUsig()));
+    }
+
+    private static Party write(Party party, Card card, SignatureScheme scheme, Map<Role, PrivateKey> secrets)
+            throws IOException, InvalidKeyException {
+
         SignedCard signed = new SignedCard(card, Map.of());
         for (Map.Entry<Role, PrivateKey> secret : secrets.entrySet()) {
             Path file = party.unnumberedKey(secret.getKey());
@@ -205,29 +229,14 @@ public final class NewCard {
         return party;
     }
 
-    /** Comes after all other checks, because it is the first step that writes to the folder. */
     private Card withUsig(Card card, Party party) throws IOException {
         if (usig.isEmpty()) {
             return card;
         }
-        if (address.isEmpty()) {
-            throw new IllegalArgumentException("only a replica has a USIG");
-        }
+
         Card.Usig made = usig.get().in(party.unnumberedUsig());
         PrivateFiles.createDirectory(party.unnumberedUsig()); // A relative setting of an outside USIG starts here.
         PrivateFiles.giveToFolderOwner(party.unnumberedUsig());
         return new Card(card.name(), card.keys(), card.address(), Optional.of(made));
-    }
-
-    private static void requireEmpty(Path folder) throws IOException {
-        if (!PrivateFiles.exists(folder)) {
-            return;
-        }
-        try (Stream<Path> contents = Files.list(folder)) {
-            // The root of a new volume has this one.
-            if (contents.anyMatch(file -> !file.endsWith("lost+found"))) {
-                throw new ConfigException(folder + " is not empty; make each card in a new folder");
-            }
-        }
     }
 }

@@ -218,7 +218,7 @@ public record Party(Path path) {
         return path.resolve("usig");
     }
 
-    private Path ownCard() {
+    Path ownCard() {
         return path.resolve("own-card");
     }
 

@@ -7,6 +7,7 @@ import dev.quorate.core.backup.Machine;
 import dev.quorate.core.backup.Seeding;
 import dev.quorate.core.backup.Trust;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.FolderAttempt;
 import dev.quorate.crypto.PublicKey;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -208,21 +209,26 @@ public final class Restore {
             ReplicatedService service,
             Configurer configurer)
             throws IOException {
-        Outcome outcome = Seeding.restore(
-                backups,
-                last,
-                service,
-                target.folder(),
-                clusterId,
-                replicas,
-                (before, reached, changes, uncompared, first) -> {
-                    unrecorded = uncompared;
-                    requireAccepted(changes);
-                    return new Outcome(configurer.of(before, first), reached, replicas);
-                },
-                progress);
-        target.complete(outcome.config(), replicas);
-        return outcome;
+        ClusterFolder folder = target.folder();
+        try (FolderAttempt attempt = new FolderAttempt(folder.path())) {
+            Outcome outcome = Seeding.restore(
+                    backups,
+                    last,
+                    service,
+                    folder,
+                    clusterId,
+                    replicas,
+                    (before, reached, changes, uncompared, first) -> {
+                        unrecorded = uncompared;
+                        requireAccepted(changes);
+                        attempt.claimContents(replicas.stream().map(folder::storeDirectory));
+                        attempt.claim(replicas.stream().map(folder::usigDirectory));
+                        return new Outcome(configurer.of(before, first), reached, replicas);
+                    },
+                    progress);
+            target.complete(outcome.config(), replicas, attempt);
+            return outcome;
+        }
     }
 
     /**

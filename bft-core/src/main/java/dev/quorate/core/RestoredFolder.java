@@ -3,6 +3,7 @@ package dev.quorate.core;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.crypto.DurableWrite;
+import dev.quorate.crypto.FolderAttempt;
 import dev.quorate.crypto.KeyFiles;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.PrivateKey;
@@ -17,6 +18,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The files of a restored cluster, except for its stores. {@code cluster.yaml} comes last, so nothing starts from half a folder. */
 final class RestoredFolder {
@@ -85,7 +88,11 @@ final class RestoredFolder {
      *
      * @param replicas the numbers of those that have stores here
      */
-    void complete(ClusterConfig config, List<Integer> replicas) throws IOException {
+    void complete(ClusterConfig config, List<Integer> replicas, FolderAttempt attempt) throws IOException {
+        List<PublicKey> administrators = config.administrators().keys();
+        attempt.claim(Stream.concat(
+                folder.filesOfMembers(config),
+                IntStream.range(0, administrators.size()).mapToObj(folder::administratorKey)));
         for (int number : replicas) {
             ReplicaInfo replica = ClusterFolder.replica(config, number);
             if (copy(replica.key(), folder.replicaKey(replica.number()))) {
@@ -96,7 +103,6 @@ final class RestoredFolder {
         for (ClientInfo client : config.clients()) {
             copy(client.key(), folder.clientKey(client.id().value()));
         }
-        List<PublicKey> administrators = config.administrators().keys();
         for (int number = 0; number < administrators.size(); number++) {
             copy(administrators.get(number), folder.administratorKey(number));
         }

@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -14,6 +15,8 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.Set;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Writes a whole file so that it survives a loss of power, with its mode and its owner. Each constant is a kind of file.
@@ -27,6 +30,12 @@ public enum DurableWrite {
     /** It keeps the mode of the file that it replaces, or gets the usual one. Several processes may replace it at once. */
     FOLDER_FILE;
 
+    /** A {@link #FOLDER_FILE} before it gets its name. The groups are that name, and the id of the process that writes it. */
+    private static final Pattern ASIDE = Pattern.compile("(.+)\\.(\\d{1,18})\\.[-0-9a-f]{36}\\.partial");
+
+    /** To a writer in another container this process looks dead, so each such writer may delete its file once. */
+    private static final int ATTEMPTS = 100;
+
     /** Writes a new file; throws if there is one already. A crash may leave a part of it. */
     public void create(Path file, byte[] bytes) throws IOException {
         write(file, bytes, Set.of());
@@ -35,8 +44,26 @@ public enum DurableWrite {
 
     /** Makes or replaces a file atomically: after a crash it has either the old content or {@code bytes}. */
     public void replace(Path file, byte[] bytes) throws IOException {
-        // A fixed name, where possible, lets the next write remove what a crash has left.
-        String ending = this == FOLDER_FILE ? "." + UUID.randomUUID() : ".new";
+        if (this == FOLDER_FILE) {
+            Scratch.ifPossible(() -> deleteAbandoned(file.toAbsolutePath().getParent()));
+            String ending = "." + ProcessHandle.current().pid() + "." + UUID.randomUUID() + ".partial";
+            for (int left = ATTEMPTS; ; left--) {
+                try {
+                    replace(file, bytes, ending);
+                    break;
+                } catch (NoSuchFileException e) {
+                    if (left == 1) {
+                        throw e;
+                    }
+                }
+            }
+        } else {
+            replace(file, bytes, ".new"); // A fixed name lets the next write remove what a crash has left.
+        }
+        syncName(file);
+    }
+
+    private void replace(Path file, byte[] bytes, String ending) throws IOException {
         Path aside = file.resolveSibling(file.getFileName() + ending);
         Files.deleteIfExists(aside);
         try {
@@ -45,12 +72,27 @@ public enum DurableWrite {
         } finally {
             Files.deleteIfExists(aside);
         }
-        syncName(file);
     }
 
     /** Makes or replaces a file atomically with a text, in UTF-8. */
     public void replace(Path file, String text) throws IOException {
         replace(file, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The name that a file of this name gets when {@link #replace} has written it. */
+    static String finalName(String name) {
+        Matcher aside = ASIDE.matcher(name);
+        return aside.matches() ? aside.group(1) : name.replaceFirst("\\.new$", "");
+    }
+
+    private static void deleteAbandoned(Path folder) throws IOException {
+        for (Path file : Scratch.list(folder)) {
+            Matcher aside = ASIDE.matcher(file.getFileName().toString());
+            if (aside.matches()
+                    && ProcessHandle.of(Long.parseLong(aside.group(2))).isEmpty()) {
+                Files.deleteIfExists(file);
+            }
+        }
     }
 
     /** Empty if there is none. */

@@ -52,10 +52,14 @@ public final class PrivateFiles {
 
     /** Makes a directory, and those above it, unless they exist. */
     public static void createDirectory(Path directory) throws IOException {
+        createDirectory(directory, ownerOnly(directory, "rwx------"));
+    }
+
+    static void createDirectory(Path directory, FileAttribute<?>[] attributes) throws IOException {
         if (!exists(directory)) {
             Path parent = directory.toAbsolutePath().getParent();
-            createDirectory(parent);
-            Files.createDirectories(directory, ownerOnly(directory, "rwx------"));
+            createDirectory(parent, attributes);
+            Files.createDirectories(directory, attributes);
             syncDirectory(parent);
         }
     }

@@ -1,9 +1,10 @@
 package dev.quorate.benchmark.etcd;
 
+import dev.quorate.crypto.Scratch;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Seconds;
+import dev.quorate.sample.kv.cli.local.Children;
 import dev.quorate.sample.kv.cli.local.FreePorts;
-import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
@@ -27,7 +28,7 @@ final class EtcdCluster implements Contender, AutoCloseable {
     private static final long POLL_MILLIS = 100;
 
     private final boolean hasTls;
-    private final Path folder;
+    private final Scratch folder;
     private final EventLoopGroup loop = new NioEventLoopGroup(1);
     private final List<Process> processes = new ArrayList<>();
     private final List<Member> members = new ArrayList<>();
@@ -38,7 +39,7 @@ final class EtcdCluster implements Contender, AutoCloseable {
     /** @param hasTls whether both clients and peers use TLS */
     EtcdCluster(boolean hasTls) throws IOException {
         this.hasTls = hasTls;
-        this.folder = Files.createTempDirectory("compare-etcd-");
+        this.folder = Scratch.temporary("compare-etcd-");
         Runtime.getRuntime().addShutdownHook(new Thread(this::remove, "end-etcd"));
     }
 
@@ -52,7 +53,7 @@ final class EtcdCluster implements Contender, AutoCloseable {
 
     /** Fails after {@link #remove}, because the log's folder is gone. */
     private synchronized void launch(int member, SyncTracer tracer) throws IOException {
-        Path trace = folder.resolve("syncs-" + member);
+        Path trace = folder.path().resolve("syncs-" + member);
         List<String> command = new ArrayList<>(tracer.prefix(trace));
         command.addAll(List.of(
                 "etcd",
@@ -74,7 +75,7 @@ final class EtcdCluster implements Contender, AutoCloseable {
         builder.environment()
                 .keySet()
                 .removeIf(name -> name.startsWith("ETCD_") && !name.equals("ETCD_UNSUPPORTED_ARCH"));
-        Process process = builder.start();
+        Process process = Children.start(builder);
         processes.add(process);
         members.add(new Member(process.pid(), trace));
     }
@@ -84,11 +85,11 @@ final class EtcdCluster implements Contender, AutoCloseable {
     }
 
     private Path data(int member) {
-        return folder.resolve("member-" + member);
+        return folder.path().resolve("member-" + member);
     }
 
     private Path log(int member) {
-        return folder.resolve("member-" + member + ".log");
+        return folder.path().resolve("member-" + member + ".log");
     }
 
     @Override
@@ -168,8 +169,6 @@ final class EtcdCluster implements Contender, AutoCloseable {
 
     private synchronized void remove() {
         processes.forEach(process -> process.destroyForcibly().onExit().join());
-        if (Files.exists(folder)) {
-            LocalCluster.delete(folder);
-        }
+        folder.closeIfPossible();
     }
 }

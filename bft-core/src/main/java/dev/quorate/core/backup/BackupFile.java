@@ -2,6 +2,7 @@ package dev.quorate.core.backup;
 
 import dev.quorate.core.Backup;
 import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.Scratch;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -11,16 +12,17 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Set;
 
 /**
- * A backup on its way to a file. It has a temporary name until it is complete, synced and verified, and only its owner may read it.
+ * A backup on its way to a file. It stays in a {@link Scratch} until it is complete, synced and verified, and only its owner may read it.
  * It never replaces a file. Closing it, or the end of the process, deletes what was not published. Not thread-safe.
  */
 public final class BackupFile implements BackupTarget {
     private final Path target;
     private final Path temporary;
     private final FileChannel channel;
-    private final Thread cleanUp;
+    private final Scratch scratch;
 
     /** Creates the temporary file beside {@code target}. Throws {@link FileAlreadyExistsException} if {@code target} exists. */
     public BackupFile(Path target) throws IOException {
@@ -30,18 +32,16 @@ public final class BackupFile implements BackupTarget {
         if (!Files.isDirectory(directory)) {
             throw new NoSuchFileException(directory.toString(), null, "there is no such folder");
         }
-        temporary = Files.createTempFile(
-                directory, target.getFileName() + ".", ".partial", PrivateFiles.ownerOnly(target, "rw-------"));
-        channel = FileChannel.open(temporary, StandardOpenOption.WRITE);
-        cleanUp = new Thread(() -> temporary.toFile().delete(), "quorate-backup-cleanup");
-        unlessExiting(() -> Runtime.getRuntime().addShutdownHook(cleanUp));
-    }
-
-    private static void unlessExiting(Runnable changeOfHooks) {
+        scratch = Scratch.in(directory, target.getFileName() + ".", ".partial").closedAtExit();
+        temporary = scratch.path().resolve("data");
         try {
-            changeOfHooks.run();
-        } catch (IllegalStateException e) {
-            // The process is ending, and its hooks run already.
+            channel = FileChannel.open(
+                    temporary,
+                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                    PrivateFiles.ownerOnly(target, "rw-------"));
+        } catch (IOException e) {
+            scratch.closeIfPossible();
+            throw e;
         }
     }
 
@@ -59,6 +59,7 @@ public final class BackupFile implements BackupTarget {
         Backup backup = BackupReader.verify(temporary, trust);
         requireAbsent();
         Files.move(temporary, target);
+        scratch.closeIfPossible();
         PrivateFiles.syncDirectory(target.toAbsolutePath().getParent());
         return backup;
     }
@@ -72,11 +73,8 @@ public final class BackupFile implements BackupTarget {
 
     @Override
     public void close() throws IOException {
-        try {
+        try (scratch) {
             channel.close();
-        } finally {
-            unlessExiting(() -> Runtime.getRuntime().removeShutdownHook(cleanUp));
-            Files.deleteIfExists(temporary);
         }
     }
 }

@@ -11,11 +11,11 @@ import dev.quorate.core.storage.StateEngine;
 import dev.quorate.core.storage.StoppedStore;
 import dev.quorate.core.storage.StoreOwner;
 import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.Scratch;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -47,7 +47,7 @@ final class SeededStore implements Closeable {
         existed = PrivateFiles.exists(directory);
         if (Files.exists(temporary)) {
             StoppedStore.open(machine.disk(temporary)).close(); // Throws if another command is filling it.
-            deleteTemporary();
+            Scratch.deleteTree(temporary);
         }
         store = machine.store(temporary).open(owner).store();
     }
@@ -131,22 +131,12 @@ final class SeededStore implements Closeable {
         }
     }
 
-    private void deleteTemporary() throws IOException {
-        if (Files.exists(temporary)) {
-            try (Stream<Path> files = Files.walk(temporary)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
-        }
-    }
-
     @Override
     public void close() throws IOException {
         try {
             closeFiles();
         } finally {
-            deleteTemporary();
+            Scratch.deleteTree(temporary);
             if (!existed && list(target).isEmpty()) {
                 Files.delete(target);
             }

@@ -14,6 +14,7 @@ import dev.quorate.core.storage.FileStoreSettings;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.core.storage.disk.DirectoryDisk;
 import dev.quorate.core.storage.disk.Disk;
+import dev.quorate.crypto.Scratch;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.OperationsDigest;
 import dev.quorate.simulator.disk.SimulatedDisk;
@@ -22,17 +23,16 @@ import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.situation.Situation;
 import java.io.Closeable;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Where the parties' commands run. The stores of replicas are on their simulated disks. Backups and new stores are real files in a
@@ -48,7 +48,7 @@ public final class Workstation implements Machine, Closeable {
     private final World world;
     private final Duration outage;
     private final Randomness random;
-    private final Path root;
+    private final Scratch root;
     private final Map<Path, Disk> disks = new TreeMap<>();
     private final List<Observation.Executed> replayed = new ArrayList<>();
     private List<RequestId> scheduled = List.of();
@@ -69,11 +69,11 @@ public final class Workstation implements Machine, Closeable {
         this.world = world;
         this.outage = outage;
         this.random = world.seed().stream("interrupted commands");
-        this.root = Files.createTempDirectory("quorate-simulation");
+        this.root = Scratch.temporary("quorate-simulation");
     }
 
     Path newPath(String name) {
-        return root.resolve(name + "-" + names++);
+        return root.path().resolve(name + "-" + names++);
     }
 
     /** A folder without a store. */
@@ -124,7 +124,7 @@ public final class Workstation implements Machine, Closeable {
 
     /** A failure in words that are the same on every machine. */
     public String inWords(Exception failure) {
-        return failure.toString().replace(root + root.getFileSystem().getSeparator(), "");
+        return failure.toString().replace(root.path() + File.separator, "");
     }
 
     @Override
@@ -167,10 +167,6 @@ public final class Workstation implements Machine, Closeable {
 
     @Override
     public void close() throws IOException {
-        try (Stream<Path> files = Files.walk(root)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        root.close();
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.usig.isolated;
 
+import dev.quorate.crypto.Scratch;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /** Serves one USIG to one client at a time, over a Unix domain socket. */
@@ -42,20 +42,13 @@ final class UsigServer implements Closeable {
         }
     }
 
-    /** Bound in a directory that nobody else may enter, then moved to its place. */
+    /** Bound in a directory that nobody else may enter, then moved to its place. The first path is no longer than that of {@code usig.sock}. */
     private void bind(Set<PosixFilePermission> permissions) throws IOException {
-        Path aside = Files.createTempDirectory(
-                socket.toAbsolutePath().getParent(),
-                ".s",
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        Path bound = aside.resolve("s");
-        try {
+        try (Scratch aside = Scratch.in(socket.resolveSibling(""), ".s", "")) {
+            Path bound = aside.path().resolve("s");
             server.bind(UnixDomainSocketAddress.of(bound));
             Files.setPosixFilePermissions(bound, permissions);
             Files.move(bound, socket, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } finally {
-            Files.deleteIfExists(bound);
-            Files.delete(aside);
         }
     }
 

@@ -89,6 +89,18 @@ class ServerTest {
     }
 
     @Test
+    void aSocketMayHaveAPathOfAHundredBytes() throws Exception {
+        int room = 100 - (folder + "//" + IsolatedUsigProvider.SOCKET_FILE).length();
+        context = new UsigContext(folder.resolve("u".repeat(room)));
+        provider.init(context, 0);
+        UsigProcess process = UsigProcess.serve(context.directory());
+
+        open().close();
+
+        assertThat(process.terminate()).isZero();
+    }
+
+    @Test
     void whateverAClientSendsTheCounterMovesByRightRequestsOnly() throws Exception {
         UsigProcess process = UsigProcess.serve(context.directory());
         Random random = new Random(1);

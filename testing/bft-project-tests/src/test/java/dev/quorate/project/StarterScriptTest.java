@@ -36,8 +36,9 @@ class StarterScriptTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"pbft, 4", "minbft, 3"})
-    void theScriptInvitesACallOnlyWhenTheClusterIsReady(String protocol, int replicas) throws Exception {
+    @CsvSource({"pbft, 4, false", "minbft, 3, false", "minbft, 3, true"})
+    void theScriptInvitesACallOnlyWhenTheClusterIsReady(String protocol, int replicas, boolean isKilled)
+            throws Exception {
         int port = basePort(replicas);
         install();
         ProcessBuilder command = shell("exec ./cluster data " + protocol);
@@ -58,7 +59,12 @@ class StarterScriptTest {
         List<ProcessHandle> running = script.children()
                 .filter(child -> child.info().command().orElse("").endsWith("java"))
                 .toList();
-        script.destroy();
+        if (isKilled) {
+            script.destroyForcibly();
+            running.forEach(replica -> replica.onExit().join());
+        } else {
+            script.destroy();
+        }
         script.waitFor();
         assertThat(running).hasSize(replicas).noneMatch(ProcessHandle::isAlive);
     }

@@ -7,6 +7,7 @@ import dev.quorate.sample.kv.cli.shared.KvProgram;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,6 +21,11 @@ final class KvInitCommand extends InitCommand {
     @Override
     protected void requireOwnOptions() {
         store.requireValid();
+    }
+
+    @Override
+    protected List<String> namesOfOwnFiles() {
+        return List.of(KvFolder.STORE_FILE);
     }
 
     @Override

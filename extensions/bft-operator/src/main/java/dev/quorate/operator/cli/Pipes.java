@@ -1,6 +1,7 @@
 package dev.quorate.operator.cli;
 
 import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.Scratch;
 import java.io.Closeable;
 import java.io.FileInputStream;
 import java.io.FilterInputStream;
@@ -18,7 +19,7 @@ public final class Pipes implements Closeable {
     private static final int FIFO = 0x1000;
 
     private final Path folder;
-    private final List<Path> copies = new ArrayList<>();
+    private final List<Scratch> copies = new ArrayList<>();
 
     /** @param folder gets the copies. It holds the same data anyway, whereas the system's temporary folder must not */
     public Pipes(Path folder) {
@@ -75,16 +76,15 @@ public final class Pipes implements Closeable {
 
     /** An empty file that only its owner may read, and that is deleted with the copies. */
     public Path newFile(String name) throws IOException {
-        Path file = Files.createTempFile(folder, name + ".", ".partial", PrivateFiles.ownerOnly(folder, "rw-------"));
-        file.toFile().deleteOnExit();
-        copies.add(file);
-        return file;
+        Scratch scratch = Scratch.in(folder, name + ".", ".partial").closedAtExit();
+        copies.add(scratch);
+        return Files.createFile(scratch.path().resolve(name), PrivateFiles.ownerOnly(folder, "rw-------"));
     }
 
     @Override
     public void close() throws IOException {
-        for (Path copy : copies) {
-            Files.deleteIfExists(copy);
+        for (Scratch copy : copies) {
+            copy.close();
         }
     }
 }

@@ -5,6 +5,7 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ClusterFolder.Choices;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Versions;
+import dev.quorate.crypto.FolderAttempt;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Program;
@@ -117,7 +118,9 @@ public class InitCommand implements Callable<Integer> {
             CliException.requireRange("--threshold", threshold, 1, administrators);
         }
         Versions versions = options.versions();
-        requireEmpty();
+        if (Files.exists(path) && !Files.isDirectory(path)) {
+            throw CliException.mistake(path + " is there already, and is not a folder");
+        }
         Optional<UsigChoice> choice = usigs.choice(protocol);
         choice.ifPresent(usig -> usig.requireNoDevice("Run '"
                 + Program.of(spec).startedAs() + " card --protocol minbft --usig " + usig.provider()
@@ -128,14 +131,43 @@ public class InitCommand implements Callable<Integer> {
         Choices choices = UsigChoice.choices(protocol, choice)
                 .withFastReads(options.fastReads())
                 .withSignatures(SignaturesName.require(signatures));
-        ClusterFolder folder = ClusterFolder.create(path, choices, addresses, clients);
-        folder.setVersions(versions);
-        Map<String, String> ownFiles = makeOwnFiles(path);
-        if (administrators > 0) {
-            folder.addAdministrators(administrators, threshold);
-        }
+        Map<String, String> ownFiles = create(choices, addresses, versions);
         explain(Program.of(spec).config(path), ownFiles);
         return 0;
+    }
+
+    /** Returns what {@link #makeOwnFiles} does. */
+    private Map<String, String> create(Choices choices, List<String> addresses, Versions versions) throws IOException {
+        try (FolderAttempt attempt = new FolderAttempt(path)) {
+            if (!attempt.isAlone()) {
+                throw CliException.mistake(path + " is there already and not empty; nothing has been changed");
+            }
+            attempt.claim(files(new ClusterFolder(path)));
+            ClusterFolder folder = ClusterFolder.create(path, choices, addresses, clients);
+            folder.setVersions(versions);
+            if (administrators > 0) {
+                folder.addAdministrators(administrators, threshold);
+            }
+            return makeOwnFiles(path);
+        }
+    }
+
+    private Stream<Path> files(ClusterFolder folder) {
+        return Stream.of(
+                        Stream.of(folder.configFile()),
+                        IntStream.range(0, replicas)
+                                .boxed()
+                                .flatMap(id -> Stream.of(
+                                        folder.replicaKey(id), folder.firstStart(id), folder.usigDirectory(id))),
+                        IntStream.range(0, clients).mapToObj(folder::clientKey),
+                        IntStream.range(0, administrators).mapToObj(folder::administratorKey),
+                        namesOfOwnFiles().stream().map(path::resolve))
+                .flatMap(files -> files);
+    }
+
+    /** The files that {@link #makeOwnFiles} makes. The next run deletes them if this one is interrupted. */
+    protected List<String> namesOfOwnFiles() {
+        return List.of();
     }
 
     /** Throws if an option that the program adds is wrong. Nothing has been made yet. */
@@ -153,20 +185,6 @@ public class InitCommand implements Callable<Integer> {
     /** Says how the service is used when its replicas run. */
     protected void explainUse(PrintWriter out, Path folder) {
         out.printf("When the replicas run:%n  %s status %s%n", Program.of(spec).startedAs(), Text.quote(folder));
-    }
-
-    private void requireEmpty() throws IOException {
-        if (!Files.exists(path)) {
-            return;
-        }
-        if (!Files.isDirectory(path)) {
-            throw CliException.mistake(path + " is there already, and is not a folder");
-        }
-        try (Stream<Path> contents = Files.list(path)) {
-            if (contents.findAny().isPresent()) {
-                throw CliException.mistake(path + " is there already and not empty; nothing has been changed");
-            }
-        }
     }
 
     private void explain(ClusterConfig config, Map<String, String> ownFiles) {

@@ -3,13 +3,12 @@ package dev.quorate.state.rocksdb;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Lists and deletes the directories of databases. */
+/** Lists the directories of databases. */
 final class Directories {
     static final String TABLE = ".sst";
     static final String WAL = ".log";
@@ -25,15 +24,5 @@ final class Directories {
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
-    }
-
-    /** Deletes a directory with its contents, if it exists. Follows no links. */
-    static void delete(Path path) throws IOException {
-        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            for (Path child : list(path, "")) {
-                delete(child);
-            }
-        }
-        Files.deleteIfExists(path);
     }
 }

@@ -1,10 +1,12 @@
 package dev.quorate.state.rocksdb;
 
+import dev.quorate.crypto.Scratch;
 import java.beans.Statement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 import org.slf4j.Logger;
@@ -14,6 +16,9 @@ import org.slf4j.LoggerFactory;
 final class NativeLibrary {
     private static final Logger LOG = LoggerFactory.getLogger(NativeLibrary.class);
     private static final String PREFIX = "quorate-rocksdb";
+
+    private static final Pattern UNFIT =
+            Pattern.compile("not found|cannot open shared object|needed by|undefined symbol|ELF|architecture");
 
     private static boolean isLoaded;
 
@@ -45,22 +50,21 @@ final class NativeLibrary {
     /** By itself, RocksDB deletes the unpacked library only at a clean exit, so each killed process would leave a copy. */
     private static void loadBelow(Path parent) throws IOException {
         try {
-            Path unpacked = Files.createTempDirectory(parent, PREFIX);
-            unpacked.toFile().deleteOnExit();
+            Scratch scratch = Scratch.in(parent, PREFIX, "");
+            Path unpacked = scratch.path();
             try {
                 NativeLibraryLoader.getInstance().loadLibrary(unpacked.toString());
                 if (RocksDB.class.getClassLoader() != ClassLoader.getSystemClassLoader()) {
-                    keepLoaded(Directories.list(unpacked, "").stream().findFirst());
+                    keepLoaded(Directories.list(unpacked, "").stream()
+                            .filter(file -> file.getFileName().toString().contains("rocksdbjni"))
+                            .findFirst());
                 }
             } finally {
-                deleteIfPossible(unpacked);
+                scratch.closeIfPossible(); // Windows cannot delete a library that is in use.
             }
             RocksDB.loadLibrary();
         } catch (IOException | RuntimeException | LinkageError e) {
-            throw new IOException(
-                    "RocksDB's native library does not load: " + e + ". It is unpacked into the directory that"
-                            + " -Djava.io.tmpdir names, which must have 20 MB free and allow execution",
-                    e);
+            throw new IOException("RocksDB's native library does not load: " + e + ". " + advice(e), e);
         }
     }
 
@@ -88,11 +92,16 @@ final class NativeLibrary {
         }
     }
 
-    private static void deleteIfPossible(Path unpacked) {
-        try {
-            Directories.delete(unpacked);
-        } catch (IOException e) {
-            // Windows cannot delete a library that is in use.
+    /** Only the linker's words tell a missing dependency from a directory that forbids execution. */
+    static String advice(Throwable failure) {
+        String words = failure.toString();
+        if (words.contains("libstdc++") || words.contains("libgcc")) {
+            return "It needs the C++ runtime: install libstdc++, on Alpine with 'apk add libstdc++'";
+        } else if (UNFIT.matcher(words).find()) {
+            return "The jar of rocksdbjni needs a library that fits this system (" + System.getProperty("os.name")
+                    + " on " + System.getProperty("os.arch")
+                    + "), and the system needs all libraries that the linker names";
         }
+        return "It is unpacked into the directory that -Djava.io.tmpdir names, which must have 20 MB free and allow execution";
     }
 }

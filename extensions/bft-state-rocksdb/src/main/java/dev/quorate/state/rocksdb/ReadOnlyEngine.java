@@ -6,6 +6,7 @@ import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreException.Reason;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.Scratch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ final class ReadOnlyEngine implements StateEngine {
     /** Much faster than a salvage; null if the current database cannot be opened. */
     private RocksDB db;
     /** A temporary directory for the salvages; null until they are needed. */
-    private Path scratch;
+    private Scratch scratch;
 
     private boolean closed;
 
@@ -84,10 +85,11 @@ final class ReadOnlyEngine implements StateEngine {
 
     private void openSalvages() {
         try {
-            scratch = Files.createTempDirectory("quorate-salvage");
+            scratch = Scratch.temporary("quorate-salvage");
             for (String name : List.of("current", "old")) {
                 if (Files.isDirectory(directory.resolve(name))) {
-                    salvages.add(Salvage.open(directory.resolve(name), scratch.resolve(name), tuning));
+                    salvages.add(
+                            Salvage.open(directory.resolve(name), scratch.path().resolve(name), tuning));
                 }
             }
         } catch (IOException e) {
@@ -127,10 +129,10 @@ final class ReadOnlyEngine implements StateEngine {
         tuning.close();
         try {
             if (scratch != null) {
-                Directories.delete(scratch);
+                scratch.close();
             }
         } catch (IOException e) {
-            LOG.warn("{} could not be deleted: {}", scratch, PrivateFiles.explain(e));
+            LOG.warn("{} could not be deleted: {}", scratch.path(), PrivateFiles.explain(e));
         }
     }
 }

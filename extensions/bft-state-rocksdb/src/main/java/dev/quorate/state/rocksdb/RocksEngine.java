@@ -6,6 +6,7 @@ import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreException.Reason;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.Scratch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ final class RocksEngine implements StateEngine {
 
     private void recover() throws IOException, RocksDBException {
         PrivateFiles.createDirectory(directory);
-        Directories.delete(trash);
+        Scratch.deleteTree(trash);
         try {
             database = Database.open(current, tuning);
         } catch (RocksDBException e) {
@@ -159,7 +160,7 @@ final class RocksEngine implements StateEngine {
     private void delete(Path database) throws IOException {
         if (PrivateFiles.exists(database)) {
             rename(database, trash);
-            Directories.delete(trash);
+            Scratch.deleteTree(trash);
         }
     }
 

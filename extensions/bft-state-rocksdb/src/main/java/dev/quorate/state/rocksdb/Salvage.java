@@ -1,6 +1,7 @@
 package dev.quorate.state.rocksdb;
 
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Scratch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -87,7 +88,7 @@ final class Salvage implements AutoCloseable {
     /** RocksDB replays WALs only into a database, so this makes an empty one and points it at them. */
     private void replayWals(Path directory, Path empty) {
         try {
-            Directories.delete(empty);
+            Scratch.deleteTree(empty);
             RocksDB.open(options.setCreateIfMissing(true), empty.toString()).close();
             options.setCreateIfMissing(false).setWalDir(directory.toString());
             recent = RocksDB.openReadOnly(options, empty.toString());

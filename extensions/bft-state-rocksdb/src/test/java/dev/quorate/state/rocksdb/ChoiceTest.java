@@ -14,6 +14,7 @@ import dev.quorate.core.storage.StoreCheck;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.core.storage.disk.DirectoryDisk;
+import dev.quorate.crypto.Scratch;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -89,7 +90,7 @@ class ChoiceTest {
         use(FileStore.in(folder));
         assertThatThrownBy(() -> useWithoutRocksDb(FileStore.in(folder)))
                 .hasMessageContainingAll("turns RocksDB off", "delete that directory");
-        Directories.delete(folder.resolve("map-rocksdb"));
+        Scratch.deleteTree(folder.resolve("map-rocksdb"));
         assertThat(useWithoutRocksDb(FileStore.in(folder))).isFalse();
         assertThat(report()).contains("map: in a journal");
     }

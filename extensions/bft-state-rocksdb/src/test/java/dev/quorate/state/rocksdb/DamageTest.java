@@ -10,6 +10,7 @@ import dev.quorate.core.storage.StateEngine.Change;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreException.Reason;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Scratch;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -175,7 +176,7 @@ class DamageTest {
     void aFlipAtTheEndOfATableIsHarmlessOrDamage() throws Exception {
         for (int fromEnd = 1; fromEnd < 3000; fromEnd += fromEnd < 60 ? 1 : 61) {
             close();
-            Directories.delete(current.getParent());
+            Scratch.deleteTree(current.getParent());
             copy();
             flip(file(".sst"), 1 - (fromEnd - 0.5) / Files.size(file(".sst")));
             open();
@@ -244,7 +245,7 @@ class DamageTest {
 
     @Test
     void aCreationThatEndedBeforeItsFirstWalIsNoDamage() throws Exception {
-        Directories.delete(current);
+        Scratch.deleteTree(current);
         open();
         close();
         Files.delete(file(".log"));

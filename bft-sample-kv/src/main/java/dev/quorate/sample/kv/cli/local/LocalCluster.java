@@ -11,6 +11,7 @@ import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.Scratch;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Seconds;
 import dev.quorate.operator.cli.StatusProbe;
@@ -18,20 +19,17 @@ import dev.quorate.operator.cli.UsigChoice;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.stream.Stream;
 
 /**
  * A cluster on this machine: keys in a temporary folder, each replica a process of its own, all gone after {@link
- * #close} or when this process is interrupted.
+ * #close} or when this process is interrupted. After {@code kill -9}, the next local cluster deletes the folder.
  */
 public final class LocalCluster implements AutoCloseable {
     /** What a cluster is to be like. */
@@ -85,6 +83,7 @@ public final class LocalCluster implements AutoCloseable {
 
     private static final Duration ROUND = Duration.ofMillis(500);
 
+    private final Scratch scratch;
     private final KvFolder folder;
     private final Plan plan;
     private final Thread interrupted = new Thread(this::end, "end-local-cluster");
@@ -95,11 +94,12 @@ public final class LocalCluster implements AutoCloseable {
 
     private volatile ClusterConfig config;
     private volatile boolean ending;
-    private volatile boolean keepFolder;
+
     private boolean closed;
 
-    private LocalCluster(KvFolder folder, Plan plan) {
-        this.folder = folder;
+    private LocalCluster(Scratch scratch, Plan plan) {
+        this.scratch = scratch;
+        this.folder = new KvFolder(scratch.path());
         this.plan = plan;
     }
 
@@ -116,7 +116,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Makes the keys and the configuration with a given port for each replica. */
     public static LocalCluster create(String prefix, Plan plan, List<Integer> ports) throws IOException {
-        LocalCluster cluster = new LocalCluster(new KvFolder(Files.createTempDirectory(prefix)), plan);
+        LocalCluster cluster = new LocalCluster(Scratch.temporary(prefix), plan);
         Runtime.getRuntime().addShutdownHook(cluster.interrupted);
         try {
             cluster.makeFiles(ports);
@@ -127,7 +127,8 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    private void makeFiles(List<Integer> ports) throws IOException {
+    /** Excludes {@link #remove}, because it would make the folder again. */
+    private synchronized void makeFiles(List<Integer> ports) throws IOException {
         if (plan.hasTpms()) {
             for (int id = 0; id < ports.size(); id++) {
                 Path socket = tpms.start(folder.path().resolve("swtpm-" + id));
@@ -228,7 +229,11 @@ public final class LocalCluster implements AutoCloseable {
         if (ending) {
             new CountDownLatch(1).await();
         }
-        keepFolder = true;
+        try {
+            scratch.keep();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         return folder.path();
     }
 
@@ -253,7 +258,7 @@ public final class LocalCluster implements AutoCloseable {
         remove();
     }
 
-    private void remove() {
+    private synchronized void remove() {
         all().forEach(ReplicaProcess::kill);
         try {
             for (ReplicaProcess replica : all()) {
@@ -263,16 +268,12 @@ public final class LocalCluster implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         tpms.stop();
-        if (!keepFolder) {
-            delete(folder.path());
-        }
+        scratch.closeIfPossible();
     }
 
     public static void delete(Path folder) {
-        try (Stream<Path> contents = Files.walk(folder)) {
-            for (Path path : contents.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(path);
-            }
+        try {
+            Scratch.deleteTree(folder);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -48,9 +49,9 @@ public final class ReplicaProcess {
 
     private static final List<String> COMMON = optionsIn("java.options");
 
-    /** The archive of classes that this process was started with, if any. */
-    private static final List<String> ARCHIVE = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-            .filter(option -> option.startsWith("-XX:SharedArchiveFile=") || option.startsWith("-Xlog:"))
+    /** Where Java's own warnings go in this process. */
+    private static final List<String> LOGGING = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+            .filter(option -> option.startsWith("-Xlog:"))
             .toList();
 
     private final ReplicaId id;
@@ -59,6 +60,7 @@ public final class ReplicaProcess {
     private final long logStart;
 
     private final Process process;
+    private final AtomicBoolean wasPaused = new AtomicBoolean();
 
     private ReplicaProcess(ReplicaId id, Path log, long logStart, Process process) {
         this.logStart = logStart;
@@ -93,7 +95,7 @@ public final class ReplicaProcess {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(COMMON);
         command.addAll(plan.javaOptions());
-        command.addAll(ARCHIVE);
+        command.addAll(LOGGING);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN));
         command.addAll(
                 List.of("replica", folder.path().toString(), String.valueOf(id.value()), "--until-end-of-input"));
@@ -203,6 +205,9 @@ public final class ReplicaProcess {
     public void pause(boolean isPaused) throws IOException {
         if (!isAlive()) {
             throw new IllegalStateException(id + " does not run"); // Its pid may be another process's by now.
+        }
+        if (isPaused && !wasPaused.getAndSet(true)) {
+            Children.resumeAtEnd(process);
         }
         signal(isPaused ? "STOP" : "CONT", pid());
     }

@@ -28,9 +28,6 @@ final class SoftwareTpms {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long POLL_MILLIS = 10;
 
-    /** Runs its arguments until its input ends. That also happens if this process is killed. */
-    private static final String UNTIL_END_OF_INPUT = "exec 3<&0; (read -r line <&3; kill $$) & exec \"$@\"";
-
     private final List<Process> processes = new ArrayList<>();
     private boolean isStopped;
 
@@ -50,7 +47,7 @@ final class SoftwareTpms {
                         + " PATH. Install it: apt install swtpm, dnf install swtpm, or brew install swtpm"));
         Path socket = state.resolve("socket").toAbsolutePath();
         Path log = state.resolve("log");
-        ProcessBuilder builder = new ProcessBuilder("sh", "-c", UNTIL_END_OF_INPUT, "sh", program.toString());
+        ProcessBuilder builder = new ProcessBuilder(program.toString());
         builder.command().addAll(List.of("socket", "--tpm2", "--flags", "not-need-init,startup-clear"));
         builder.command().addAll(List.of("--tpmstate", "dir=" + state, "--server", "type=unixio,path=" + socket));
         Process process;
@@ -59,9 +56,7 @@ final class SoftwareTpms {
                 throw new InterruptedIOException("the cluster is being stopped");
             }
             PrivateFiles.createDirectory(state);
-            process = builder.redirectErrorStream(true)
-                    .redirectOutput(log.toFile())
-                    .start();
+            process = Children.start(builder.redirectErrorStream(true).redirectOutput(log.toFile()));
             processes.add(process);
         }
         await(process, socket, log);
