@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.situation.Situation;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,17 +33,6 @@ final class DriverRunsTest {
                     .as("%s. If the seed has lost it, take one that reaches it", name)
                     .isPositive();
         }
-    }
-
-    /** The peers end the epoch while they have other declarations, and are corrected in the next one. */
-    @Test
-    @Tag("long")
-    void aReplicaFollowsMismatchedPeersIntoTheNextEpoch() {
-        SimulationResult result =
-                Simulation.ofRegisters().manyChanges().withoutTimers().run(696).requireHolds();
-
-        assertThat(result.coverage().of("replica gets a HANDOVER from a peer with other declarations"))
-                .isPositive();
     }
 
     /** These seeds draw a one-way link, long pauses of up to <i>f</i> replicas, and flapping links. */

@@ -3,13 +3,16 @@ package dev.quorate.core.driver;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Epoch;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.SignedChange;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
@@ -18,6 +21,7 @@ import dev.quorate.core.Trouble;
 import dev.quorate.core.Versions;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.runtime.ReplicaObserver;
 import dev.quorate.core.runtime.ReplicaSetup;
 import dev.quorate.crypto.Bytes;
@@ -28,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Four replicas whose services differ, on the transport in memory. */
@@ -166,5 +171,21 @@ class CrossChecksTest {
         call("fine");
 
         assertThat(outcomes).singleElement().isInstanceOf(ClientEffect.Complete.class);
+    }
+
+    /** The peers may be corrected in the next epoch, and the replica can learn that only there. */
+    @Test
+    void aReplicaFollowsMismatchedPeersIntoTheNextEpoch() throws IOException {
+        start(id -> new Flawed(0, Map.of("quota", "size " + id / 3)));
+        ClusterConfig next = ClusterChange.of(config).fastReads(true).next();
+        SignedChange change = SignedChange.of(
+                config, next, IntStream.range(0, 4).mapToObj(keys::replica).toList());
+
+        client.handle(new ClientEvent.Invoke(++tickets, change.encode(), Request.Kind.CHANGE));
+        cluster.run(Duration.ofSeconds(3));
+
+        assertThat(replicas)
+                .map(replica -> Epoch.numberOf(replica.recentStatus().epoch()))
+                .containsOnly(1L);
     }
 }
