@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /**
  * The health of a whole cluster, judged from its replicas' answers to {@link BftClient#inspect}. Immutable.
  *
- * <p>Up to <i>f</i> answers may be lies. A replica's word about another one counts only if <i>f</i>+1 agree, so liars cannot
+ * <p>Up to <i>f</i> answers may be lies. A replica's word about another one counts only if <i>f</i>+1 agree, so their answers cannot
  * discredit a correct replica. The cluster is available only if a quorum is ready, and every quorum has a correct replica. A liar
  * can only make itself and its own links look sick.
  */
@@ -105,6 +105,11 @@ public final class ClusterHealth {
     /** Whether a quorum is ready. */
     public boolean isAvailable() {
         return ready().size() >= quorum();
+    }
+
+    /** Whether a quorum executes and answers calls. Route calls by this, because a faulty primary can make correct replicas abstain. */
+    public boolean isServing() {
+        return members().map(this::health).filter(ReplicaHealth::isServing).count() >= quorum();
     }
 
     /** How many replicas have to be ready. */

@@ -78,6 +78,11 @@ public enum ReplicaHealth {
         return this == READY;
     }
 
+    /** Whether it executes and answers calls. One that abstains still does. */
+    public boolean isServing() {
+        return this == READY || this == ABSTAINING;
+    }
+
     /** Whether only a restart can help. Never true just because other replicas have failed. */
     public boolean needsRestart() {
         return this == HUNG || this == STOPPED;

@@ -155,4 +155,14 @@ class ClusterHealthTest {
         answers.put(id(2), status(2, READY, "13", "013", ""));
         assertThat(health().missingLinks()).containsExactly(new ClusterHealth.Link(id(0), id(2)));
     }
+
+    @Test
+    void aPrimaryThatMakesABackupAbstainCannotTurnCallersAway() {
+        answers.remove(id(0));
+        says(3, ReplicaHealth.ABSTAINING, "012", "");
+        assertThat(health().isServing()).isTrue();
+
+        says(1, ReplicaHealth.STALLED, "023", "");
+        assertThat(health().isServing()).isFalse();
+    }
 }

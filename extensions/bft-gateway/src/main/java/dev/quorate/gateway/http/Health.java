@@ -89,7 +89,7 @@ final class Health {
         long before = largeResults.getAsLong();
         inspection = CompletableFuture.allOf(asked)
                 .thenRun(() -> setReady(largeResults.getAsLong() > before
-                        || ClusterHealth.of(client.cluster(), answers).isAvailable()));
+                        || ClusterHealth.of(client.cluster(), answers).isServing()));
     }
 
     private void setReady(boolean isReady) {

@@ -169,9 +169,9 @@ record ChangePreflight(ClusterConfig inForce, ClusterConfig next) {
 
     /** A replica that abstains counts, because the change may be its remedy: a larger budget, or the removal of a faulty primary. */
     long ready(ClusterConfig now, Function<ReplicaId, ReplicaHealth> health, List<Integer> atRisk) {
-        Set<ReplicaHealth> counting = Set.of(ReplicaHealth.READY, ReplicaHealth.ABSTAINING);
+
         return now.replicas().stream()
-                .filter(replica -> counting.contains(health.apply(replica.id())))
+                .filter(replica -> health.apply(replica.id()).isServing())
                 .filter(replica -> stays(replica) && !atRisk.contains(replica.number()))
                 .count();
     }
