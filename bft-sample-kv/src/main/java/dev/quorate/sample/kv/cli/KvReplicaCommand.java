@@ -39,6 +39,9 @@ final class KvReplicaCommand extends ReplicaCommand {
     @Override
     public Integer call() throws IOException, InterruptedException {
         LogLevel.choose("INFO");
+        if (untilEndOfInput) {
+            exitAtEndOfInput(); // Already now, or an orphan would write to a folder that the next run deletes.
+        }
         return super.call();
     }
 
@@ -62,9 +65,6 @@ final class KvReplicaCommand extends ReplicaCommand {
 
     @Override
     protected void onStarted(Replica replica, ReplicatedService code) throws InterruptedException {
-        if (untilEndOfInput) {
-            exitAtEndOfInput();
-        }
         KeyValueStore service = (KeyValueStore) code;
         if (!service.isMigrated() && awaitState(replica) && !service.isMigrated()) {
             spec.commandLine()

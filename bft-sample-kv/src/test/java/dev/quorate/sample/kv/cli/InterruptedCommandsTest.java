@@ -54,6 +54,20 @@ class InterruptedCommandsTest {
     }
 
     @Test
+    void anOrphanedReplicaDoesNotFinishItsStart() throws Exception {
+        KvFolder.create(folder, Protocol.PBFT, Ports.next(4), 1);
+        Path silent = folder.resolve("pipe");
+        assertThat(new ProcessBuilder("mkfifo", silent.toString()).start().waitFor())
+                .isZero();
+        Process replica =
+                Cli.start("replica", folder.toString(), "0", "--until-end-of-input", "--recover", silent.toString());
+
+        replica.getOutputStream().close();
+
+        assertThat(replica.waitFor()).isZero();
+    }
+
+    @Test
     void aPausedReplicaEndsWithItsParent() throws Exception {
         List<String> command = Cli.java(System.getProperty("java.class.path"));
         command.set(command.size() - 1, Pauser.class.getName());

@@ -50,7 +50,7 @@ final class NativeLibrary {
     /** By itself, RocksDB deletes the unpacked library only at a clean exit, so each killed process would leave a copy. */
     private static void loadBelow(Path parent) throws IOException {
         try {
-            Scratch scratch = Scratch.in(parent, PREFIX, "");
+            Scratch scratch = Scratch.in(parent, PREFIX, ".lib");
             Path unpacked = scratch.path();
             try {
                 NativeLibraryLoader.getInstance().loadLibrary(unpacked.toString());
