@@ -30,7 +30,7 @@ final class StarterJar {
                         Attributes.Name.CLASS_PATH,
                         Programs.classPath().stream()
                                 .filter(entry -> !entry.endsWith("test-classes"))
-                                // The sample has a logback.xml, too.
+                                // The sample configures Logback, too.
                                 .filter(entry -> !entry.toString().contains("bft-sample-kv"))
                                 .map(entry -> entry.toUri().toString())
                                 .collect(Collectors.joining(" ")));

@@ -4,9 +4,10 @@ import dev.quorate.operator.cli.CliException;
 import java.util.List;
 import java.util.Locale;
 
-/** How much is logged, as the environment variable {@code KV_LOG} says and {@code logback.xml} reads it. */
+/** How much is logged, as the environment variable {@code KV_LOG} says and {@link LogSetup} reads it. */
 final class LogLevel {
-    private static final String VARIABLE = "KV_LOG";
+    static final String VARIABLE = "KV_LOG";
+    static final String OF_TRANSPORT = "kv.transportLog";
     private static final List<String> KNOWN = List.of("OFF", "ERROR", "WARN", "INFO", "DEBUG", "TRACE", "ALL");
 
     private LogLevel() {}
@@ -19,7 +20,7 @@ final class LogLevel {
     /** Sets the level for this process, with another usual one for what concerns connections. */
     static void choose(String usual, String usualOfTransport) {
         System.setProperty(VARIABLE, of(System.getenv(VARIABLE), usual));
-        System.setProperty("kv.transportLog", of(System.getenv(VARIABLE), usualOfTransport));
+        System.setProperty(OF_TRANSPORT, of(System.getenv(VARIABLE), usualOfTransport));
     }
 
     /** The level that a text names. Logback would take one that it does not know for DEBUG. */

@@ -2,6 +2,12 @@ package dev.quorate.sample.kv.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.ConsoleAppender;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -32,5 +38,19 @@ class LogLevelTest {
                 .asString(StandardCharsets.UTF_8)
                 .contains("FolderFiles - Cannot update Zo", "?forged?")
                 .doesNotContain("routine", "noise");
+    }
+
+    @Test
+    void aLoggedMessageStaysOnOneLineOfStandardError() {
+        LoggerContext logs = new LoggerContext();
+        new LogSetup().configure(logs);
+        Logger root = logs.getLogger(Logger.ROOT_LOGGER_NAME);
+        var console =
+                (ConsoleAppender<ILoggingEvent>) root.iteratorForAppenders().next();
+
+        assertThat(console.getTarget()).isEqualTo("System.err");
+        assertThat(console.getEncoder().encode(new LoggingEvent("", root, Level.WARN, "a\nb", null, null)))
+                .asString(StandardCharsets.UTF_8)
+                .contains("WARN  ROOT - a?b");
     }
 }
