@@ -36,7 +36,8 @@ public final class FolderAttempt implements Closeable {
         this.folder = folder;
 
         PrivateFiles.createDirectory(folder, ofNewFolder);
-        scratch = Scratch.in(folder, ".", SUFFIX, abandoned -> undo(folder, abandoned));
+        // A hidden name would outlive "rm -r folder/*", and claim the files that are put there later.
+        scratch = Scratch.in(folder, "attempt.", SUFFIX, abandoned -> undo(folder, abandoned));
     }
 
     /** Whether the folder holds neither files nor another attempt. */

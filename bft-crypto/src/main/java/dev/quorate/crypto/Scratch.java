@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -195,8 +196,8 @@ public final class Scratch implements Closeable {
     static void ifPossible(Closeable cleanUp) {
         try {
             cleanUp.close();
-        } catch (IOException e) {
-            // It is in use, or may not be deleted. Neither is a reason for a command to fail.
+        } catch (IOException | InvalidPathException e) {
+            // It is in use, may not be deleted, or has a name outside the locale. No command should fail for that.
         }
     }
 

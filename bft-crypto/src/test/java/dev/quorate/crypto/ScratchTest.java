@@ -3,6 +3,7 @@ package dev.quorate.crypto;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
@@ -64,6 +65,16 @@ class ScratchTest {
         assertThat(Scratch.list(killed)).hasSize(4);
     }
 
+    /** The name comes from a URI, because Java cannot encode it in the locale of a container or of cron. */
+    @Test
+    void aNeighbourMayHaveANameOutsideTheLocale() throws IOException {
+        Path neighbour = Files.createDirectory(Path.of(URI.create(live.toUri() + "Stra%C3%9Fe-20260101")));
+
+        Scratch.in(live, "run", "").close();
+
+        assertThat(Scratch.list(live)).containsExactly(neighbour);
+    }
+
     @Test
     void theNextReplacementDeletesOnlyTheFilesOfDeadWriters() throws IOException {
         String ending = "." + UUID.randomUUID() + ".partial";
@@ -100,6 +111,22 @@ class ScratchTest {
         assertThat(live.toFile().list()).containsExactlyInAnyOrder("old.key", "mount", "usig", "card.new");
         assertThat(killed.toFile().list()).containsExactlyInAnyOrder("old.key", "mount");
         assertThat(killed.resolve("mount").toFile().list()).containsExactly("lost+found");
+    }
+
+    /** A shell's asterisk skips the names that begin with a dot. */
+    @Test
+    void noClaimOutlivesTheEmptyingOfItsFolderInAShell() throws IOException {
+        killAnAttempt();
+        for (Path file : Scratch.list(killed)) {
+            if (!file.getFileName().toString().startsWith(".")) {
+                Scratch.deleteTree(file);
+            }
+        }
+        Path movedHere = fill(killed.resolve("usig"));
+
+        new FolderAttempt(killed).close();
+
+        assertThat(movedHere).exists();
     }
 
     @Test

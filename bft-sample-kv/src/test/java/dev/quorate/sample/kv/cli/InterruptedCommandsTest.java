@@ -33,7 +33,7 @@ class InterruptedCommandsTest {
         Cli.Ended again = Cli.runProcess("init", folder.toString());
 
         assertThat(again.exitCode()).as(again.out()).isZero();
-        assertThat(folder.toFile().list()).noneMatch(name -> name.matches("\\..*|usig.*|client-9.key"));
+        assertThat(folder.toFile().list()).noneMatch(name -> name.matches("\\..*|attempt.*|usig.*|client-9.key"));
     }
 
     @Test
