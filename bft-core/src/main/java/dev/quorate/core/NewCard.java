@@ -216,7 +216,6 @@ public final class NewCard {
 
     private static Party write(Party party, Card card, SignatureScheme scheme, Map<Role, PrivateKey> secrets)
             throws IOException, InvalidKeyException {
-
         SignedCard signed = new SignedCard(card, Map.of());
         for (Map.Entry<Role, PrivateKey> secret : secrets.entrySet()) {
             Path file = party.unnumberedKey(secret.getKey());

@@ -55,7 +55,6 @@ public final class ChannelSecurity {
             tls = SSLContext.getInstance(PROTOCOL, PROVIDER);
             tls.init(new KeyManager[] {new OwnKey(own)}, new TrustManager[] {new AnyMembersKey()}, null);
             tls.getServerSessionContext().setSessionCacheSize(STORED_SESSIONS);
-
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this Java platform lacks TLS 1.3 with Ed25519", e);
         }

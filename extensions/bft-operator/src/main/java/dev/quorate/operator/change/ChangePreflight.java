@@ -169,7 +169,6 @@ record ChangePreflight(ClusterConfig inForce, ClusterConfig next) {
 
     /** A replica that abstains counts, because the change may be its remedy: a larger budget, or the removal of a faulty primary. */
     long ready(ClusterConfig now, Function<ReplicaId, ReplicaHealth> health, List<Integer> atRisk) {
-
         return now.replicas().stream()
                 .filter(replica -> health.apply(replica.id()).isServing())
                 .filter(replica -> stays(replica) && !atRisk.contains(replica.number()))
