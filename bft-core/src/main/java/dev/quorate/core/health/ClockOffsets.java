@@ -6,15 +6,15 @@ import dev.quorate.core.Versions;
 import dev.quorate.core.message.CrossCheck;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 
 /**
  * How far a replica's wall clock is ahead of its peers' clocks; negative if it is behind. Immutable.
  *
  * @param millis by the peers' numbers, without those that have not told their time lately
  */
-public record ClockOffsets(ClusterConfig config, SortedMap<Integer, Long> millis) {
+public record ClockOffsets(ClusterConfig config, NavigableMap<Integer, Long> millis) {
     /** A clock drifts once it has used one of this many parts of the permitted skew. */
     private static final int PARTS_OF_SKEW = 10;
 

@@ -15,9 +15,9 @@ import dev.quorate.core.smr.Voting;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -215,7 +215,7 @@ public final class HealthJudge {
     }
 
     private ClockOffsets clocks() {
-        SortedMap<Integer, Long> offsets = new TreeMap<>();
+        NavigableMap<Integer, Long> offsets = new TreeMap<>();
         linkReports.forEach((number, report) -> report.clockOffset().ifPresent(offset -> offsets.put(number, offset)));
         return new ClockOffsets(config, offsets);
     }
