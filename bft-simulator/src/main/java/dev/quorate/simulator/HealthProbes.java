@@ -164,13 +164,14 @@ final class HealthProbes {
         return settle(stepper).or(() -> {
             SimReplica wrong = random.pick(cluster.correctReplicas());
             world.note(Situation.ONE_CLOCK_WRONG, wrong.id(), "has a wrong clock from now on");
+            Duration right = wrong.wallClockOffset();
             wrong.setWallClockOffset(
-                    config.limits().period(Limit.MAX_CLOCK_SKEW).multipliedBy(random.chance(0.5) ? 3 : -3));
+                    right.plus(config.limits().period(Limit.MAX_CLOCK_SKEW).multipliedBy(random.chance(0.5) ? 3 : -3)));
             stepper.runUntil(world.now() + checker.toleranceNanos(), () -> false);
             Optional<Violation> unnoticed = reports()
                     .flatMap(report -> HealthChecker.tooGoodForClock(report, wrong.peer()).stream())
                     .findFirst();
-            wrong.setWallClockOffset(Duration.ZERO);
+            wrong.setWallClockOffset(right);
             return unnoticed.or(() -> settle(stepper));
         });
     }
@@ -218,6 +219,10 @@ final class HealthProbes {
     private boolean hasRightClock(SimReplica replica) {
         long skew = cluster.config().limits().get(Limit.MAX_CLOCK_SKEW);
         return cluster.correctReplicas().stream()
-                .allMatch(other -> Math.abs(other.wallClockMillis() - replica.wallClockMillis()) <= skew);
+                .allMatch(other -> other.wallClockOffset()
+                                .minus(replica.wallClockOffset())
+                                .abs()
+                                .toMillis()
+                        <= skew);
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Runs in which a call halts or splits the replicas. */
 final class OperatorRunsTest {
     @ParameterizedTest
-    @CsvSource({"MINBFT, 83, KEYED_CALL_REFUSED", "PBFT, 177, RESULTS_GIVEN_UP"})
+    @CsvSource({"MINBFT, 83, KEYED_CALL_REFUSED", "PBFT, 1267, RESULTS_GIVEN_UP"})
     void anOrdinarySeedRecovers(Protocol protocol, long seed, Situation situation) {
         SimulationResult run =
                 Simulation.ofRegisters().protocol(protocol).run(seed).requireHolds();

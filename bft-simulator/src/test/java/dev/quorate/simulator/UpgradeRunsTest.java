@@ -66,7 +66,7 @@ final class UpgradeRunsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"PBFT, 31", "MINBFT, 22", "MINBFT, 13"})
+    @CsvSource({"PBFT, 31", "MINBFT, 22", "MINBFT, 4"})
     @Tag("long")
     void theServiceMigratesUnderFaults(Protocol protocol, long seed) {
         Set<Integer> versions = new TreeSet<>();

@@ -23,6 +23,10 @@ final class MachineClock {
         return SimReplica.WALL_CLOCK_AT_START + scheduler.now() / 1_000_000 + wallClockOffsetMillis;
     }
 
+    Duration wallClockOffset() {
+        return Duration.ofMillis(wallClockOffsetMillis);
+    }
+
     void setWallClockOffset(Duration offset) {
         wallClockOffsetMillis = offset.toMillis();
     }

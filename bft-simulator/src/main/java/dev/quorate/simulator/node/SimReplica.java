@@ -218,8 +218,8 @@ public final class SimReplica implements SimNetwork.Node {
         clock.setWallClockOffset(offset);
     }
 
-    public long wallClockMillis() {
-        return clock.wallClockMillis();
+    public Duration wallClockOffset() {
+        return clock.wallClockOffset();
     }
 
     /** How long its timers take, measured by a right clock: 1 for one that is right, 2 for one that is slow. */
