@@ -120,16 +120,14 @@ public final class CompareCommand implements Callable<Integer> {
             plain.start(tracer);
             secure.start(tracer);
             progress.say("starting Quorate");
-            quorate.start(tracer);
-            warmUp(quorate, warmup, progress);
-            List<Contender> contenders = new ArrayList<>(List.of(quorate, plain, secure));
-            if (bare != null) {
-                bare.start(tracer);
-                warmUp(bare, warmup, progress);
-                contenders.add(bare);
+            List<QuorateCluster> ours = bare == null ? List.of(quorate) : List.of(quorate, bare);
+            for (QuorateCluster cluster : ours) {
+                cluster.start(tracer);
             }
-            warmUp(secure, warmup.dividedBy(ETCD_WARMUP_DIVISOR), progress);
-            warmUp(plain, warmup.dividedBy(ETCD_WARMUP_DIVISOR), progress);
+            warmUp(ours, warmup, progress);
+            warmUp(List.of(secure, plain), warmup.dividedBy(ETCD_WARMUP_DIVISOR), progress);
+            List<Contender> contenders = new ArrayList<>(ours);
+            contenders.addAll(List.of(plain, secure));
             Results results = measure(contenders, progress);
             progress.end();
             PrintWriter out = spec.commandLine().getOut();
@@ -154,7 +152,7 @@ public final class CompareCommand implements Callable<Integer> {
         String fileSystem = Files.getFileStore(stores).type();
         return String.format(
                 Locale.ROOT,
-                "Quorate: %s, %d replicas, TLS, scraped every second, Java %d. %s, 3 members, grpc-java on one event loop.%n"
+                "Quorate: %s, %d replicas, TLS, scraped every 5 s, Java %d. %s, 3 members, grpc-java on one event loop.%n"
                         + "Cores: %d. Rounds: %d, with turns of %s. Added to each sync: %d ms. Stores on %s.%n",
                 protocol,
                 ProtocolName.smallestCluster(protocol),
@@ -187,15 +185,18 @@ public final class CompareCommand implements Callable<Integer> {
         }
     }
 
-    private static void warmUp(Contender contender, Duration length, Progress progress)
+    private static void warmUp(List<? extends Contender> contenders, Duration length, Progress progress)
             throws IOException, InterruptedException {
-        progress.say("filling " + contender.name());
-        ClosedLoop loop = new ClosedLoop(contender);
-        loop.fill();
+        for (Contender contender : contenders) {
+            progress.say("filling " + contender.name());
+            new ClosedLoop(contender).fill();
+        }
         for (int pass = 1; pass <= WARMUP_PASSES; pass++) {
-            progress.say("warming up " + contender.name() + ": " + pass + " of " + WARMUP_PASSES);
-            for (Load load : Load.ALL) {
-                loop.run(load, length.dividedBy((long) WARMUP_PASSES * Load.ALL.size()));
+            for (Contender contender : contenders) {
+                progress.say("warming up " + contender.name() + ": " + pass + " of " + WARMUP_PASSES);
+                for (Load load : Load.ALL) {
+                    new ClosedLoop(contender).run(load, length.dividedBy((long) WARMUP_PASSES * Load.ALL.size()));
+                }
             }
         }
     }

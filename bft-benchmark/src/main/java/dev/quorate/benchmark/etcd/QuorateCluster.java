@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 final class QuorateCluster implements Contender, AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    /** Far more often than Prometheus and Kubernetes ask, so that each turn has its share. */
-    private static final long SCRAPE_MILLIS = 1000;
+    /** As often as the starter's readiness probe. Prometheus usually asks less often. */
+    private static final long SCRAPE_MILLIS = 5000;
 
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
