@@ -7,7 +7,7 @@ import java.util.Set;
  * Receives the events of one replica: for logs, metrics, alarms and administrators. Implement what is of interest; the
  * rest does nothing.
  *
- * <p>All calls come from one thread that does nothing else, one after the other, in the order in which things happened,
+ * <p>Unless it is {@link NonBlocking}, all calls come from one thread that does nothing else, one after the other, in the order in which things happened,
  * and soon afterwards. So a listener may take its time, block, and call anything, {@link Replica#close()} included, but
  * not change anything that the replicated service depends on: other replicas see other events, at other times.
  *
@@ -136,4 +136,10 @@ public interface ReplicaListener {
 
     /** The replica has stopped: it was closed, or it stopped by itself, and the log says why. The last call. */
     default void stopped() {}
+
+    /**
+     * A listener that only counts. The replica calls it in the middle of its own work, one call at a time, which saves a thread's
+     * wake-ups and makes times exact. It must neither block nor call the replica.
+     */
+    interface NonBlocking extends ReplicaListener {}
 }

@@ -49,6 +49,10 @@ final class ListenerThread {
 
     /** Has the listener called soon, unless too many calls wait already. From one thread at a time. */
     void post(Consumer<ReplicaListener> call) {
+        if (listener instanceof ReplicaListener.NonBlocking) {
+            carryOut(call);
+            return;
+        }
         // Two entries: the call itself, and a notice of calls dropped before it.
         if (size.get() + 2 > capacity) {
             missed++;

@@ -100,4 +100,20 @@ class ListenerThreadTest {
         assertThat(heard).first().isEqualTo("interrupted");
         assertThat(heard).doesNotContain("stable 2");
     }
+
+    @Test
+    void aNonBlockingListenerIsCalledAtOnceAndMayFail() {
+        ReplicaListener counting = new ReplicaListener.NonBlocking() {
+            @Override
+            public void checkpointStable(SequenceNumber sequenceNumber) {
+                new Slow().checkpointStable(sequenceNumber);
+            }
+        };
+        ListenerThread unstarted = new ListenerThread("test-listener", counting, CAPACITY);
+
+        post(unstarted, 1);
+        post(unstarted, 2);
+
+        assertThat(heard).containsExactly("stable 2");
+    }
 }

@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Without {@code builder.listener(meters)} there are no times, and no events such as view changes.
  */
-public final class ReplicaMeters implements ReplicaListener {
+public final class ReplicaMeters implements ReplicaListener.NonBlocking {
     /** Requests whose times are being taken. The times of others are left out. */
     private static final int MAX_REQUESTS = 10_000;
 
@@ -40,7 +40,7 @@ public final class ReplicaMeters implements ReplicaListener {
     private final Counter suspicions;
     private final Counter complaints;
     private final Counter divergences;
-    /** When each request arrived, and then when it was ordered. Only the listener's thread uses it. */
+    /** When each request arrived, and then when it was ordered. Only the listener's calls use it. */
     private final Map<RequestKey, Long> since = new LinkedHashMap<>();
 
     /** Registers what the replica's listener is told. */
