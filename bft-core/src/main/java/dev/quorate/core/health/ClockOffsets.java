@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param millis by the peers' numbers, without those that have not told their time lately
  */
 public record ClockOffsets(ClusterConfig config, NavigableMap<Integer, Long> millis) {
-    /** A clock drifts once it has used one of this many parts of the permitted skew. */
+    /** A clock counts as drifting when its offset exceeds a tenth of the permitted skew. */
     private static final int PARTS_OF_SKEW = 10;
 
     /**

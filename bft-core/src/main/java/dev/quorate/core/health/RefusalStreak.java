@@ -2,7 +2,8 @@ package dev.quorate.core.health;
 
 /**
  * Whether a replica keeps refusing what the others commit. Only the next proposal shows that the cause is gone, and an idle cluster
- * has none. So a streak also ends after as long again as it has lasted, and the stale proposals after a pause hardly count.
+ * has none. So a streak expires when the time since its last refusal exceeds its own length. A burst of stale proposals after a pause
+ * therefore expires almost at once.
  */
 final class RefusalStreak {
     private static final long LONGEST_AFTERMATH_NANOS = 30_000_000_000L;

@@ -27,7 +27,7 @@ public final class StatusProbe {
     /** An older answer says too little about a replica's health. */
     private static final Duration FRESH = Duration.ofSeconds(2);
 
-    /** In a new JVM, the first handshakes take up to this many times as long as making the client did. */
+    /** The first handshakes may take this many times as long as making the client did. */
     private static final int WARM_UP_FACTOR = 4;
 
     private StatusProbe() {}

@@ -7,12 +7,15 @@ import dev.quorate.core.BftClient;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.View;
+import dev.quorate.testing.ClusterKeys;
 import dev.quorate.testing.Patience;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 class StatusProbeTest {
@@ -63,6 +66,25 @@ class StatusProbeTest {
     @Test
     void anAnswerThatTakesLongerThanARoundCounts() throws InterruptedException {
         assertThat(StatusProbe.ask(new OneRoundLate(), Patience.LIMIT)).containsExactly(Map.entry(FAR, STATUS));
+    }
+
+    @Test
+    void aProcessThatStartsSlowlyWaitsLongerForItsFirstAnswers() throws Exception {
+        ClusterKeys unreachable = ClusterKeys.of(4, 1);
+        Duration start = Duration.ofMillis(100);
+        AtomicLong connectedAt = new AtomicLong();
+
+        StatusProbe.warmedUp(() -> {
+                    BftClient client = unreachable.connect(0);
+                    for (long end = System.nanoTime() + start.toNanos(); System.nanoTime() - end < 0; ) {
+                        LockSupport.parkNanos(start.toNanos());
+                    }
+                    connectedAt.set(System.nanoTime());
+                    return client;
+                })
+                .close();
+
+        assertThat(Duration.ofNanos(System.nanoTime() - connectedAt.get())).isGreaterThan(start.multipliedBy(4));
     }
 
     @Test
