@@ -130,7 +130,7 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
         return next(inForce);
     }
 
-    /** The next configuration, whoever has signed so far. */
+    /** Returns the proposed configuration without checking signatures. */
     public ClusterConfig next(ClusterConfig inForce) {
         if (configuration.length() > MAX_CONFIGURATION_BYTES) {
             throw new IllegalArgumentException("the configuration has " + configuration.length()

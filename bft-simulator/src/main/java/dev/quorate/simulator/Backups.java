@@ -6,6 +6,7 @@ import dev.quorate.core.Epoch;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.simulator.check.BackupsChecker;
+import dev.quorate.simulator.check.Exemption;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.PlannedChange;
@@ -49,11 +50,11 @@ final class Backups {
     }
 
     /** Returns what went wrong, if anything. The first backup is of the old session, and so ends what that has left behind. */
-    Optional<Violation> runInARow(long patienceNanos) {
+    Optional<Violation> runInARow(long timeoutNanos) {
         Optional<String> failure = Optional.empty();
         for (int i = 0, count = random.between(2, 5); i < count && failure.isEmpty() && canGoOn(); i++) {
             if (random.chance(0.3)) {
-                changeConfiguration(patienceNanos);
+                changeConfiguration(timeoutNanos);
             }
             if ((i > 0 && random.chance(0.7)) || !client.cluster().equals(cluster.config())) {
                 client.restart(cluster.config());
@@ -61,18 +62,18 @@ final class Backups {
             if (random.chance(0.3)) {
                 client.loseNextEnds();
             }
-            failure = takeWithoutStall(world.now() + patienceNanos);
+            failure = takeWithoutStall(world.now() + timeoutNanos);
         }
         client.close();
         return failure.map(why -> Invariant.LIVENESS.violated("after the faults have healed, a backup stalls: " + why));
     }
 
     /** Returns as soon as the operator hears of the new epoch. Some replicas have not begun it then. */
-    private void changeConfiguration(long patienceNanos) {
+    private void changeConfiguration(long timeoutNanos) {
         Epoch before = cluster.config().epoch();
         cluster.change(new PlannedChange(world.now(), List.of(PlannedChange.Kind.LIMITS), random.below(1_000)));
         stepper.runUntil(
-                world.now() + patienceNanos,
+                world.now() + timeoutNanos,
                 () -> cluster.isSettled() || !cluster.config().epoch().equals(before));
     }
 
@@ -93,8 +94,8 @@ final class Backups {
         try {
             take(deadlineNanos, listener);
         } catch (InvocationException e) {
-            // A faulty primary may keep any request waiting for longer than a short client timeout.
             if (e.reason() == InvocationException.Reason.TIMEOUT && stalls.isEmpty()) {
+                world.exempt(Exemption.BACKUP_TIMES_OUT);
                 return takeWithoutStall(deadlineNanos);
             }
             stalls.add(e.getMessage());
@@ -112,6 +113,7 @@ final class Backups {
                 world.coverage().count("next configuration cannot prove a backup");
             }
         }
+        world.judged(Invariant.TRUE_BACKUPS);
         checker.judge(file, client.attempted(), acknowledged).ifPresent(world::violated);
     }
 

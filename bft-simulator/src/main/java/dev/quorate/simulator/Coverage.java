@@ -2,6 +2,7 @@ package dev.quorate.simulator;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.core.smr.Notice;
+import dev.quorate.simulator.check.Judgements;
 import dev.quorate.simulator.situation.Situation;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -22,6 +23,13 @@ public final class Coverage {
 
     /** For each protocol, how often each situation was reached. */
     private final Map<Protocol, Map<Situation, Long>> situations = new EnumMap<>(Protocol.class);
+
+    private final Judgements judgements = new Judgements();
+
+    /** Returns in how many runs each invariant was judged and waived. */
+    public Judgements judgements() {
+        return judgements;
+    }
 
     /** Counts one occurrence of {@code what}. */
     public void count(String what) {
@@ -49,6 +57,7 @@ public final class Coverage {
 
     /** Adds another run's counts. */
     public void add(Coverage other) {
+        judgements.add(other.judgements);
         other.counts.forEach((what, count) -> counter(what)[0] += count[0]);
         other.situations.forEach((protocol, reached) ->
                 reached.forEach((situation, count) -> situationsIn(protocol).merge(situation, count, Long::sum)));

@@ -7,7 +7,9 @@ import dev.quorate.core.message.CrossCheck;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
+import dev.quorate.simulator.check.Exemption;
 import dev.quorate.simulator.check.HealthChecker;
+import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.FaultInjector;
@@ -26,7 +28,7 @@ import java.util.stream.Stream;
 /** Probes the correct replicas throughout a run, as a monitor would, and tells the {@link HealthChecker} the truth about them. */
 final class HealthProbes {
     private static final long PERIOD_NANOS = 250_000_000;
-    private static final long PATIENCE_NANOS = 60_000_000_000L;
+    private static final long TIMEOUT_NANOS = 60_000_000_000L;
 
     /** Most runs are shorter than the grace period. So many of them get an outage that outlasts it. */
     private static final double SHARE_WITH_OUTAGE = 0.2;
@@ -50,6 +52,7 @@ final class HealthProbes {
     }
 
     void start() {
+        world.judged(Invariant.TRUE_HEALTH);
         // Arrivals count, not the sender's state: a link may hold frames back for long, and a liar may send anything.
         world.journal().listen(event -> {
             if (event instanceof SimEvent.Delivered frame && !isCrossCheck(frame)) {
@@ -83,14 +86,14 @@ final class HealthProbes {
 
     private void probe() {
         boolean isCalm = injector.calmSinceNanos() < world.now();
-        rejoining = cluster.convalescents().stream()
+        rejoining = cluster.recoveringReplicas().stream()
                 .filter(replica -> isCalm
                         && replica.status().flatMap(ProtocolStatus::rejoining).isPresent())
                 .map(SimReplica::peer)
                 .toList();
         for (SimReplica replica : cluster.correctReplicas()) {
             if (replica.isPaused()) {
-                // It answers no probe, and resumes with the verdict that it had.
+                world.exempt(Exemption.PAUSED_REPLICA);
                 cluster.everybody().forEach(peer -> checker.heard(peer, replica.peer(), world.now()));
             } else {
                 report(replica).flatMap(it -> checker.tooGood(it, world.now())).ifPresent(world::violated);
@@ -186,7 +189,7 @@ final class HealthProbes {
     }
 
     private Optional<Violation> settle(Stepper stepper) {
-        long deadline = world.now() + PATIENCE_NANOS;
+        long deadline = world.now() + TIMEOUT_NANOS;
         while (world.violation().isEmpty() && world.now() < deadline && tooBad().isPresent()) {
             stepper.runUntil(world.now() + PERIOD_NANOS, () -> false);
         }
@@ -208,7 +211,10 @@ final class HealthProbes {
         List<Peer> caught = report.status().faulty().stream()
                 .map(new Places(report.config())::of)
                 .toList();
-        Stream<SimReplica> recovered = cluster.convalescents().stream()
+        if (cluster.recoveringReplicas().stream().map(SimReplica::peer).anyMatch(caught::contains)) {
+            world.exempt(Exemption.CAUGHT_PEER);
+        }
+        Stream<SimReplica> recovered = cluster.recoveringReplicas().stream()
                 .filter(replica -> !caught.contains(replica.peer()) && !rejoining.contains(replica.peer()))
                 .filter(this::hasRightClock);
         return Stream.concat(cluster.correctReplicas().stream().filter(SimReplica::isUp), recovered)

@@ -10,6 +10,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.check.CallOrderChecker;
+import dev.quorate.simulator.check.Exemption;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.fault.Fault;
@@ -108,6 +109,7 @@ final class IncidentRun {
         faults.disarm();
         pass(random.skewed(MILLI, 300 * MILLI));
         if (code.hasStruck()) {
+            world.exempt(Exemption.BAD_CALL);
             world.situations().reached(incident.splits() ? Situation.CALL_SPLITS : Situation.CALL_HALTS);
         }
         try (Workstation station = new Workstation(world, outage)) {
@@ -138,7 +140,7 @@ final class IncidentRun {
             try {
                 parties.examine();
             } catch (ConfigException e) {
-                if (attempt == ATTEMPTS || !e.getMessage().contains("Start the replicas")) {
+                if (attempt == ATTEMPTS || !exchange.merged().hasEpochEnded()) {
                     throw e;
                 }
                 replicasOf(cluster).forEach(this::start);
@@ -184,6 +186,8 @@ final class IncidentRun {
     private void recover(Parties parties, Exchange exchange) throws IOException {
         Decision decision = parties.decide(incident, plan.activeClients() > 1);
         history.revise(parties.revision(), Optional.of(decision)).ifPresent(world::violated);
+        world.exempt(Exemption.REVISED_RESULTS);
+        world.exempt(Exemption.BOUND_TO_DECISION);
         int quorum = newest.protocol().quorum(newest.n());
         List<SimReplica> needed = random.shuffled(cluster.correctReplicas()).subList(0, quorum);
         List<SimReplica> bound = new ArrayList<>();
@@ -222,6 +226,7 @@ final class IncidentRun {
         if (world.violation().isPresent()) {
             return;
         }
+        world.exempt(Exemption.REVISED_RESULTS);
         world.note(Situation.CLUSTER_RESTORED, "operator", "restores the cluster, whose virtual time starts over");
         Members members = new Members(
                 restored.config(), world.members().replicas(), world.members().clients());
@@ -240,6 +245,7 @@ final class IncidentRun {
         Epoch first = restored.config().epoch();
         next.show(new Observation.CheckpointTaken(0, new ReplicaId(0), first.begin(), first.state()));
         run.execute(false);
+        world.coverage().judgements().include(next.coverage().judgements());
         next.violation().ifPresent(world::violated);
     }
 

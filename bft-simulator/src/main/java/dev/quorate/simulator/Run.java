@@ -1,22 +1,18 @@
 package dev.quorate.simulator;
 
 import dev.quorate.core.Limit;
-import dev.quorate.core.ReplicaId;
-import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.View;
-import dev.quorate.core.quorum.QuorumSystem;
-import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.simulator.byzantine.ByzantineKind;
+import dev.quorate.simulator.check.Exemption;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.check.PrimaryReplacementChecker;
+import dev.quorate.simulator.check.TenureChecker;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.FaultInjector;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.fault.SlowdownRuns;
-import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.node.client.SimClient;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -33,9 +29,7 @@ final class Run {
     /** The longest that all correct clients together may have to wait for a result after the faults healed. */
     private static final long LIVENESS_NANOS = 60 * SECOND;
     /** How long a run goes on of which it is known that it need not finish. */
-    private static final long EXCUSED_NANOS = 3 * SECOND;
-    /** The longest that correct replicas may take after that until all of them are equally far. */
-    private static final long CATCH_UP_NANOS = 20 * SECOND;
+    private static final long EXEMPT_NANOS = 3 * SECOND;
     /** A run with more steps than this is in a loop, or its faulty parties send without bound. */
     private static final long MAX_STEPS = 5_000_000;
 
@@ -49,39 +43,36 @@ final class Run {
     private final World world;
     private final RunPlan plan;
     private final SimCluster cluster;
-    private final Set<Capability> capabilities;
+    private final FaultModel model;
+    private final Convergence convergence;
     private final FaultInjector injector;
     private final Optional<Backups> backups;
-    private final Tenures tenures;
+    private final TenureChecker tenures;
     private final TimerWatch timers;
 
     /** How many results correct clients have accepted since the last round began. */
     private int results;
 
-    /** The highest position at which a correct replica has ever executed a request. */
-    private long farthestExecuted;
+    /**
+     * One step of a run after its faults have healed.
+     *
+     * @param demand runs the cluster, and returns what went wrong, if anything
+     */
+    private record Phase(String name, boolean isPlanned, Supplier<Optional<Violation>> demand) {}
 
     Run(World world, RunPlan plan, SimCluster cluster, Set<Capability> capabilities) {
         this.world = world;
         this.plan = plan;
         this.cluster = cluster;
-        this.capabilities = capabilities;
         this.injector = new FaultInjector(world, cluster.everybody(), cluster::replica, cluster::setClock);
+        this.model = new FaultModel(world, cluster, injector, capabilities);
+        this.convergence = new Convergence(model, this::runUntil);
         this.backups = cluster.backupClient().map(client -> new Backups(world, cluster, client, this::runUntil));
-        world.observe(new WaitingClients(world, plan, cluster, injector::calmSinceNanos, this::complain)::observe);
-        this.tenures = new Tenures(world, plan, cluster, injector::calmSinceNanos, this::complain);
-        world.observe(tenures::observe);
-        world.observe(this::observe);
+        this.tenures = new TenureChecker(world, plan, model);
         this.timers = new TimerWatch(world);
-    }
-
-    private void observe(Observation observation) {
-        if (observation instanceof Observation.Completed) {
-            results++;
-        } else if (observation instanceof Observation.Executed batch
-                && !batch.requests().isEmpty()) {
-            farthestExecuted = Math.max(farthestExecuted, batch.sequenceNumber().value());
-        }
+        world.observe(new PrimaryReplacementChecker(world, plan, model)::observe);
+        world.observe(tenures::observe);
+        world.observe(observation -> results += observation instanceof Observation.Completed ? 1 : 0);
     }
 
     /** Runs to the end, or to the first violation. */
@@ -95,152 +86,68 @@ final class Run {
         if (probesHealth) {
             probes.start();
         }
+        injectFaults();
+        if (!operators.test(injector, this::runUntil)) {
+            return;
+        }
+        heal();
+        run(progressPhases());
+
+        // The final checks need all correct replicas up, so they precede the phases that stop some.
+        convergence.sampleStatuses();
+        world.finish();
+        tenures.stop();
+        model.exemption()
+                .ifPresentOrElse(
+                        world::exempt,
+                        () -> run(List.of(
+                                new Phase(
+                                        "removal",
+                                        probesHealth,
+                                        () -> new RemovalPhase(world, plan, cluster).run(this::runUntil)),
+                                new Phase("outage", probesHealth, () -> probes.runOutage(this::runUntil)))));
+    }
+
+    private List<Phase> progressPhases() {
+        boolean playsForTime = plan.hasSlowdowns() && SlowdownRuns.playsForTime(world.seed());
+        boolean spendsBudgets = UsigBudgetPhase.isIn(plan);
+        boolean endsIdle = plan.hasStrategies()
+                || spendsBudgets
+                || world.seed().stream("idle cluster").chance(SHARE_LEFT_IDLE);
+        return List.of(
+                new Phase("last calls", true, this::serveClients),
+                new Phase("all tenures", playsForTime, this::outlastAllTenures),
+                new Phase("sustained load", plan.hasStrategies() && !plan.hasSlowdowns(), this::sustainLoad),
+                new Phase("liars stop", plan.hasStrategies(), this::serveWithoutLiars),
+                new Phase("timers", true, this::fireTimers),
+                new Phase("catch-up", true, convergence::awaitReplicas),
+                new Phase("repairs", true, () -> convergence.awaitRepairs(plan, timeout())),
+                new Phase("watchers", true, () -> convergence.awaitWatchers(timeout())),
+                new Phase("backups", backups.isPresent(), this::takeBackups),
+                new Phase("idle cluster", endsIdle, this::leaveIdle),
+                new Phase("spent budgets", spendsBudgets, this::spendBudgets));
+    }
+
+    /** Each phase builds on those before it, so even a waived failure ends the list. */
+    private void run(List<Phase> phases) {
+        for (Phase phase : phases) {
+            if (phase.isPlanned() && world.violation().isEmpty()) {
+                world.note(phase.name(), "the run", "enters its next phase: " + phase.name());
+                Optional<Violation> failure = phase.demand().get();
+                if (failure.isPresent()) {
+                    model.failUnlessExempt(failure.get());
+                    return;
+                }
+            }
+        }
+    }
+
+    private void injectFaults() {
         world.network().setConditions(plan.conditions());
         plan.faults().forEach(injector::schedule);
         cluster.start();
         backups.ifPresent(it -> it.runUnderFaults(plan.faultPhaseNanos()));
         runUntil(plan.faultPhaseNanos());
-        if (!operators.test(injector, this::runUntil)) {
-            return;
-        }
-        heal();
-        long patience = excuse().isPresent() ? EXCUSED_NANOS : patience();
-        boolean served = clientsAreServed(patience) || (cluster.dismissStrandedClients() && clientsAreServed(patience));
-        injector.disarm();
-        if (!served) {
-            complain(this::unfinished);
-        } else if (plan.hasStrategies() && !withstandsStrategies(patience)) {
-            complain(this::unfinished);
-        } else if (!timers.allFire(
-                this::runUntil,
-                patience + 2 * plan.limits().period(Limit.MAX_CLOCK_SKEW).toNanos())) {
-            complain(() -> "a timer is due on a timely network, and does not fire: " + standings());
-        } else if (!replicasCatchUp() && !(cluster.restartStranded() && replicasCatchUp())) {
-            complain(this::uneven);
-        } else if (!convalescentsRecover()) {
-            complain(this::unrecovered);
-        } else if (!watchersCatchUp()) {
-            complain(() -> "watchers were not told in the end what these replicas have executed: " + standings());
-        } else if (!replicasCatchUpAfterBackups()) {
-            complain(this::uneven);
-        } else if (plan.hasStrategies()
-                || SpentBudgets.isIn(plan)
-                || world.seed().stream("idle cluster").chance(SHARE_LEFT_IDLE)) {
-            cluster.stopLiars();
-            injector.mendLinks(); // A replica that keeps losing its primary rightly keeps asking for another one.
-            new Quiet(world, cluster)
-                    .run(this::runUntil, timers, plan.service().servesFirms())
-                    .ifPresent(this::complain);
-            if (SpentBudgets.isIn(plan) && !outlastsSpentBudgets(patience)) {
-                complain(this::unfinished);
-            }
-        }
-
-        // If an epoch has just begun, or all have just restarted, no replica shows yet how far it had got.
-        runUntil(world.now() + CATCH_UP_NANOS, () -> core().stream().anyMatch(this::isBack));
-        sampleAll();
-        world.finish();
-        tenures.stop();
-        // The other checkers have judged the end first, because they want to see all correct replicas up.
-        if (probesHealth
-                && world.violation().isEmpty()
-                && exceededModel().or(this::excuse).isEmpty()) {
-            new Absentees(world, plan, cluster).run(this::runUntil).ifPresent(world::violated);
-            probes.runOutage(this::runUntil).ifPresent(world::violated);
-        }
-    }
-
-    private boolean outlastsSpentBudgets(long patience) {
-        new SpentBudgets(world, cluster, injector).run(this::runUntil).ifPresent(this::complain);
-        return clientsFinish(patience) && replicasCatchUp();
-    }
-
-    private boolean replicasCatchUpAfterBackups() {
-        backups.flatMap(it -> it.runInARow(patience())).ifPresent(this::complain);
-        return backups.isEmpty() || replicasCatchUp();
-    }
-
-    /**
-     * Returns whether the last calls finish. The liars stop before that: one that keeps ending epochs may keep a replica behind for
-     * as long as that is not needed (docs/epochs.md).
-     */
-    private boolean withstandsStrategies(long patience) {
-        if (plan.hasSlowdowns()) {
-            if (SlowdownRuns.playsForTime(world.seed()) && !outlastsAllTenures(patience)) {
-                return false;
-            }
-            cluster.stopLiars();
-            startLastRound(1); // The others must be able to go on with whatever the liars have left behind.
-        } else {
-            new SustainedLoad(world, cluster, patience).run(this::runUntil).ifPresent(this::complain);
-            cluster.stopLiars();
-        }
-        return clientsFinish(patience);
-    }
-
-    /** Clients keep calling until each replica could have been the primary, and the first one again. Returns whether the calls finish. */
-    private boolean outlastsAllTenures(long patience) {
-        long timeout = plan.limits().period(Limit.VIEW_TIMEOUT).toNanos();
-        while (world.now() < (plan.replicas() + 2L) * Tenures.TIMEOUTS * timeout
-                && world.violation().isEmpty()) {
-            startLastRound(1);
-            runUntil(world.now() + timeout / 4);
-            if (!clientsFinish(patience)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** The time starts again if the operator has made another change meanwhile: a replica may have joined just now. */
-    private boolean replicasCatchUp() {
-        long changes = cluster.config().epoch().number();
-        long farthest = core().stream().mapToLong(this::executed).max().orElse(0);
-        // Faulty clients go on asking, so that some replica may be behind at any time.
-        return runUntil(world.now() + CATCH_UP_NANOS, this::replicasAreLevel)
-                || core().stream().allMatch(replica -> executed(replica) >= farthest)
-                || (cluster.config().epoch().number() > changes && replicasCatchUp());
-    }
-
-    /** Replicas that have diverged or were damaged repair their state, and those that have lost their store rejoin. */
-    private boolean convalescentsRecover() {
-        SequenceNumber stable = core().stream()
-                .flatMap(replica -> replica.status().stream())
-                .map(ProtocolStatus::stable)
-                .max(Comparator.naturalOrder())
-                .orElse(SequenceNumber.ZERO);
-        return runUntil(
-                world.now() + patience(),
-                () -> cluster.convalescents().stream().allMatch(replica -> hasRecovered(replica, stable)));
-    }
-
-    /** Watchers learn of all that the correct replicas have executed, or of a gap. Then they stop. */
-    private boolean watchersCatchUp() {
-        SequenceNumber executed = new SequenceNumber(
-                Math.max(0, core().stream().mapToLong(this::executed).min().orElse(0)));
-        BooleanSupplier areTold =
-                () -> cluster.activeClients().stream().allMatch(client -> client.hasWatchedUpTo(executed));
-        boolean caughtUp = runUntil(world.now() + patience(), areTold)
-                || (cluster.dismissStrandedClients() && areTold.getAsBoolean());
-        cluster.stopWatchers();
-        return caughtUp;
-    }
-
-    private static boolean hasRecovered(SimReplica replica, SequenceNumber stable) {
-        ProtocolStatus status = replica.status().orElseThrow();
-        // Before the first stable checkpoint there is no state to fetch.
-        boolean needsMap = stable.isAfter(SequenceNumber.ZERO) && replica.map().needsRepair();
-        return !needsMap
-                && !replica.health().needsRepair(stable)
-                && status.rejoining().isEmpty()
-                && !stable.isAfter(status.executed());
-    }
-
-    /** A primary that is as slow as it may be is not replaced: what clients asked for before takes longer then. */
-    private long patience() {
-        boolean dawdles =
-                plan.faulty().stream().anyMatch(replica -> replica.kinds().contains(ByzantineKind.DAWDLES));
-        return dawdles ? 3 * LIVENESS_NANOS : LIVENESS_NANOS;
     }
 
     private void heal() {
@@ -248,6 +155,77 @@ final class Run {
         injector.heal();
         world.network().setConditions(plan.healed());
         startLastRound(plan.hasSlowdowns() ? OPERATIONS_UNDER_SLOWDOWNS : OPERATIONS_IN_LAST_ROUND);
+    }
+
+    private Optional<Violation> serveClients() {
+        world.judged(Invariant.LIVENESS);
+        long timeout = model.canOrder() ? timeout() : EXEMPT_NANOS;
+        boolean served = clientsAreServed(timeout);
+        if (!served && cluster.dismissStrandedClients()) {
+            world.exempt(Exemption.STRANDED_CLIENT);
+            served = clientsAreServed(timeout);
+        }
+        injector.disarm();
+        return requireServed(served);
+    }
+
+    /** Clients keep calling until each replica could have been the primary, and the first one again. */
+    private Optional<Violation> outlastAllTenures() {
+        long viewTimeout = plan.limits().period(Limit.VIEW_TIMEOUT).toNanos();
+        long end = (plan.replicas() + 2L) * TenureChecker.TIMEOUTS * viewTimeout;
+        boolean served = true;
+        while (served && world.now() < end && world.violation().isEmpty()) {
+            startLastRound(1);
+            runUntil(world.now() + viewTimeout / 4);
+            served = clientsFinish(timeout());
+        }
+        return requireServed(served);
+    }
+
+    private Optional<Violation> sustainLoad() {
+        return new SustainedLoadPhase(world, cluster, timeout()).run(this::runUntil);
+    }
+
+    /** A liar that keeps ending epochs may keep a replica behind until it is needed (docs/epochs.md), so this precedes the catch-up. */
+    private Optional<Violation> serveWithoutLiars() {
+        cluster.stopLiars();
+        if (plan.hasSlowdowns()) {
+            startLastRound(1); // The others must be able to go on with whatever the liars have left behind.
+        }
+        return requireServed(clientsFinish(timeout()));
+    }
+
+    private Optional<Violation> fireTimers() {
+        long skew = plan.limits().period(Limit.MAX_CLOCK_SKEW).toNanos();
+        return convergence.require(
+                timers.allFire(this::runUntil, timeout() + 2 * skew),
+                "a timer is due on a timely network, and does not fire");
+    }
+
+    private Optional<Violation> takeBackups() {
+        return backups.orElseThrow().runInARow(timeout()).or(convergence::awaitReplicas);
+    }
+
+    private Optional<Violation> leaveIdle() {
+        cluster.stopLiars();
+        injector.mendLinks(); // A replica that keeps losing its primary rightly keeps asking for another one.
+        return new IdlePhase(world, cluster)
+                .run(this::runUntil, timers, plan.service().servesFirms());
+    }
+
+    private Optional<Violation> spendBudgets() {
+        return new UsigBudgetPhase(world, cluster, injector)
+                .run(this::runUntil)
+                .or(() -> requireServed(clientsFinish(timeout())))
+                .or(convergence::awaitReplicas);
+    }
+
+    private long timeout() {
+        if (plan.faulty().stream().anyMatch(replica -> replica.kinds().contains(ByzantineKind.DAWDLES))) {
+            world.exempt(Exemption.SLOW_PRIMARY);
+            return 3 * LIVENESS_NANOS;
+        }
+        return LIVENESS_NANOS;
     }
 
     private void startLastRound(int operations) {
@@ -258,9 +236,9 @@ final class Run {
     }
 
     /** Clients with a timeout also finish by giving up. If all have done so, they try again until one gets a result. */
-    private boolean clientsAreServed(long patience) {
-        long deadline = world.now() + patience;
-        while (clientsFinish(patience)) {
+    private boolean clientsAreServed(long timeout) {
+        long deadline = world.now() + timeout;
+        while (clientsFinish(timeout)) {
             if (results > 0
                     || cluster.activeClients().isEmpty()
                     || world.violation().isPresent()) {
@@ -271,6 +249,27 @@ final class Run {
             startLastRound(1);
         }
         return false;
+    }
+
+    /** How long all of it takes depends on the service and the disks; that it goes on does not. */
+    private boolean clientsFinish(long timeout) {
+        while (world.violation().isEmpty() && cluster.requestsLeft() > 0) {
+            int before = cluster.requestsLeft();
+            if (!runUntil(world.now() + timeout, () -> cluster.requestsLeft() < before)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private Optional<Violation> requireServed(boolean served) {
+        List<String> waiting = cluster.activeClients().stream()
+                .filter(client -> !client.isDone())
+                .map(client -> client.id() + " for " + client.outstanding() + " results")
+                .toList();
+        return convergence.require(
+                served,
+                "for " + timeout() / SECOND + " s on a timely network nobody got a result; these wait: " + waiting);
     }
 
     private void runUntil(long deadlineNanos) {
@@ -291,145 +290,5 @@ final class Run {
             }
         }
         return true;
-    }
-
-    /** How long all of it takes depends on the service and the disks; that it goes on does not. */
-    private boolean clientsFinish(long patience) {
-        while (world.violation().isEmpty() && cluster.requestsLeft() > 0) {
-            int before = cluster.requestsLeft();
-            if (!runUntil(world.now() + patience, () -> cluster.requestsLeft() < before)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Asked after every step, like those clients that wait. */
-    private boolean replicasAreLevel() {
-        if (!cluster.isSettled()) {
-            return false;
-        }
-        List<SimReplica> core = core();
-        for (SimReplica replica : core) {
-            if (executed(replica) != executed(core.get(0)) || isBelowStable(replica)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private boolean isBack(SimReplica replica) {
-        return !isBelowStable(replica) && executed(replica) >= farthestExecuted;
-    }
-
-    /** As after a restart, or at the beginning of an epoch, until the state is back. */
-    private static boolean isBelowStable(SimReplica replica) {
-        return replica.status()
-                .filter(status -> status.executed().compareTo(status.stable()) < 0)
-                .isPresent();
-    }
-
-    private long executed(SimReplica replica) {
-        return replica.status().map(status -> status.executed().value()).orElse(-1L);
-    }
-
-    /** The correct replicas that can be counted on: without state transfer, not those that fell behind. */
-    private List<SimReplica> core() {
-        List<SimReplica> correct = cluster.correctReplicas();
-        if (capabilities.contains(Capability.STATE_TRANSFER)) {
-            return correct;
-        }
-        long stable = correct.stream()
-                .flatMap(replica -> replica.status().stream())
-                .mapToLong(status -> status.stable().value())
-                .max()
-                .orElse(0);
-        return correct.stream().filter(replica -> executed(replica) >= stable).toList();
-    }
-
-    /** Why the core of the library cannot be expected to finish this run; empty if it can. */
-    private Optional<String> excuse() {
-        List<SimReplica> core = core();
-        QuorumSystem quorums =
-                QuorumSystem.of(cluster.config().protocol(), cluster.config().n());
-        ReplicaId primary = View.ZERO.primary(plan.replicas());
-        boolean primaryWorks = core.stream().anyMatch(replica -> replica.id().equals(primary));
-        if (!capabilities.contains(Capability.VIEW_CHANGE) && !primaryWorks) {
-            return Optional.of("the primary is faulty or fell behind, and there is no view change");
-        }
-        if (core.size() < quorums.certificate()) {
-            return Optional.of("too many replicas fell behind, and there is no state transfer");
-        }
-        return Optional.empty();
-    }
-
-    /** How changes have taken the run beyond the faults that its cluster tolerates; empty if they have not. */
-    private Optional<String> exceededModel() {
-        if (cluster.hasLostState()) {
-            return Optional.of("only faulty and removed replicas had the last state of an epoch");
-        }
-        return cluster.hasTooManyWrongClocks()
-                ? Optional.of("more than f members of a smaller cluster were faulty or had wrong clocks")
-                : Optional.empty();
-    }
-
-    private void complain(Supplier<String> what) {
-        complain(Invariant.LIVENESS.violated(what.get()));
-    }
-
-    private void complain(Violation violation) {
-        Optional<String> excuse = exceededModel().or(this::excuse);
-        if (excuse.isPresent()) {
-            world.coverage().count("liveness not demanded: " + excuse.get());
-        } else {
-            world.violated(violation);
-        }
-    }
-
-    private String unfinished() {
-        StringBuilder text = new StringBuilder("for ")
-                .append(patience() / SECOND)
-                .append(" s on a timely network with at most f faulty replicas nobody got a result; these wait:");
-        for (SimClient client : cluster.activeClients()) {
-            if (!client.isDone()) {
-                text.append(' ')
-                        .append(client.id())
-                        .append(" for ")
-                        .append(client.outstanding())
-                        .append(" results;");
-            }
-        }
-        return text.append(" the correct replicas: ").append(standings()).toString();
-    }
-
-    private String uneven() {
-        return CATCH_UP_NANOS / SECOND
-                + " s after every client was done, not all correct replicas have executed what was asked until then: "
-                + standings();
-    }
-
-    private String unrecovered() {
-        return patience() / SECOND
-                + " s after the correct replicas had caught up, one of these has not repaired its state, rejoined or caught up: "
-                + standings(cluster.convalescents()) + "the correct replicas: " + standings();
-    }
-
-    private String standings() {
-        return standings(cluster.correctReplicas());
-    }
-
-    private static String standings(List<SimReplica> replicas) {
-        StringBuilder text = new StringBuilder();
-        for (SimReplica replica : replicas) {
-            text.append(replica.id()).append(' ').append(replica.status()).append("; ");
-        }
-        return text.toString();
-    }
-
-    private void sampleAll() {
-        for (SimReplica replica : cluster.correctReplicas()) {
-            Optional<ProtocolStatus> status = replica.status();
-            status.ifPresent(s -> world.show(new Observation.StatusSampled(world.now(), replica.id(), s)));
-        }
     }
 }

@@ -492,7 +492,7 @@ final class SimCluster implements Operator.Machines {
      * The members that count among the f, but follow the protocol, run, and have no fault left. They have to recover by
      * themselves.
      */
-    List<SimReplica> convalescents() {
+    List<SimReplica> recoveringReplicas() {
         List<Peer> members = new Places(config()).all();
         return plan.faulty().stream()
                 .filter(faulty -> !faulty.nature().lies())

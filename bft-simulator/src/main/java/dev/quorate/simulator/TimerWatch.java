@@ -59,12 +59,12 @@ final class TimerWatch {
         return firedNanos;
     }
 
-    /** Runs until the timers within the horizon have fired. Returns false if none fires for {@code patienceNanos}. */
-    boolean allFire(Stepper time, long patienceNanos) {
+    /** Runs until the timers within the horizon have fired. Returns false if none fires for {@code timeoutNanos}. */
+    boolean allFire(Stepper time, long timeoutNanos) {
         long horizon = agreedMillis + HORIZON_MILLIS;
         while (world.violation().isEmpty() && deadlineMillis <= horizon) {
             long before = firedNanos;
-            if (!time.runUntil(world.now() + patienceNanos, () -> deadlineMillis > horizon || firedNanos > before)) {
+            if (!time.runUntil(world.now() + timeoutNanos, () -> deadlineMillis > horizon || firedNanos > before)) {
                 return false;
             }
         }

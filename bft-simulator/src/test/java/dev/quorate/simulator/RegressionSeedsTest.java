@@ -12,6 +12,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.byzantine.ByzantineKind;
+import dev.quorate.simulator.check.Exemption;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.Observation.Began;
 import dev.quorate.simulator.check.Observation.ClientHandled;
@@ -206,8 +207,7 @@ final class RegressionSeedsTest {
     void aSmallerClusterToleratesFewerWrongClocks() {
         run(mild(MINBFT).manyChanges(), 10979);
 
-        requireSituation(
-                "liveness not demanded: more than f members of a smaller cluster were faulty or had wrong clocks");
+        requireSituation(result.coverage().judgements().runsWith(Exemption.TOO_MANY_WRONG_CLOCKS) > 0);
     }
 
     /** The next configuration has other replicas, so it cannot prove the backup. */

@@ -242,4 +242,14 @@ public final class BackupSet {
     VerifiedFile base() {
         return base;
     }
+
+    /** Whether the files prove the end of their epoch, so that no decision can end it any more. */
+    public boolean hasEpochEnded() {
+        return tail().certificates().values().stream()
+                .flatMap(certificate -> certificate.checkpoints().stream())
+                .anyMatch(vote -> vote.message().next().isPresent()
+                        && vote.message()
+                                .sequenceNumber()
+                                .isAfter(config().epoch().begin()));
+    }
 }

@@ -66,12 +66,7 @@ public final class Reexecution implements Closeable {
     /** @param service in its initial state */
     public Reexecution(ClusterFolder folder, BackupSet backups, ReplicatedService service, Consumer<String> progress)
             throws IOException {
-        if (backups.tail().certificates().values().stream()
-                .flatMap(certificate -> certificate.checkpoints().stream())
-                .anyMatch(vote -> vote.message().next().isPresent()
-                        && vote.message()
-                                .sequenceNumber()
-                                .isAfter(backups.config().epoch().begin()))) {
+        if (backups.hasEpochEnded()) {
             throw new ConfigException(backups.config().epoch()
                     + " has ended already. Start the replicas, so that they enter the next one");
         }

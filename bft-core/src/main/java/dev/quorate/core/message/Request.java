@@ -16,7 +16,7 @@ public record Request(RequestId id, Bytes operation, Kind kind) implements Clien
         CHECKPOINT(2),
         /** The replicas themselves, from level 4 on: this is the last request of its session, whose place becomes free. */
         CLOSE(3),
-        /** The service, from level 4 on. The result is a {@link Statement}, which each replica signs in its reply. */
+        /** A service call whose result, a {@link Statement}, the replicas sign. Requires level 4. */
         RECEIPT(4);
 
         private final int code;

@@ -2,7 +2,7 @@ package dev.quorate.core.pbft;
 
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.PrePrepare;
-import dev.quorate.core.smr.view.Suspicion;
+import dev.quorate.core.smr.Suspicion;
 import java.util.Optional;
 
 /**

@@ -210,5 +210,15 @@ public sealed interface Effect {
     record Report(Notice notice) implements Effect {}
 
     /** An invariant of the replica's own state is broken: stop at once. A stopped replica is safe, a wrong one is not. */
-    record Halt(String reason) implements Effect {}
+    record Halt(Cause cause, String reason) implements Effect {
+        public enum Cause {
+            BROKEN_STATE,
+            /** A replay after a restart has given other results. An operator may accept them. */
+            CHANGED_RESULTS
+        }
+
+        public Halt(String reason) {
+            this(Cause.BROKEN_STATE, reason);
+        }
+    }
 }

@@ -30,7 +30,7 @@ public sealed interface Notice {
     record WrongState(ReplicaId replica, SequenceNumber sequenceNumber) implements Notice {}
 
     /** This replica suspects the primary, and asks for the next view. */
-    record PrimarySuspected(View view, ReplicaId primary, String reason) implements Notice {}
+    record PrimarySuspected(View view, ReplicaId primary, Suspicion cause, String reason) implements Notice {}
 
     /** A client complains that its calls are slow, and this replica's service does not explain that. Once in a view. */
     record ClientComplains(ClientId client, ReplicaId primary) implements Notice {}

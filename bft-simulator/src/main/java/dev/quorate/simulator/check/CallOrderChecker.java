@@ -63,4 +63,11 @@ public final class CallOrderChecker implements Checker {
         return Optional.of(Invariant.CALL_ORDER.violated("The call that became " + later
                 + " was made after the one that became " + earlier + ", and overtook it in the client."));
     }
+
+    @Override
+    public void report(Judgements judgements) {
+        if (!completed.isEmpty()) {
+            judgements.judged(Invariant.CALL_ORDER);
+        }
+    }
 }

@@ -23,4 +23,7 @@ public interface Checker {
     default List<String> undecided() {
         return List.of();
     }
+
+    /** Records what this checker has judged and waived in a run that passed. Called once, after {@link #finish}. */
+    default void report(Judgements judgements) {}
 }

@@ -95,4 +95,8 @@ public enum Invariant {
     public Violation violated(String explanation) {
         return new Violation(label(), explanation);
     }
+
+    public boolean isViolatedBy(Violation violation) {
+        return violation.invariant().equals(label());
+    }
 }

@@ -58,4 +58,11 @@ public final class LinearizabilityChecker<S> implements Checker {
     public List<String> undecided() {
         return undecided;
     }
+
+    @Override
+    public void report(Judgements judgements) {
+        if (!undecided.isEmpty()) {
+            judgements.exempt(Exemption.UNDECIDED_SEARCH);
+        }
+    }
 }

@@ -163,7 +163,8 @@ public sealed interface Observation {
     record StatusSampled(long atNanos, ReplicaId replica, ProtocolStatus status) implements Observation {}
 
     /** A correct replica found its own state broken and stopped. */
-    record ReplicaHalted(long atNanos, ReplicaId replica, String reason) implements Observation {}
+    record ReplicaHalted(long atNanos, ReplicaId replica, Effect.Halt.Cause cause, String reason)
+            implements Observation {}
 
     /**
      * A correct replica's state machine has recovered, at a start or in a new epoch.

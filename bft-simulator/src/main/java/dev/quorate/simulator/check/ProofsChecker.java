@@ -191,4 +191,11 @@ public final class ProofsChecker implements Checker {
         return Invariant.TRUE_PROOFS.violated(
                 question.call().client() + " asked for " + question.query() + ", and accepted " + what + ".");
     }
+
+    @Override
+    public void report(Judgements judgements) {
+        if (!answers.isEmpty()) {
+            judgements.judged(Invariant.TRUE_PROOFS);
+        }
+    }
 }

@@ -83,4 +83,11 @@ public final class ReceiptsChecker implements Checker {
                 .map(claim -> Invariant.TRUE_RECEIPTS.violated(
                         "A receipt verifies for what no correct replica has done: " + claim));
     }
+
+    @Override
+    public void report(Judgements judgements) {
+        if (!claimed.isEmpty()) {
+            judgements.judged(Invariant.TRUE_RECEIPTS);
+        }
+    }
 }

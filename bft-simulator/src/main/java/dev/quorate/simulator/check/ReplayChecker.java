@@ -109,4 +109,11 @@ public final class ReplayChecker implements Checker {
                     Invariant.LINEARIZABILITY.violated("The service fails its own check: " + e.getMessage()));
         }
     }
+
+    @Override
+    public void report(Judgements judgements) {
+        if (!ordered.isEmpty()) {
+            judgements.judged(Invariant.LINEARIZABILITY);
+        }
+    }
 }

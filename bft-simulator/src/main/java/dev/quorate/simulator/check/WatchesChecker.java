@@ -137,4 +137,11 @@ public final class WatchesChecker implements Checker {
         return Invariant.TRUE_WATCHES.violated(
                 told.client() + " watched " + told.range() + " after " + told.after() + ", and was told " + what + ".");
     }
+
+    @Override
+    public void report(Judgements judgements) {
+        if (!answers.isEmpty()) {
+            judgements.judged(Invariant.TRUE_WATCHES);
+        }
+    }
 }

@@ -3,6 +3,9 @@ package dev.quorate.simulator.cli;
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.SimulationResult;
+import dev.quorate.simulator.check.Exemption;
+import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.check.Judgements;
 import dev.quorate.simulator.node.client.Application;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -10,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -26,8 +30,8 @@ import picocli.CommandLine.Spec;
                 "Runs the standard campaign: each seed in both protocols, with and without --changes. Some seeds also run with --application.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:every invariant held, and every situation was reached",
-            "1:a run broke an invariant, or a situation was missed",
+            "0:every invariant was judged and held, and every situation was reached",
+            "1:a run broke an invariant, an invariant was never judged, or a situation was missed",
             "2:the command is wrong, or the simulator itself failed"
         })
 final class CampaignCommand implements Callable<Integer> {
@@ -66,6 +70,7 @@ final class CampaignCommand implements Callable<Integer> {
 
     private final List<Part> parts = new ArrayList<>();
     private final SituationReport situations = new SituationReport();
+    private final Judgements judgements = new Judgements();
     private long start;
     private long runs;
 
@@ -117,6 +122,7 @@ final class CampaignCommand implements Callable<Integer> {
     private synchronized void ran(SimulationResult result) {
         PrintWriter err = spec.commandLine().getErr();
         situations.add(result.coverage());
+        judgements.add(result.coverage().judgements());
         result.violation()
                 .ifPresent(violation -> err.printf("%n%s is violated: %s%n", violation.invariant(), result.replay()));
         if (++runs % RUNS_BETWEEN_REPORTS == 0) {
@@ -137,6 +143,7 @@ final class CampaignCommand implements Callable<Integer> {
                 .toList();
         failures.forEach(failure -> out.println(failure.report(SHOWN_EVENTS)));
         situations.print(out);
+        printJudgements(out);
         for (Part part : parts) {
             Campaign campaign = part.campaign();
             out.printf(
@@ -149,7 +156,11 @@ final class CampaignCommand implements Callable<Integer> {
         }
         List<String> missed = situations.missed();
         missed.forEach(situation -> out.println("missed " + situation));
-        boolean passed = failures.isEmpty() && missed.isEmpty();
+        List<Invariant> unjudged = Stream.of(Invariant.values())
+                .filter(invariant -> judgements.runsJudged(invariant) == 0)
+                .toList();
+        unjudged.forEach(invariant -> out.println("never judged: " + invariant.label()));
+        boolean passed = failures.isEmpty() && missed.isEmpty() && unjudged.isEmpty();
         out.printf(
                 Locale.ROOT,
                 "campaign %s: %d of %d runs in %.0f s, %d failures, %d situations missed%n",
@@ -160,5 +171,20 @@ final class CampaignCommand implements Callable<Integer> {
                 failures.size(),
                 missed.size());
         return passed;
+    }
+
+    private void printJudgements(PrintWriter out) {
+        out.println("  judged  waived  runs in which this invariant was judged, and in which a part of it was waived:");
+        for (Invariant invariant : Invariant.values()) {
+            out.printf(
+                    "%8s%8s  %s%n",
+                    judgements.runsJudged(invariant), judgements.runsWaived(invariant), invariant.label());
+        }
+        out.println("    runs  with this exemption:");
+        for (Exemption exemption : Exemption.values()) {
+            List<String> waived =
+                    exemption.waived().stream().map(Invariant::label).toList();
+            out.printf("%8s  %s %s%n", judgements.runsWith(exemption), exemption.reason(), waived);
+        }
     }
 }

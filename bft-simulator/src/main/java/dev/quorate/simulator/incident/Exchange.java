@@ -8,6 +8,7 @@ import dev.quorate.core.InvalidBackupException;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.backup.BackupFile;
+import dev.quorate.core.backup.BackupReader;
 import dev.quorate.core.backup.BackupSet;
 import dev.quorate.core.backup.Seeding;
 import dev.quorate.core.backup.StoreBackup;
@@ -28,6 +29,7 @@ import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.situation.Situation;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -177,7 +179,7 @@ public final class Exchange {
         return Stream.concat(lie.stream(), honest.values().stream()).toList();
     }
 
-    BackupSet merged() throws IOException {
+    public BackupSet merged() throws IOException {
         return BackupSet.read(files(), Trust.in(config), Optional.of(config), step -> {})
                 .on(station);
     }
@@ -187,14 +189,12 @@ public final class Exchange {
         Path file = random.pick(List.copyOf(honest.values()));
         ClusterFolder folder = station.folder(config);
         int number = replica.id().value();
-        try {
-            station.run(progress -> Seeding.seed(folder, number, file, progress, station));
-        } catch (InvalidBackupException e) {
-            if (e.getMessage().contains("holds no checkpoint")) {
+        try (InputStream in = Files.newInputStream(file)) {
+            if (new BackupReader(in, Trust.in(config)).head().checkpoint().equals(SequenceNumber.ZERO)) {
                 return;
             }
-            throw e;
         }
+        station.run(progress -> Seeding.seed(folder, number, file, progress, station));
         replica.damaged();
         Workstation.copy(folder.storeDirectory(number), replica.disk());
         world.note(Situation.STORE_SEEDED, replica.id(), "gets a seeded store");

@@ -17,6 +17,7 @@ import dev.quorate.simulator.check.Checker;
 import dev.quorate.simulator.check.ExactlyOnceChecker;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Invariants;
+import dev.quorate.simulator.check.Judgements;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.ReceiptsChecker;
 import dev.quorate.simulator.check.ReplayChecker;
@@ -158,7 +159,7 @@ public final class RevisedHistory implements Checker {
 
     private static Optional<Violation> except(List<Violation> breaches, Invariant... lifted) {
         return breaches.stream()
-                .filter(found -> Stream.of(lifted).map(Invariant::label).noneMatch(found.invariant()::equals))
+                .filter(found -> Stream.of(lifted).noneMatch(invariant -> invariant.isViolatedBy(found)))
                 .findFirst();
     }
 
@@ -264,5 +265,10 @@ public final class RevisedHistory implements Checker {
         return Stream.concat(ofProtocol.stream(), ofHistory.stream())
                 .flatMap(checker -> checker.undecided().stream())
                 .toList();
+    }
+
+    @Override
+    public void report(Judgements judgements) {
+        ofHistory.forEach(checker -> checker.report(judgements));
     }
 }

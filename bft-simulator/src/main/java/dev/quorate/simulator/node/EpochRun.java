@@ -20,6 +20,7 @@ import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.simulator.check.CrossCheckChecker;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.Violation;
@@ -59,7 +60,7 @@ final class EpochRun implements Network {
     /** Empty for a faulty replica. */
     private final Optional<ReplicaWatch> watch;
 
-    private final CrossCheckWatch crossChecks;
+    private final CrossCheckChecker crossChecks;
 
     /** By machine. Looked up only, never iterated over. */
     private final Map<Peer, Inbox> inboxes = new HashMap<>();
@@ -83,7 +84,7 @@ final class EpochRun implements Network {
         this.others = places.all().stream()
                 .filter(machine -> !machine.equals(replica.peer()))
                 .toList();
-        this.crossChecks = new CrossCheckWatch(world, replica, rounds);
+        this.crossChecks = new CrossCheckChecker(world, replica, rounds);
         this.watch = replica.isWatched()
                 ? Optional.of(new ReplicaWatch(replica.id(), core, config, new Watched()))
                 : Optional.empty();
@@ -299,6 +300,7 @@ final class EpochRun implements Network {
     /** The replica stops because peers refuse its key. A correct one of them must be in a later epoch without it. */
     void onDismissed(Situation situation) {
         replica.reached(situation);
+        world.judged(Invariant.TRUE_REMOVAL);
         boolean wasRemoved = others.stream()
                 .flatMap(machine -> reach(machine).filter(SimReplica::isWatched).flatMap(SimReplica::config).stream())
                 .anyMatch(theirs -> theirs.epoch().number() > config.epoch().number()

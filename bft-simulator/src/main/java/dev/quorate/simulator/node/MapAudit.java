@@ -16,7 +16,9 @@ import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.check.Checker;
+import dev.quorate.simulator.check.Exemption;
 import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.check.Judgements;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.check.Words;
@@ -159,6 +161,15 @@ final class MapAudit implements Checker {
                     || (!engine.isCorrupt() && flawOf(states.lastKey()).isEmpty());
         }
         return isNewestWhole;
+    }
+
+    @Override
+    public void report(Judgements judgements) {
+        if (mayBeDamaged) {
+            judgements.exempt(Exemption.DAMAGED_MAP);
+        } else if (!states.isEmpty()) {
+            judgements.judged(Invariant.WHOLE_MAPS);
+        }
     }
 
     @Override

@@ -133,7 +133,7 @@ public final class ReplicaWatch {
                 driver.show(new Observation.Rejoined(driver.now(), machine));
             }
         } else if (effect instanceof Effect.Halt halt) {
-            driver.show(new Observation.ReplicaHalted(driver.now(), machine, halt.reason()));
+            driver.show(new Observation.ReplicaHalted(driver.now(), machine, halt.cause(), halt.reason()));
         }
     }
 

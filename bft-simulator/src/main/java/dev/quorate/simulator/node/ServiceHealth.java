@@ -3,8 +3,11 @@ package dev.quorate.simulator.node;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.crypto.Digest;
+import dev.quorate.simulator.check.Exemption;
+import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.node.service.ErraticPredictor;
@@ -71,7 +74,7 @@ public final class ServiceHealth {
     }
 
     /** Whether the service is one that only faults make diverge, and none has. */
-    boolean isSound() {
+    public boolean isSound() {
         return service instanceof ErraticService && corruptedAfter.isEmpty();
     }
 
@@ -88,6 +91,7 @@ public final class ServiceHealth {
         Optional<ProtocolStatus> status = replica.status();
         if (status.isPresent() && service instanceof ErraticService erratic) {
             erratic.corrupt(how);
+            replica.exempt(Exemption.CORRUPTED_SERVICE);
             corruptedAfter = Optional.of(status.get().executed());
             executed = status.get().executed().isAfter(executed) ? status.get().executed() : executed;
         }
@@ -113,7 +117,7 @@ public final class ServiceHealth {
         } else if (observation instanceof Observation.Executed done) {
             showWithoutResults(done);
         } else if (observation instanceof Observation.ReplicaHalted halted
-                && halted.reason().contains("acceptChangedResults")) {
+                && halted.cause() == Effect.Halt.Cause.CHANGED_RESULTS) {
             // A restart has undone the corruption, so the replay gives other results. The operator follows the advice.
             acceptsChangedResults = true;
             world.situations().reached(Situation.REPLAY_DIFFERS);
@@ -148,7 +152,7 @@ public final class ServiceHealth {
 
     /** A replica whose state was corrupted is right to report that it has diverged. */
     void violated(Violation violation) {
-        if (corruptedAfter.isEmpty() || !violation.invariant().equals("diverged")) {
+        if (corruptedAfter.isEmpty() || !Invariant.DIVERGED.isViolatedBy(violation)) {
             world.violated(violation);
         }
     }

@@ -8,6 +8,7 @@ import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.driver.Network;
 import dev.quorate.core.runtime.EffectQueue;
 import dev.quorate.core.runtime.ReplicaLifecycle;
+import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.ProtocolStatus;
@@ -17,6 +18,7 @@ import dev.quorate.core.storage.FileStoreSettings;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.core.wire.Peer;
+import dev.quorate.simulator.check.Exemption;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.disk.PowerFailure;
@@ -151,6 +153,7 @@ public final class SimReplica implements SimNetwork.Node {
     /** From its next start on it runs with the durability {@code memory}, and so forgets everything whenever it stops. */
     public void keepNothing() {
         durability = Durability.MEMORY;
+        exempt(Exemption.STORE_IN_MEMORY);
         mayForgetFromNow();
         if (world.usigs().of(id).durability() == UsigDurability.LOG) {
             world.usigs().set(id, UsigDurability.DURABLE); // There is no log that could hold its counter.
@@ -179,6 +182,11 @@ public final class SimReplica implements SimNetwork.Node {
     /** Where it stands; empty while it is down. */
     public Optional<ProtocolStatus> status() {
         return epoch().map(EpochRun::status);
+    }
+
+    /** The last position that it has executed; -1 while it is down. */
+    public long executed() {
+        return status().map(status -> status.executed().value()).orElse(-1L);
     }
 
     /** What it would tell an operator, with its health; empty while it is down. */
@@ -284,7 +292,9 @@ public final class SimReplica implements SimNetwork.Node {
         map.onEnded();
         disk.kill();
         boolean diskFailed = cause instanceof StoreException store && store.reason() == StoreException.Reason.FAILED;
-        if (watched && !mayForget && !diskFailed) {
+        if (diskFailed) {
+            exempt(Exemption.FAILING_DISK);
+        } else if (watched && !mayForget) {
             world.violated(Invariant.RESTARTS.violated(id + " cannot start: " + cause.getMessage()));
         }
     }
@@ -320,8 +330,15 @@ public final class SimReplica implements SimNetwork.Node {
         }
     }
 
+    /** Counts an exemption, if the checkers watch this replica. */
+    void exempt(Exemption exemption) {
+        if (watched) {
+            world.exempt(exemption);
+        }
+    }
+
     /** Counts a situation, if this replica is a correct one. */
-    void reached(Situation situation) {
+    public void reached(Situation situation) {
         if (watched) {
             world.situations().reached(situation);
         }
@@ -378,6 +395,7 @@ public final class SimReplica implements SimNetwork.Node {
     }
 
     private void mayForgetFromNow() {
+        exempt(Exemption.DAMAGED_STORE);
         mayForget = true;
         isNewlyDamaged = true;
     }
@@ -524,7 +542,7 @@ public final class SimReplica implements SimNetwork.Node {
 
     /** It found its own state broken. */
     void halt(String reason) {
-        show(new Observation.ReplicaHalted(world.now(), id, reason));
+        show(new Observation.ReplicaHalted(world.now(), id, Effect.Halt.Cause.BROKEN_STATE, reason));
         stop(reason);
     }
 

@@ -7,7 +7,10 @@ import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.Coverage;
 import dev.quorate.simulator.check.Checker;
+import dev.quorate.simulator.check.Exemption;
+import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.check.Occasions;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.crypto.SimulatedUsigs;
 import dev.quorate.simulator.journal.Journal;
@@ -18,6 +21,7 @@ import dev.quorate.simulator.network.SimNetwork;
 import dev.quorate.simulator.situation.Situation;
 import dev.quorate.simulator.situation.Situations;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +50,7 @@ public final class World {
     private final List<BiConsumer<ReplicaId, Notice>> noticeListeners = new ArrayList<>();
     private final List<BiConsumer<Peer, Peer>> handlingListeners = new ArrayList<>();
 
+    private final Set<Invariant> ignored = EnumSet.noneOf(Invariant.class);
     private Violation violation;
 
     public World(
@@ -65,6 +70,7 @@ public final class World {
         this.situations = new Situations(coverage, members.config());
         journal.listen(situations::journaled);
         observers.add(situations::observe);
+        observers.add(new Occasions(coverage.judgements())::observe);
         noticeListeners.add(situations::noticed);
         this.network = new SimNetwork(
                 scheduler,
@@ -187,9 +193,24 @@ public final class World {
         journal.add(new SimEvent.Happened(now(), situation.description(), who, what));
     }
 
+    /** Records that this run has put these invariants to the test. */
+    public void judged(Invariant... invariants) {
+        coverage.judgements().judged(invariants);
+    }
+
+    /** Records that an exemption applies to this run. */
+    public void exempt(Exemption exemption) {
+        coverage.judgements().exempt(exemption);
+    }
+
+    /** From now on violations of these invariants do not end the run, so that a test can see what follows from them. */
+    public void ignore(Set<Invariant> invariants) {
+        ignored.addAll(invariants);
+    }
+
     /** An invariant is broken. The first violation counts: what comes after may be its consequence. */
     public void violated(Violation found) {
-        if (violation == null) {
+        if (violation == null && ignored.stream().noneMatch(invariant -> invariant.isViolatedBy(found))) {
             violation = found;
             note("violation", found.invariant(), "is violated: " + found.explanation());
         }
@@ -205,6 +226,7 @@ public final class World {
         for (Checker checker : checkers) {
             if (violation == null) {
                 checker.finish().ifPresent(this::violated);
+                checker.report(coverage.judgements());
             }
         }
     }

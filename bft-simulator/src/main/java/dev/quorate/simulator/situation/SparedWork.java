@@ -8,6 +8,7 @@ import dev.quorate.core.pbft.Doubt;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
+import dev.quorate.core.smr.Suspicion;
 import dev.quorate.core.wire.Envelope;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
@@ -84,14 +85,13 @@ final class SparedWork {
             if (report.notice() instanceof Notice.RequestExecuted) {
                 unanswered++;
             } else if (report.notice() instanceof Notice.PrimarySuspected suspected
-                    && suspected.reason().contains("has crashed in this view")) {
+                    && suspected.cause() == Suspicion.IN_DOUBT) {
                 replica.reaches(
                         replica.machineOf(suspected.primary()).equals(machine)
                                 ? Situation.PRIMARY_IN_DOUBT
                                 : Situation.BACKUP_IN_DOUBT_MISSED);
             } else if (report.notice() instanceof Notice.PrimarySuspected suspected) {
-                replica.reaches(
-                        Situation.PRIMARY_LACKS_VOTERS, suspected.reason().contains("too many of its backups"));
+                replica.reaches(Situation.PRIMARY_LACKS_VOTERS, suspected.cause() == Suspicion.LACKS_VOTERS);
             }
         }
     }

@@ -13,11 +13,13 @@ import dev.quorate.core.message.Prepare;
 import dev.quorate.core.message.Signed;
 import dev.quorate.core.message.ViewChange;
 import dev.quorate.core.smr.Notice;
+import dev.quorate.core.smr.Suspicion;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.crypto.Digest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -26,18 +28,17 @@ import java.util.stream.Stream;
 final class ViewSituations {
     private static final Digest NULL_BATCH = Batches.nullBatch().digest();
 
-    /** By a part of the reason that the replica gives. Each reason contains at most one, so their order does not matter. */
-    private static final Map<String, Situation> SUSPICIONS = Map.of(
-            "the connection to it is lost", Situation.PRIMARY_DISCONNECTED,
-            "complains that its calls are slow", Situation.PRIMARY_SLOW,
-            "asks for another one itself", Situation.PRIMARY_RESIGNS,
-            "NEW-VIEW did not come", Situation.NEW_VIEW_OVERDUE,
-            "a time or a prediction", Situation.VALUES_REFUSED,
-            "two batches for one position", Situation.PRIMARY_EQUIVOCATES,
-            "more bytes than fit", Situation.PRIMARY_OVERFILLS,
-            "a forged request", Situation.FORGED_BATCH,
-            "what no correct replica says", Situation.PRIMARY_BREAKS_RULES,
-            "has to get the state first", Situation.PRIMARY_LACKS_STATE);
+    private static final Map<Suspicion, Situation> SUSPICIONS = Map.of(
+            Suspicion.DISCONNECTED, Situation.PRIMARY_DISCONNECTED,
+            Suspicion.CLIENT_COMPLAINS, Situation.PRIMARY_SLOW,
+            Suspicion.RESIGNS, Situation.PRIMARY_RESIGNS,
+            Suspicion.NO_NEW_VIEW, Situation.NEW_VIEW_OVERDUE,
+            Suspicion.UNACCEPTABLE_VALUES, Situation.VALUES_REFUSED,
+            Suspicion.TWO_PROPOSALS, Situation.PRIMARY_EQUIVOCATES,
+            Suspicion.TOO_MANY_BYTES, Situation.PRIMARY_OVERFILLS,
+            Suspicion.FORGED_REQUEST, Situation.FORGED_BATCH,
+            Suspicion.WRONG_MESSAGE, Situation.PRIMARY_BREAKS_RULES,
+            Suspicion.LACKS_FIRST_STATE, Situation.PRIMARY_LACKS_STATE);
 
     private record Position(long epoch, SequenceNumber number) {}
 
@@ -58,8 +59,7 @@ final class ViewSituations {
 
     void noticed(Standing replica, Notice notice) {
         if (notice instanceof Notice.PrimarySuspected suspected) {
-            SUSPICIONS.forEach((words, situation) ->
-                    replica.reaches(situation, suspected.reason().contains(words)));
+            Optional.ofNullable(SUSPICIONS.get(suspected.cause())).ifPresent(replica::reaches);
         } else if (notice instanceof Notice.ViewLeft left) {
             replica.reaches(Situation.VIEW_CHANGES_FAIL, ++replica.viewsLeft == 3);
             replica.reaches(

@@ -6,6 +6,7 @@ import static dev.quorate.simulator.check.Observations.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.smr.Effect;
 import org.junit.jupiter.api.Test;
 
 class NoHaltCheckerTest {
@@ -18,7 +19,8 @@ class NoHaltCheckerTest {
     void aHaltIsReportedWithItsReason() {
         assertThat(run(
                         new NoHaltChecker(),
-                        new Observation.ReplicaHalted(1_500_000, new ReplicaId(2), "log has a hole")))
+                        new Observation.ReplicaHalted(
+                                1_500_000, new ReplicaId(2), Effect.Halt.Cause.BROKEN_STATE, "log has a hole")))
                 .hasValueSatisfying(
                         v -> assertThat(v.explanation()).contains("1.500000 ms", "replica 2", "log has a hole"));
     }

@@ -2,6 +2,7 @@ package dev.quorate.simulator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.simulator.check.Exemption;
 import dev.quorate.simulator.situation.Situation;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -60,6 +61,8 @@ final class MainTest {
 
         assertThat(out.toString())
                 .contains("pbft: 1 runs, 0 failures", "minbft --changes: 1 runs, 0 failures", "campaign failed: 4 of 4")
+                .containsPattern(" 4 +0  agreement")
+                .contains("never judged: true-journal", Exemption.SLOW_PRIMARY.reason())
                 .containsPattern("missed in pbft: [A-Z_]+, replica")
                 .doesNotContain("missed in pbft: " + Situation.COUNTER_LOST);
     }

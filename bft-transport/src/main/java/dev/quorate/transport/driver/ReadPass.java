@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * one event loop.
  */
 final class ReadPass {
-    /** What a pass takes. The size bounds how long one frame can take: a proposal of 2 KiB holds up to about 20 signatures. */
+    /** Limits on validation during one event-loop pass. The size bounds how long one frame can take: a proposal of 2 KiB holds up to about 20 signatures. */
     private record Budget(int frameBytes, long nanos) {}
 
     private static final Budget LIGHT_LOAD = new Budget(64 << 10, TimeUnit.MILLISECONDS.toNanos(5));

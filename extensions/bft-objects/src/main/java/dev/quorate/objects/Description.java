@@ -26,9 +26,9 @@ final class Description {
     private final SortedMap<String, HostedObject> objects;
     private final Methods methods;
     private final Tables tables;
-    private final Recorder recorder;
+    private final JournalRecorder recorder;
 
-    Description(SortedMap<String, HostedObject> objects, Methods methods, Tables tables, Recorder recorder) {
+    Description(SortedMap<String, HostedObject> objects, Methods methods, Tables tables, JournalRecorder recorder) {
         this.recorder = recorder;
         this.objects = objects;
         this.methods = methods;

@@ -47,7 +47,7 @@ final class HostedObjects {
     private final SortedMap<String, HostedObject> objects = new TreeMap<>();
 
     private final Methods methods = new Methods(this::namesOfPlainObjects);
-    private final Recorder recorder = new Recorder(methods, tables);
+    private final JournalRecorder recorder = new JournalRecorder(methods, tables);
     /** Looked up only. */
     private final IdentityHashMap<Signature, HostedObject> targets = new IdentityHashMap<>();
 
@@ -126,7 +126,7 @@ final class HostedObjects {
         return tables;
     }
 
-    Recorder recorder() {
+    JournalRecorder recorder() {
         return recorder;
     }
 
@@ -388,7 +388,7 @@ final class HostedObjects {
     /** The rule of an empty collection is not asked, because another replica's code may lack that collection. */
     private boolean showsEntries(ClientId client, KeyRange range, StateMap state) {
         if (tables.find(range.from(), range.to())
-                .filter(table -> new Census(state.get(table.layout().censusKey())).size() > 0)
+                .filter(table -> new EntryCounts(state.get(table.layout().countsKey())).size() > 0)
                 .isEmpty()) {
             return false;
         }

@@ -25,7 +25,7 @@ import java.util.Optional;
  * Where one stored collection lies in the service's map, and how its entries are written. Replicas and clients share it.
  *
  * <pre>
- * 0, collection id            its {@link Census}
+ * 0, collection id            its {@link EntryCounts}
  * 1, version id               the declaration of a version: "Accounts.balances StoredMap&lt;String, Long&gt;"
  * 2, collection id, 0, key    version id, value
  * 3, …                        the outcomes of calls with a key
@@ -38,7 +38,7 @@ import java.util.Optional;
  * the type with which it was written, a new version rewrites nothing, and a client can verify a declaration that it is handed.
  */
 final class Layout<K, V> {
-    static final Bytes CENSUSES = Bytes.wrap(new byte[] {0});
+    static final Bytes ENTRY_COUNTS = Bytes.wrap(new byte[] {0});
     static final Bytes OUTCOMES = Bytes.wrap(new byte[] {3});
     static final Bytes TIMERS = Bytes.wrap(new byte[] {4});
     static final Bytes SET_UP = Bytes.wrap(new byte[] {6});
@@ -79,8 +79,8 @@ final class Layout<K, V> {
         return name;
     }
 
-    Bytes censusKey() {
-        return Bytes.wrap(join(CENSUSES.toArray(), id));
+    Bytes countsKey() {
+        return Bytes.wrap(join(ENTRY_COUNTS.toArray(), id));
     }
 
     // --- versions

@@ -74,7 +74,7 @@ public final class StoredTimers<K> extends StoredCollection<K, Instant> {
         return table().entries(span);
     }
 
-    void fire(Bytes at, Recorder recorder) throws Exception {
+    void fire(Bytes at, JournalRecorder recorder) throws Exception {
         K key = table().layout().decodeKey(at);
         recorder.onRead(table().layout(), key);
         handler.fire(key);

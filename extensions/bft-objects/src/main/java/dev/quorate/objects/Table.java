@@ -49,11 +49,11 @@ final class Table<K, V> {
     }
 
     long size() {
-        return tables.census(this).size();
+        return tables.counts(this).size();
     }
 
     long added() {
-        return tables.census(this).added();
+        return tables.counts(this).added();
     }
 
     Stream<Map.Entry<K, V>> entries(Span<K> span) {
@@ -110,13 +110,13 @@ final class Table<K, V> {
         Bytes at = named(() -> layout.encodeKey(key));
         Bytes stored = named(() -> layout.encodeValue(at, value));
         first.accept(at);
-        Census census = tables.census(this);
-        if (!census.versions().contains(layout.version())) {
+        EntryCounts counts = tables.counts(this);
+        if (!counts.versions().contains(layout.version())) {
             tables.declare(layout);
         }
         Optional<Bytes> before = state.get(at).map(Layout::versionOf);
         state.put(at, stored);
-        census.count(before, Optional.of(layout.version()));
+        counts.count(before, Optional.of(layout.version()));
     }
 
     boolean putIfAbsent(K key, V value) {
@@ -140,7 +140,7 @@ final class Table<K, V> {
         Optional<Bytes> before = state.get(at).map(Layout::versionOf);
         if (before.isPresent()) {
             state.delete(at);
-            tables.census(this).count(before, Optional.empty());
+            tables.counts(this).count(before, Optional.empty());
         }
         return before.isPresent();
     }

@@ -23,7 +23,7 @@ final class Tables {
     /** By their names. Complete before the service starts. */
     private final SortedMap<String, Table<?, ?>> all = new TreeMap<>();
     /** Those that the present call has used, by their keys. */
-    private final SortedMap<Bytes, Census> censuses = new TreeMap<>();
+    private final SortedMap<Bytes, EntryCounts> entryCounts = new TreeMap<>();
     /** Those that the present call has read, by their versions. */
     private final SortedMap<Bytes, String> declarationsRead = new TreeMap<>();
 
@@ -72,7 +72,7 @@ final class Tables {
         return find(key)
                 .map(table -> table.layout().describe(key))
                 .or(() -> all.values().stream()
-                        .filter(table -> table.layout().censusKey().equals(key))
+                        .filter(table -> table.layout().countsKey().equals(key))
                         .map(table -> table + ".size()")
                         .findFirst());
     }
@@ -116,9 +116,9 @@ final class Tables {
         if (interruption != null) {
             throw interruption;
         }
-        censuses.forEach((key, census) -> {
-            if (census.isChanged()) {
-                state.put(key, census.encode());
+        entryCounts.forEach((key, counts) -> {
+            if (counts.isChanged()) {
+                state.put(key, counts.encode());
             }
         });
     }
@@ -127,7 +127,7 @@ final class Tables {
         state = null;
         caller = null;
         interruption = null;
-        censuses.clear();
+        entryCounts.clear();
         declarationsRead.clear();
     }
 
@@ -146,9 +146,9 @@ final class Tables {
         return present;
     }
 
-    Census census(Table<?, ?> table) {
+    EntryCounts counts(Table<?, ?> table) {
         StateMap present = state();
-        return censuses.computeIfAbsent(table.layout().censusKey(), key -> new Census(present.get(key)));
+        return entryCounts.computeIfAbsent(table.layout().countsKey(), key -> new EntryCounts(present.get(key)));
     }
 
     // --- versions
@@ -186,8 +186,8 @@ final class Tables {
     /** The declarations under which the entries of a map were written. */
     static List<String> declarationsInUse(StateMap map) {
         List<String> declarations = new ArrayList<>();
-        for (StateMap.Entry census : map.withPrefix(Layout.CENSUSES)) {
-            for (Bytes version : new Census(Optional.of(census.value())).versions()) {
+        for (StateMap.Entry counts : map.withPrefix(Layout.ENTRY_COUNTS)) {
+            for (Bytes version : new EntryCounts(Optional.of(counts.value())).versions()) {
                 declarations.add(declaration(map, version).orElseThrow());
             }
         }

@@ -277,7 +277,7 @@ class JournalTest {
     void proofsFollowNoRulesBeforeTheirVersion() throws Exception {
         ObjectService service =
                 service(RULES).withJournal(JournalRules.since(1).readableBy(client -> client.value() == 1));
-        Recorder recorder = service.objects().recorder();
+        JournalRecorder recorder = service.objects().recorder();
         for (int version = 0; version < 2; version++) {
             runs(LocalClient.of(service.serviceVersions(0, version)), file("a"));
             ClientId other = new ClientId(1 - version);

@@ -30,6 +30,7 @@ final class Audit {
         while (page.isPresent() && page.get().hasMore()) {
             page = read(process, page.get().next());
         }
+        process.world.judged(Invariant.TRUE_JOURNAL);
         JournalEntry entry = bookings.get(order);
         if (page.isPresent()
                 && (entry == null

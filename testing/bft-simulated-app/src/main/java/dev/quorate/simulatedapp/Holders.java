@@ -103,6 +103,7 @@ final class Holders {
     }
 
     private void requireOnlyHolder(AppProcess process, String lock, Lease lease) {
+        process.world.judged(Invariant.ONE_HOLDER);
         List<Lease> earlier = ofLocks.computeIfAbsent(lock, any -> new ArrayList<>());
         for (Lease other : earlier) {
             if (other.fencing() == lease.fencing()
@@ -115,6 +116,7 @@ final class Holders {
 
     /** A lease must not be lost if the client could have renewed it in the second half of its time. */
     private void observe(AppProcess process, Lease lease, Duration duration) throws InterruptedException {
+        process.world.judged(Invariant.KEPT_LEASE_LASTS);
         long began = process.now();
         long end = began + process.random.between(0, 3 * duration.toNanos());
         long couldRenewAt = Long.MIN_VALUE;
@@ -142,6 +144,7 @@ final class Holders {
     /** Unless the Toolbox warns, the lease has ended when {@code close} returns. */
     private static void release(AppProcess process, Permits permits, Lease lease) throws Exception {
 
+        process.world.judged(Invariant.RELEASED_IS_FREE);
         lease.close();
         if (process.hasWarned("release", lease)) {
             process.world.situations().reached(Situation.RELEASE_DELAYED);

@@ -56,6 +56,7 @@ final class Orders {
     }
 
     private void check(AppProcess process, long order, String outcome) throws Exception {
+        process.world.judged(Invariant.KEYS_RUN_ONCE);
         String first = outcomes.computeIfAbsent(order, any -> outcome);
         if (!first.equals(outcome)) {
             process.violated(
@@ -89,6 +90,7 @@ final class Orders {
 
     /** A read is not repeated if a write has followed it. */
     private static <T> T repeatedByClient(AppProcess process, boolean isRead, Callable<T> call) throws Exception {
+        process.world.judged(Invariant.CALLS_END);
         long writes = process.client.writes();
         try {
             return call.call();

@@ -12,6 +12,7 @@ import dev.quorate.objects.journal.JournalRules;
 import dev.quorate.objects.tools.SharedMap;
 import dev.quorate.objects.tools.Toolbox;
 import dev.quorate.objects.tools.ToolboxRules;
+import dev.quorate.simulator.check.Exemption;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.PlannedChange;
@@ -110,6 +111,9 @@ public final class Shop implements Application {
         hasStrategies = plan.hasStrategies();
         orders = new Orders();
         holders = new Holders(isTimeBounded(plan));
+        if (!isTimeBounded(plan)) {
+            world.exempt(Exemption.UNBOUNDED_AGREED_TIME);
+        }
         Randomness random = world.seed().stream("application");
         for (SimClient machine : clients.subList(0, Math.min(MOST_KEYS, clients.size()))) {
             for (int servers = random.between(1, 2); servers > 0; servers--) {

@@ -8,6 +8,7 @@ import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Step;
+import dev.quorate.core.smr.Suspicion;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.core.smr.TimerId;
 import dev.quorate.core.smr.replica.CommonParts;

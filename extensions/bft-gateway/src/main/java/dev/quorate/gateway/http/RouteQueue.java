@@ -25,7 +25,7 @@ final class RouteQueue {
     private final int maxRunning;
     private final Set<Exchange> running = new HashSet<>();
 
-    /** With the tick of each arrival, the oldest first. */
+    /** Queued requests and their arrival ticks, oldest first. */
     private final Map<Exchange, Long> waiting = new LinkedHashMap<>();
 
     private long recentBytes;

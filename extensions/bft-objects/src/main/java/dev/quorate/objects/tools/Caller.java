@@ -33,7 +33,7 @@ final class Caller {
     private final String owner;
     private final Waiter waiter;
     private final Later calls;
-    private final Crowd crowd;
+    private final Waiters waiters;
     private final Releases releases = new Releases(this);
 
     /** The method that each earlier interface has got. */
@@ -46,7 +46,7 @@ final class Caller {
         this.owner = Arguments.shorten(String.valueOf(owner), Arguments.MAX_NAME_BYTES);
         this.waiter = waiter;
         this.calls = ObjectClient.of(ToolboxCalls.class, Later.class, client);
-        this.crowd = Crowd.of(client);
+        this.waiters = Waiters.of(client);
     }
 
     BftClient client() {
@@ -61,8 +61,8 @@ final class Caller {
         return waiter;
     }
 
-    Crowd crowd() {
-        return crowd;
+    Waiters waiters() {
+        return waiters;
     }
 
     Releases releases() {

@@ -41,7 +41,7 @@ final class Feed<K, V> implements AutoCloseable {
         this.caller = caller;
         this.entries = entries;
         this.span = span;
-        this.shared = caller.crowd().watch(caller.client(), entries, span);
+        this.shared = caller.waiters().watch(caller.client(), entries, span);
         this.unread = shared.coming();
         this.mayTellPast = !shared.isNew();
     }
@@ -88,7 +88,7 @@ final class Feed<K, V> implements AutoCloseable {
             if (e instanceof InvocationException failure && failure.reason() == InvocationException.Reason.CLOSED) {
                 throw e;
             }
-            pause = caller.crowd().pause(caller.waiter());
+            pause = caller.waiters().pause(caller.waiter());
             isAsking = true;
             return Optional.empty();
         }
@@ -132,7 +132,7 @@ final class Feed<K, V> implements AutoCloseable {
         if (pause != null) {
             pause.cancel(false);
         }
-        if (caller.crowd().unwatch(entries, span)) {
+        if (caller.waiters().unwatch(entries, span)) {
             shared.close();
         }
     }

@@ -37,7 +37,7 @@ final class Line {
     private final Optional<Typed<?>> typed;
     private final Duration lease;
 
-    private final Crowd.Place inCrowd;
+    private final Waiters.Place amongWaiters;
     private UUID ticket;
 
     /** The latest call, while the replicas may have this ticket. Otherwise null. */
@@ -52,7 +52,7 @@ final class Line {
         this.typed = typed;
         this.lease = lease;
         this.ticket = waiter.newTicket();
-        this.inCrowd = caller.crowd().new Place(use.id());
+        this.amongWaiters = caller.waiters().new Place(use.id());
     }
 
     /** A lease, or empty if this client's turn did not come within {@code wait}. Without a wait, it still awaits one answer. */
@@ -91,7 +91,7 @@ final class Line {
                 return Optional.empty();
             }
             Turn turn = Caller.join(asking);
-            inCrowd.wakeServed(turn.line());
+            amongWaiters.wakeServed(turn.line());
             if (turn.fencing() > 0) {
                 asking = null;
                 return Optional.of(new Lease(caller, use.id(), ticket, turn, lease, asked));
@@ -105,11 +105,11 @@ final class Line {
 
     /** Returns when it is time to ask again. Only the first of this client's waiters watches the replicas. */
     private void awaitNews(Turn turn, long end) throws InterruptedException {
-        CompletableFuture<Crowd.Wake> woken = inCrowd.take(turn.place());
+        CompletableFuture<Waiters.Wake> woken = amongWaiters.take(turn.place());
         if (!woken.isDone()) {
             stopWatching();
         }
-        if (waiter.await(woken, end) && woken.join() == Crowd.Wake.FIRST) {
+        if (waiter.await(woken, end) && woken.join() == Waiters.Wake.FIRST) {
             leaseWaiter(turn).await(turn.line(), turn.now(), turn.place(), end);
         }
     }
@@ -161,7 +161,7 @@ final class Line {
     /** Does not wait for the release. */
     private void leave() {
         stopWatching();
-        inCrowd.leave();
+        amongWaiters.leave();
         if (asking != null) {
             var unused = asking.handle((turn, failure) -> ticket)
                     .thenCompose(same -> caller.releases()

@@ -1,4 +1,4 @@
-package dev.quorate.simulator;
+package dev.quorate.simulator.check;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Epoch;
@@ -8,9 +8,6 @@ import dev.quorate.core.View;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Peer;
-import dev.quorate.simulator.check.Invariant;
-import dev.quorate.simulator.check.Observation;
-import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.NodeTiming;
 import dev.quorate.simulator.node.Places;
@@ -18,17 +15,15 @@ import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.situation.Situation;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
  * Checks {@code keeps-tenure}: while messages arrive in time, no correct replica skips the view of a correct primary, or leaves it
  * before the tenure is over. docs/invariants.md says which views are judged.
  */
-final class Tenures {
+public final class TenureChecker {
     /** A tenure lasts for so many view timeouts. */
-    static final int TIMEOUTS = 3;
+    public static final int TIMEOUTS = 3;
 
     /** Noticing that a liar has withheld a message, and fetching that, takes so many status intervals. */
     private static final int TICKS_TO_FETCH = 3;
@@ -41,9 +36,7 @@ final class Tenures {
 
     private final World world;
     private final RunPlan plan;
-    private final SimCluster cluster;
-    private final LongSupplier calmSinceNanos;
-    private final Consumer<Violation> violations;
+    private final ClusterView cluster;
 
     /** By machine. */
     private final Map<ReplicaId, Place> places = new TreeMap<>();
@@ -62,27 +55,19 @@ final class Tenures {
 
     private boolean isStopped;
 
-    /** @param calmSinceNanos since when the network has been timely, and no fault has struck */
-    Tenures(
-            World world,
-            RunPlan plan,
-            SimCluster cluster,
-            LongSupplier calmSinceNanos,
-            Consumer<Violation> violations) {
+    public TenureChecker(World world, RunPlan plan, ClusterView cluster) {
         this.world = world;
         this.plan = plan;
         this.cluster = cluster;
-        this.calmSinceNanos = calmSinceNanos;
-        this.violations = violations;
         this.config = world.members().config();
     }
 
     /** From now on the run crashes correct replicas on purpose. */
-    void stop() {
+    public void stop() {
         isStopped = true;
     }
 
-    void observe(Observation observation) {
+    public void observe(Observation observation) {
         if (observation instanceof Observation.Began began && isCorrect(began.replica())) {
             onBegan(began);
         } else if (observation instanceof Observation.Applied applied
@@ -94,6 +79,7 @@ final class Tenures {
                     && entered.view().equals(view)
                     && isJudged()) {
                 world.situations().reached(Situation.TENURE_BEGUN);
+                world.judged(Invariant.KEEPS_TENURE);
             }
         }
     }
@@ -132,17 +118,19 @@ final class Tenures {
 
     private void judge(ReplicaId machine, View target) {
         if (!isTimely() || isInterrupted()) {
+            world.exempt(Exemption.DISTURBED_VIEW);
             return;
         }
         for (View lost = view; lost.compareTo(target) < 0; lost = lost.next()) {
             long had = lost.equals(view) ? world.now() - sinceNanos : 0;
             if (hasCorrectPrimary(lost) && had < tenureNanos()) {
-                violations.accept(Invariant.KEEPS_TENURE.violated(machine + " leaves for " + target
+                cluster.failUnlessExempt(Invariant.KEEPS_TENURE.violated(machine + " leaves for " + target
                         + " although messages arrive in time. The correct primary of " + lost + " has had "
                         + had / 1_000_000 + " ms, and its tenure is at least " + tenureNanos() / 1_000_000 + " ms."));
                 return;
             } else if (hasCorrectPrimary(lost)) {
                 world.situations().reached(Situation.TENURE_KEPT);
+                world.judged(Invariant.KEEPS_TENURE);
             }
         }
     }
@@ -160,8 +148,7 @@ final class Tenures {
     /** Whether all correct members are in the epoch, no fault can have left its mark on this view, and the timeout is long enough. */
     private boolean isTimely() {
         long disturbed = Math.max(
-                restartNanos,
-                Math.max(calmSinceNanos.getAsLong(), world.network().settledNanos()));
+                restartNanos, Math.max(cluster.calmSinceNanos(), world.network().settledNanos()));
         return !isStopped
                 && (disturbed == 0 || sinceNanos > disturbed + settlingNanos())
                 && correctMembers().allMatch(this::isInEpoch)

@@ -25,9 +25,9 @@ import java.util.concurrent.atomic.AtomicLong;
  *   <li>Threads that get no watch ask less often the more they are.
  * </ul>
  */
-final class Crowd {
-    /** A crowd refers to its client only while a thread waits. */
-    private static final Map<BftClient, Crowd> OF_CLIENTS = Collections.synchronizedMap(new WeakHashMap<>());
+final class Waiters {
+    /** An instance refers to its client only while a thread waits. */
+    private static final Map<BftClient, Waiters> OF_CLIENTS = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** By how much each thread without a watch lengthens the pauses of the others. */
     private static final Duration POLL_SPACING = Duration.ofMillis(20);
@@ -53,8 +53,8 @@ final class Crowd {
     private final Map<Topic, Integer> watchers = new HashMap<>();
     private final Map<ObjectId, NavigableSet<Place>> lines = new HashMap<>();
 
-    static Crowd of(BftClient client) {
-        return OF_CLIENTS.computeIfAbsent(client, any -> new Crowd());
+    static Waiters of(BftClient client) {
+        return OF_CLIENTS.computeIfAbsent(client, any -> new Waiters());
     }
 
     /** The watch of these keys. The caller has to {@link #unwatch} them. */
@@ -89,7 +89,7 @@ final class Crowd {
         private final ObjectId id;
         private final long arrival = arrivals.incrementAndGet();
 
-        // Guarded by the crowd.
+        // Guarded by the enclosing instance.
         private long number;
         private CompletableFuture<Wake> woken;
 
@@ -99,7 +99,7 @@ final class Crowd {
 
         /** The replicas have given it this number in their line. */
         CompletableFuture<Wake> take(long place) {
-            synchronized (Crowd.this) {
+            synchronized (Waiters.this) {
                 NavigableSet<Place> line = lines.computeIfAbsent(id, any -> new TreeSet<>(ORDER));
                 line.remove(this);
                 number = place;
@@ -112,7 +112,7 @@ final class Crowd {
 
         /** Passes on an answer of the replicas, which may have served many at once. */
         void wakeServed(LineState told) {
-            synchronized (Crowd.this) {
+            synchronized (Waiters.this) {
                 lines.getOrDefault(id, Collections.emptyNavigableSet()).stream()
                         .takeWhile(place -> told.hasPassed(place.number))
                         .forEach(place -> place.woken.complete(Wake.SERVED));
@@ -120,7 +120,7 @@ final class Crowd {
         }
 
         void leave() {
-            synchronized (Crowd.this) {
+            synchronized (Waiters.this) {
                 NavigableSet<Place> line = lines.get(id);
                 if (line != null && line.remove(this)) {
                     if (line.isEmpty()) {

@@ -6,6 +6,7 @@ import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
+import dev.quorate.simulator.check.Exemption;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.Fault;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
  * A late phase of a run in which the budgets of all USIGs are spent. Calls have to wait, and the replicas have to keep their primary
  * and stay ready (docs/guides/tpm.md). The cluster must be quiet before, and its liars gone.
  */
-final class SpentBudgets {
+final class UsigBudgetPhase {
     /** Longer than the tenure of a primary, and than the grace period of a replica's health. */
     private static final long DURATION_NANOS = 15_000_000_000L;
 
@@ -35,7 +36,7 @@ final class SpentBudgets {
 
     private record Standing(View view, SequenceNumber executed, ReplicaHealth health) {}
 
-    SpentBudgets(World world, SimCluster cluster, FaultInjector injector) {
+    UsigBudgetPhase(World world, SimCluster cluster, FaultInjector injector) {
         this.world = world;
         this.cluster = cluster;
         this.injector = injector;
@@ -59,9 +60,13 @@ final class SpentBudgets {
                                         .period(Limit.CLIENT_RETRY)
                                         .toNanos(),
                 () -> false);
-        if (cluster.config().protocol() != Protocol.MINBFT || !hasCorrectPrimary()) {
+        if (cluster.config().protocol() != Protocol.MINBFT) {
+            return Optional.empty();
+        } else if (!hasCorrectPrimary()) {
+            world.exempt(Exemption.UNSETTLED_IDLE_CLUSTER);
             return Optional.empty();
         }
+        world.judged(Invariant.USIG_BUDGET);
         List<Standing> before = standings();
         injector.strike(new Fault(
                 -1, Fault.Kind.SHORT_BUDGET, world.now(), DURATION_NANOS, new Places(cluster.config()).all(), 0));

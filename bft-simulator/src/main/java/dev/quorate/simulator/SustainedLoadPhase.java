@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * A phase after the faults have healed, in which clients keep calling while faulty replicas go on with their strategies. Each
  * correct client has to get results, however busy the others are. Each correct replica has to get its store back within the bound.
  */
-final class SustainedLoad {
+final class SustainedLoadPhase {
     private static final long SECOND = 1_000_000_000;
     private static final long STEP_NANOS = SECOND / 50;
     /** A slow cluster need not order enough to exceed the bound. */
@@ -54,16 +54,16 @@ final class SustainedLoad {
 
     private final World world;
     private final SimCluster cluster;
-    private final long patienceNanos;
+    private final long timeoutNanos;
     private final Map<ClientId, Progress> clients = new TreeMap<>();
     /** The replicas whose stores have been within the bound since enough was ordered. */
     private final Set<ReplicaId> withinBound = new TreeSet<>();
 
-    /** @param patienceNanos how long a client may wait for a result */
-    SustainedLoad(World world, SimCluster cluster, long patienceNanos) {
+    /** @param timeoutNanos how long a client may wait for a result */
+    SustainedLoadPhase(World world, SimCluster cluster, long timeoutNanos) {
         this.world = world;
         this.cluster = cluster;
-        this.patienceNanos = patienceNanos;
+        this.timeoutNanos = timeoutNanos;
     }
 
     /**
@@ -73,7 +73,7 @@ final class SustainedLoad {
      * @return what went wrong, if anything
      */
     Optional<Violation> run(LongConsumer runUntil) {
-        world.note("sustained load", "clients", "keep calling");
+        world.judged(Invariant.BOUNDED_STORE);
         long enoughAt = world.now() + ENOUGH_NANOS;
         long goal = executed() + Math.min(ENOUGH_POSITIONS, maxRecords());
         long orderingNanos = 0;
@@ -129,10 +129,10 @@ final class SustainedLoad {
 
     private Optional<Violation> starved() {
         return cluster.activeClients().stream()
-                .filter(client -> world.now() - progressOf(client).sinceNanos > patienceNanos)
+                .filter(client -> world.now() - progressOf(client).sinceNanos > timeoutNanos)
                 .findFirst()
                 .map(client -> Invariant.LIVENESS.violated(
-                        client.id() + " got no result for " + patienceNanos / SECOND + " s of sustained load"));
+                        client.id() + " got no result for " + timeoutNanos / SECOND + " s of sustained load"));
     }
 
     /** @param orderingNanos for how long batches have been ordered since there were enough */
@@ -140,7 +140,7 @@ final class SustainedLoad {
         for (SimReplica replica : cluster.correctReplicas()) {
             if (records(replica) <= maxRecords()) {
                 withinBound.add(replica.id());
-            } else if (!withinBound.contains(replica.id()) && orderingNanos > storePatienceNanos()) {
+            } else if (!withinBound.contains(replica.id()) && orderingNanos > storeTimeoutNanos()) {
                 return Optional.of(Invariant.BOUNDED_STORE.violated(
                         "for " + orderingNanos / 1_000_000 + " ms in which batches were ordered, " + replica.id()
                                 + " had more than " + maxRecords() + " records in its store, and now has "
@@ -162,7 +162,7 @@ final class SustainedLoad {
         return Math.max(replica.storedRecords(), isYoung ? replica.inheritedRecords() : 0);
     }
 
-    private long storePatienceNanos() {
+    private long storeTimeoutNanos() {
         Duration timeout = Stream.concat(
                         Stream.of(cluster.config().limits().period(Limit.VIEW_TIMEOUT)),
                         cluster.correctReplicas().stream().map(SimReplica::viewTimeout))

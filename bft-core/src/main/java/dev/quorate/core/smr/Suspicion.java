@@ -1,4 +1,4 @@
-package dev.quorate.core.smr.view;
+package dev.quorate.core.smr;
 
 import java.util.Locale;
 
@@ -44,7 +44,7 @@ public enum Suspicion {
 
     private enum When {
         AT_ONCE,
-        /** A complaint: it needs no proof, because it counts only when the primary has had its {@link Tenure}. */
+        /** A complaint: it needs no proof, because it counts only when the primary has had its tenure. */
         AFTER_TENURE
     }
 
@@ -56,12 +56,12 @@ public enum Suspicion {
         this.text = text;
     }
 
-    boolean actsAtOnce() {
+    public boolean actsAtOnce() {
         return when == When.AT_ONCE;
     }
 
     /** The sentence for logs and listeners. */
-    String describe(Object... details) {
+    public String describe(Object... details) {
         return String.format(Locale.ROOT, text, details);
     }
 }

@@ -9,13 +9,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** How many entries a stored collection has of each version, and how many it has ever been given. */
-final class Census {
+final class EntryCounts {
     private final SortedMap<Bytes, Long> entries = new TreeMap<>();
     private long added;
     private boolean isChanged;
 
     /** @param stored empty for a collection that was never written */
-    Census(Optional<Bytes> stored) {
+    EntryCounts(Optional<Bytes> stored) {
         stored.map(Bytes::unsafeBuffer).ifPresent(in -> {
             added = in.getLong();
             while (in.hasRemaining()) {

@@ -14,14 +14,14 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** A late phase of a run: each correct replica that has missed its own removal has to find out, and stop. */
-final class Absentees {
+final class RemovalPhase {
     private static final int INTERVALS_BEFORE_ASKING = 70;
 
     private final World world;
     private final RunPlan plan;
     private final SimCluster cluster;
 
-    Absentees(World world, RunPlan plan, SimCluster cluster) {
+    RemovalPhase(World world, RunPlan plan, SimCluster cluster) {
         this.world = world;
         this.plan = plan;
         this.cluster = cluster;
@@ -37,17 +37,18 @@ final class Absentees {
             }
             cluster.stopLiars(); // Their floods would make the wait costly.
 
+            world.judged(Invariant.TRUE_REMOVAL);
             ClusterConfig known = replica.get().config().orElseThrow();
-            Duration patience = known.limits()
+            Duration timeout = known.limits()
                     .period(Limit.STATUS_INTERVAL)
                     .multipliedBy(INTERVALS_BEFORE_ASKING)
                     .plus(ReplicaDriver.TICK_PERIOD.multipliedBy(2));
             if (!stepper.runUntil(
-                    world.now() + (long) (slowestClock * patience.toNanos()),
+                    world.now() + (long) (slowestClock * timeout.toNanos()),
                     () -> !replica.get().config().equals(Optional.of(known)))) {
                 return Optional.of(Invariant.TRUE_REMOVAL.violated(
                         machine + " still runs, although more than f of its peers have refused its key for "
-                                + patience.toMillis() + " ms"));
+                                + timeout.toMillis() + " ms"));
             }
         }
         return Optional.empty();

@@ -19,9 +19,9 @@ import java.util.function.LongConsumer;
  * The last phase of a run, in which nobody calls and the faulty members are gone. Whatever these have left behind, the correct
  * replicas have to become quiet: they may still compare how far they are, but send no request, batch, state or vote.
  */
-final class Quiet {
+final class IdlePhase {
     private static final long SECOND = 1_000_000_000;
-    private static final long PATIENCE_NANOS = 120 * SECOND;
+    private static final long TIMEOUT_NANOS = 120 * SECOND;
     /** Nothing is repeated more rarely than once in an idle status interval, and a clock may run at half speed. */
     private static final int SILENT_INTERVALS = 3;
 
@@ -42,7 +42,7 @@ final class Quiet {
     private long lastNanos;
     private Optional<SimEvent> last = Optional.empty();
 
-    Quiet(World world, SimCluster cluster) {
+    IdlePhase(World world, SimCluster cluster) {
         this.world = world;
         this.cluster = cluster;
     }
@@ -51,12 +51,12 @@ final class Quiet {
      * Runs the phase.
      *
      * @param runUntil runs the world up to a time
-     * @param timers each batch in which they fire renews the patience
+     * @param timers each batch in which they fire renews the timeout
      * @param timersEnd whether the timers die out. Those of a user's service may repeat for ever
      * @return what went wrong, if anything
      */
     Optional<Violation> run(LongConsumer runUntil, TimerWatch timers, boolean timersEnd) {
-        world.note("idle cluster", "the cluster", "is left alone");
+        world.judged(Invariant.QUIET);
         List<Peer> correct =
                 cluster.correctReplicas().stream().map(SimReplica::peer).toList();
         world.journal().listen(event -> watch(event, correct));
@@ -68,9 +68,9 @@ final class Quiet {
         while (world.violation().isEmpty()
                 && world.now() < lastNanos + silence
                 && (timersEnd || timers.batches() < firedBefore + BUSY_BATCHES)) {
-            if (lastNanos > Math.max(began, timers.firedNanos()) + PATIENCE_NANOS) {
+            if (lastNanos > Math.max(began, timers.firedNanos()) + TIMEOUT_NANOS) {
                 return Optional.of(Invariant.QUIET.violated(
-                        "after " + PATIENCE_NANOS / SECOND + " s without calls or faulty members, correct replicas"
+                        "after " + TIMEOUT_NANOS / SECOND + " s without calls or faulty members, correct replicas"
                                 + " still send messages: " + last.orElseThrow().words()));
             }
             runUntil.accept(lastNanos + silence);

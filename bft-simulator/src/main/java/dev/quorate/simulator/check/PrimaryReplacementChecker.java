@@ -1,4 +1,4 @@
-package dev.quorate.simulator;
+package dev.quorate.simulator.check;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
@@ -13,9 +13,6 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.ProtocolStatus;
-import dev.quorate.simulator.check.Invariant;
-import dev.quorate.simulator.check.Observation;
-import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.NodeTiming;
 import dev.quorate.simulator.node.World;
@@ -25,14 +22,12 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /**
  * Checks {@code replaces-primary}: on a timely network, a correct client sends one request again and again only for a bounded time.
  * Then {@code f+1} correct replicas must have asked for a higher view, and so have left for it. docs/invariants.md derives the bound.
  */
-final class WaitingClients {
+public final class PrimaryReplacementChecker {
 
     /** A client allows half a retry for a call, forgives two more, and reviews its calls once in a retry. */
     private static final int RETRIES_TO_COMPLAIN = 4;
@@ -53,9 +48,7 @@ final class WaitingClients {
 
     private final World world;
     private final RunPlan plan;
-    private final SimCluster cluster;
-    private final LongSupplier calmSinceNanos;
-    private final Consumer<Violation> violations;
+    private final ClusterView cluster;
 
     /** When each request of a correct client was sent first. Looked up only, never iterated over. */
     private final Map<RequestId, Long> sent = new HashMap<>();
@@ -72,21 +65,13 @@ final class WaitingClients {
     /** When that changed last, or a replica began a life or an epoch, or a client followed to an epoch. */
     private long sinceNanos;
 
-    /** @param calmSinceNanos since when the network has been timely, and no fault has struck */
-    WaitingClients(
-            World world,
-            RunPlan plan,
-            SimCluster cluster,
-            LongSupplier calmSinceNanos,
-            Consumer<Violation> violations) {
+    public PrimaryReplacementChecker(World world, RunPlan plan, ClusterView cluster) {
         this.world = world;
         this.plan = plan;
         this.cluster = cluster;
-        this.calmSinceNanos = calmSinceNanos;
-        this.violations = violations;
     }
 
-    void observe(Observation observation) {
+    public void observe(Observation observation) {
         if (observation instanceof Observation.ClientHandled handled) {
             handled.effects().forEach(effect -> onEffect(effect, handled.config()));
         } else if (observation instanceof Observation.Began || observation instanceof Observation.ClientFollowed) {
@@ -129,9 +114,16 @@ final class WaitingClients {
         }
         heaviestBytes = Math.max(heaviestBytes, request.weight());
         long first = sent.computeIfAbsent(request.id(), id -> world.now());
-        long waited = world.now() - Math.max(first, Math.max(sinceNanos, calmSinceNanos.getAsLong()));
-        if (waited > 0 && waited > boundNanos(known) && areAllIn(known)) {
-            violations.accept(Invariant.REPLACES_PRIMARY.violated("A correct client still sends "
+        long waited = world.now() - Math.max(first, Math.max(sinceNanos, cluster.calmSinceNanos()));
+        if (waited <= 0) {
+            return;
+        } else if (!areAllIn(known)) {
+            world.exempt(Exemption.DIFFERENT_EPOCHS);
+            return;
+        }
+        world.judged(Invariant.REPLACES_PRIMARY);
+        if (waited > boundNanos(known)) {
+            cluster.failUnlessExempt(Invariant.REPLACES_PRIMARY.violated("A correct client still sends "
                     + request.id() + ". It has waited for " + waited / 1_000_000
                     + " ms on a timely network, and the bound is "
                     + boundNanos(known) / 1_000_000 + " ms. But no " + (known.f() + 1) + " correct replicas have left "
@@ -158,7 +150,7 @@ final class WaitingClients {
         long timeout = cluster.correctReplicas().stream()
                 .mapToLong(replica -> 2 * replica.viewTimeout().toNanos())
                 .reduce(configured, Math::max);
-        long tenure = Tenures.TIMEOUTS * timeout;
+        long tenure = TenureChecker.TIMEOUTS * timeout;
         long inFlight = heaviestBytes * limits.get(Limit.REQUESTS_PER_SESSION);
         long halfRetries = 2 * RETRIES_TO_COMPLAIN + inFlight / BYTES_PER_HALF_RETRY;
         long complaint = halfRetries * limits.period(Limit.CLIENT_RETRY).toNanos() / 2;

@@ -26,7 +26,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
 /** Decides what the journal records of a service's calls and timers, and who reads it. */
-final class Recorder {
+final class JournalRecorder {
     /** Replicas cannot compare predicates, so they compare the readers among this many ids. */
     private static final int COMPARED_CLIENTS = 4096;
 
@@ -46,7 +46,7 @@ final class Recorder {
 
     private final Set<ClientId> warnedOfPause = new TreeSet<>();
 
-    Recorder(Methods methods, Tables tables) {
+    JournalRecorder(Methods methods, Tables tables) {
         this.tables = tables;
         this.methods = methods;
     }
@@ -230,7 +230,7 @@ final class Recorder {
         if (!wanted.isBefore(pausedUntil)) {
             return wanted;
         } else if (warnedOfPause.add(client)) {
-            System.getLogger(Recorder.class.getName())
+            System.getLogger(JournalRecorder.class.getName())
                     .log(
                             System.Logger.Level.WARNING,
                             "The handlers of " + client

@@ -1,4 +1,4 @@
-package dev.quorate.simulator.node;
+package dev.quorate.simulator.check;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
@@ -12,7 +12,8 @@ import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.service.CallLog;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.node.SimReplica;
+import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.situation.Situation;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /** Checks {@code cross-checks} at one correct replica, in one epoch. */
-final class CrossCheckWatch {
+public final class CrossCheckChecker {
     private final World world;
     private final SimReplica replica;
     private final ReplicaCore core;
@@ -34,7 +35,7 @@ final class CrossCheckWatch {
     /** The peers over whose channels the last CROSS-CHECK came with another text for one of these names. */
     private final Set<ReplicaId> mismatched = new TreeSet<>();
 
-    CrossCheckWatch(World world, SimReplica replica, Rounds rounds) {
+    public CrossCheckChecker(World world, SimReplica replica, Rounds rounds) {
         this.world = world;
         this.replica = replica;
         this.core = rounds.epoch().core();
@@ -46,9 +47,10 @@ final class CrossCheckWatch {
     }
 
     /** The driver has taken a message from the channel of a peer. */
-    void onHandled(ReplicaId peer, Message message, boolean reachedProtocol) {
+    public void onHandled(ReplicaId peer, Message message, boolean reachedProtocol) {
         if (message instanceof CrossCheck check) {
             boolean unused = contradicts(check.declarations()) ? mismatched.add(peer) : mismatched.remove(peer);
+            world.judged(Invariant.CROSS_CHECKS);
             judgeTrouble(check);
         } else if (mismatched.contains(peer) && message instanceof Handover) {
             world.coverage().count("replica gets a HANDOVER from a peer with other declarations");

@@ -1,0 +1,157 @@
+package dev.quorate.simulator;
+
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.smr.ProtocolStatus;
+import dev.quorate.simulator.check.Exemption;
+import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.fault.RunPlan;
+import dev.quorate.simulator.node.SimReplica;
+import dev.quorate.simulator.node.World;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
+
+/** The phases in which replicas and watchers have to catch up. Each returns what went wrong, if anything. */
+final class Convergence {
+    private static final long CATCH_UP_NANOS = 20_000_000_000L;
+
+    private final World world;
+    private final SimCluster cluster;
+    private final FaultModel model;
+    private final Stepper time;
+
+    /** The highest position at which a correct replica has ever executed a request. */
+    private long farthestExecuted;
+
+    Convergence(FaultModel model, Stepper time) {
+        this.world = model.world();
+        this.cluster = model.cluster();
+        this.model = model;
+        this.time = time;
+        world.observe(observation -> {
+            if (observation instanceof Observation.Executed batch
+                    && !batch.requests().isEmpty()) {
+                farthestExecuted =
+                        Math.max(farthestExecuted, batch.sequenceNumber().value());
+            }
+        });
+    }
+
+    Optional<Violation> awaitReplicas() {
+        boolean caughtUp = replicasCatchUp();
+        if (!caughtUp && cluster.restartStranded()) {
+            world.exempt(Exemption.STRANDED_REPLICA);
+            caughtUp = replicasCatchUp();
+        }
+        return require(caughtUp, "not all correct replicas have executed what the clients asked for");
+    }
+
+    /** The time starts again if the operator has made another change meanwhile: a replica may have joined just now. */
+    private boolean replicasCatchUp() {
+        long changes = cluster.config().epoch().number();
+        long farthest = positions().max().orElse(0);
+        if (time.runUntil(world.now() + CATCH_UP_NANOS, this::replicasAreLevel)) {
+            return true;
+        } else if (positions().allMatch(position -> position >= farthest)) {
+            world.exempt(Exemption.MOVING_TARGET);
+            return true;
+        }
+        return cluster.config().epoch().number() > changes && replicasCatchUp();
+    }
+
+    /** Asked after every step, like those clients that wait. */
+    private boolean replicasAreLevel() {
+        if (!cluster.isSettled()) {
+            return false;
+        }
+        List<SimReplica> reliable = model.reliableReplicas();
+        for (SimReplica replica : reliable) {
+            if (replica.executed() != reliable.get(0).executed() || isBelowStable(replica)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Replicas that have diverged or were damaged repair their state, and those that have lost their store rejoin. */
+    Optional<Violation> awaitRepairs(RunPlan plan, long timeoutNanos) {
+        SequenceNumber stable = model.reliableReplicas().stream()
+                .flatMap(replica -> replica.status().stream())
+                .map(ProtocolStatus::stable)
+                .max(Comparator.naturalOrder())
+                .orElse(SequenceNumber.ZERO);
+        boolean recovered = time.runUntil(
+                world.now() + timeoutNanos,
+                () -> cluster.recoveringReplicas().stream().allMatch(replica -> hasRecovered(replica, stable)));
+        List<SimReplica> judged = cluster.recoveringReplicas();
+        if (plan.faulty().stream().filter(faulty -> !faulty.nature().lies()).count() > judged.size()) {
+            world.exempt(Exemption.IMPAIRED_REPLICA);
+        }
+        return require(
+                recovered, "one of these has not repaired its state, rejoined or caught up: " + statuses(judged));
+    }
+
+    private static boolean hasRecovered(SimReplica replica, SequenceNumber stable) {
+        ProtocolStatus status = replica.status().orElseThrow();
+        // Before the first stable checkpoint there is no state to fetch.
+        boolean needsMap = stable.isAfter(SequenceNumber.ZERO) && replica.map().needsRepair();
+        return !needsMap
+                && !replica.health().needsRepair(stable)
+                && status.rejoining().isEmpty()
+                && !stable.isAfter(status.executed());
+    }
+
+    /** Watchers learn of all that the correct replicas have executed, or of a gap. Then they stop. */
+    Optional<Violation> awaitWatchers(long timeoutNanos) {
+        SequenceNumber executed =
+                new SequenceNumber(Math.max(0, positions().min().orElse(0)));
+        BooleanSupplier areTold =
+                () -> cluster.activeClients().stream().allMatch(client -> client.hasWatchedUpTo(executed));
+        if (!time.runUntil(world.now() + timeoutNanos, areTold) && cluster.dismissStrandedClients()) {
+            world.exempt(Exemption.STRANDED_CLIENT);
+        }
+        cluster.stopWatchers();
+        return require(areTold.getAsBoolean(), "watchers were not told in the end what the replicas have executed");
+    }
+
+    /** If an epoch has just begun, or all have just restarted, no replica shows yet how far it had got. So this waits for one. */
+    void sampleStatuses() {
+        time.runUntil(
+                world.now() + CATCH_UP_NANOS,
+                () -> model.reliableReplicas().stream()
+                        .anyMatch(replica -> !isBelowStable(replica) && replica.executed() >= farthestExecuted));
+        for (SimReplica replica : cluster.correctReplicas()) {
+            replica.status()
+                    .ifPresent(status -> world.show(new Observation.StatusSampled(world.now(), replica.id(), status)));
+        }
+    }
+
+    /** As after a restart, or at the beginning of an epoch, until the state is back. */
+    private static boolean isBelowStable(SimReplica replica) {
+        return replica.status()
+                .filter(status -> status.executed().compareTo(status.stable()) < 0)
+                .isPresent();
+    }
+
+    private LongStream positions() {
+        return model.reliableReplicas().stream().mapToLong(SimReplica::executed);
+    }
+
+    /** Returns a violation of {@code liveness} that says where the replicas stand, unless the demand was met. */
+    Optional<Violation> require(boolean isMet, String otherwise) {
+        return isMet
+                ? Optional.empty()
+                : Optional.of(Invariant.LIVENESS.violated(
+                        otherwise + ". The correct replicas: " + statuses(cluster.correctReplicas())));
+    }
+
+    private static List<String> statuses(List<SimReplica> replicas) {
+        return replicas.stream()
+                .map(replica -> replica.id() + " " + replica.status())
+                .toList();
+    }
+}

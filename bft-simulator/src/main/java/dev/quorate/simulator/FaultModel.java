@@ -1,0 +1,70 @@
+package dev.quorate.simulator;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.View;
+import dev.quorate.simulator.check.ClusterView;
+import dev.quorate.simulator.check.Exemption;
+import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.fault.FaultInjector;
+import dev.quorate.simulator.node.SimReplica;
+import dev.quorate.simulator.node.World;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Decides whether a run is still within the faults that its cluster tolerates. */
+record FaultModel(World world, SimCluster cluster, FaultInjector injector, Set<Capability> capabilities)
+        implements ClusterView {
+    @Override
+    public ClusterConfig config() {
+        return cluster.config();
+    }
+
+    @Override
+    public List<SimReplica> correctReplicas() {
+        return cluster.correctReplicas();
+    }
+
+    @Override
+    public long calmSinceNanos() {
+        return injector.calmSinceNanos();
+    }
+
+    @Override
+    public void failUnlessExempt(Violation violation) {
+        exemption()
+                .filter(exemption -> exemption.waives(violation))
+                .ifPresentOrElse(world::exempt, () -> world.violated(violation));
+    }
+
+    /** Why nothing has to happen in time any more; empty within the fault model. */
+    Optional<Exemption> exemption() {
+        if (cluster.hasLostState()) {
+            return Optional.of(Exemption.STATE_LOST_IN_CHANGE);
+        } else if (cluster.hasTooManyWrongClocks()) {
+            return Optional.of(Exemption.TOO_MANY_WRONG_CLOCKS);
+        }
+        return canOrder() ? Optional.empty() : Optional.of(Exemption.CANNOT_ORDER);
+    }
+
+    boolean canOrder() {
+        List<SimReplica> reliable = reliableReplicas();
+        boolean hasPrimary = capabilities.contains(Capability.VIEW_CHANGE)
+                || reliable.stream().anyMatch(replica -> replica.id().equals(View.ZERO.primary(config().n())));
+        return hasPrimary && reliable.size() >= config().protocol().quorum(config().n());
+    }
+
+    /** The correct replicas that can be counted on: without state transfer, not those that fell behind. */
+    List<SimReplica> reliableReplicas() {
+        List<SimReplica> correct = cluster.correctReplicas();
+        if (capabilities.contains(Capability.STATE_TRANSFER)) {
+            return correct;
+        }
+        long stable = correct.stream()
+                .flatMap(replica -> replica.status().stream())
+                .mapToLong(status -> status.stable().value())
+                .max()
+                .orElse(0);
+        return correct.stream().filter(replica -> replica.executed() >= stable).toList();
+    }
+}
