@@ -169,7 +169,8 @@ public final class Operation {
 
     /**
      * The agreed time: the primary's clock, the same at every replica; never goes back. Use it instead of a clock. A {@linkplain
-     * #ofFastRead fast read} that asks for it is ordered.
+     * #ofFastRead fast read} that asks for it is ordered. A faulty primary can shift it by {@code maxClockSkewMillis}, and in MinBFT back to
+     * the time of the call before.
      */
     public Instant time() {
         return agreed().time();

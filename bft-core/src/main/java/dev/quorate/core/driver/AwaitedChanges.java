@@ -6,7 +6,6 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.InvocationException.Reason;
-import dev.quorate.core.Renewal;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.Versions;
 import dev.quorate.core.client.ClientEffect;
@@ -111,7 +110,7 @@ final class AwaitedChanges {
                 end(ticket, new ClientEffect.Complete(ticket, Result.ok(Bytes.EMPTY)));
             } else if (isDecided) {
                 refuse(ticket, whyRefused(change.signed, next));
-            } else if (isFailedMigration(handover)
+            } else if (handover.isOfFailedMigration()
                     && wanted.filter(config -> config.versions().service()
                                     != next.versions().service())
                             .isPresent()) {
@@ -147,13 +146,6 @@ final class AwaitedChanges {
 
     private static Set<ClientId> idsOf(ClusterConfig config) {
         return config.clients().stream().map(ClientInfo::id).collect(Collectors.toSet());
-    }
-
-    /** Every other renewal has a replica that rejoins. */
-    private static boolean isFailedMigration(Handover handover) {
-        return Renewal.decode(handover.configuration())
-                .filter(renewal -> renewal.nonces().isEmpty())
-                .isPresent();
     }
 
     private void refuse(long ticket, String reason) {

@@ -1,5 +1,6 @@
 package dev.quorate.core.message;
 
+import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.crypto.Bytes;
 
@@ -20,5 +21,12 @@ public record Handover(ReplicaId replica, StableCertificate certificate, Bytes c
     @Override
     public String toString() {
         return "HANDOVER at " + certificate.sequenceNumber();
+    }
+
+    /** Whether the epoch has ended because a migration has failed: every other renewal has a replica that rejoins. */
+    public boolean isOfFailedMigration() {
+        return Renewal.decode(configuration)
+                .filter(renewal -> renewal.nonces().isEmpty())
+                .isPresent();
     }
 }

@@ -143,7 +143,7 @@ final class OrderedStarts {
         if ((isNew || hasMoved || parts.synchronizer.suspectsAlone()) && repeating.isDue(isNew)) {
             parts.effects.add(new Effect.Broadcast(seal(oldest)));
         }
-        parts.judge.onWaited(ticks, Suspicion.STARTS_WAIT);
+        parts.judge.onWaited(ticks, "the starts of the streams");
     }
 
     // --- all replicas

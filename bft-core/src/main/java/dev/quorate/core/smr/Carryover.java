@@ -5,6 +5,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -24,13 +25,17 @@ public record Carryover(Timing timing, Judging judging, CoolDown coolDown, Sorte
      * @param doublings how often the view timeout has doubled
      * @param uiMillis how long a UI takes; 0 in PBFT
      * @param tenure the running tenure; empty if the next epoch's first primary begins a new one
-     * @param failed the primaries that count towards the next doubling, the oldest first
-     * @param quick the primaries that count towards the next halving
+     * @param calmTicks for how long nothing has waited long
+     * @param backlog the work that waited, the oldest first
      */
     public record Timing(
-            int doublings, long uiMillis, Optional<Tenure> tenure, List<ReplicaId> failed, List<ReplicaId> quick) {
+            int doublings,
+            long uiMillis,
+            Optional<Tenure> tenure,
+            long calmTicks,
+            List<Map.Entry<Work, Work.Age>> backlog) {
         public Timing(int doublings, long uiMillis, Optional<Tenure> tenure) {
-            this(doublings, uiMillis, tenure, List.of(), List.of());
+            this(doublings, uiMillis, tenure, 0, List.of());
         }
     }
 
@@ -38,7 +43,11 @@ public record Carryover(Timing timing, Judging judging, CoolDown coolDown, Sorte
     public record Judging(long lagTicks, List<Long> trialAges) {}
 
     /** What is left of the cool-down after the last checkpoint: here, and at most at any correct replica. */
-    public record CoolDown(long ticks, long mostTicks) {}
+    public record CoolDown(long ticks, long mostTicks, boolean followsFailedMigration) {
+        public CoolDown(long ticks, long mostTicks) {
+            this(ticks, mostTicks, false);
+        }
+    }
 
     /** That of a replica whose service is quick, and which has tried no primary. */
     public Carryover(Timing timing, SortedMap<Digest, Bytes> chunks) {

@@ -36,11 +36,7 @@ public enum Suspicion {
     TRIAL(
             When.AFTER_TENURE,
             "calls of %s take %s ms, and another primary may be faster. This is only a trial: see primaryTrialSeconds"),
-    REQUEST_WAITS(When.AFTER_TENURE, "it keeps a request of %s waiting"),
-    TIMER_WAITS(When.AFTER_TENURE, "it keeps a timer waiting"),
-    REJOIN_WAITS(When.AFTER_TENURE, "it keeps a REJOIN waiting"),
-    CHECKPOINT_WAITS(When.AFTER_TENURE, "it keeps a checkpoint waiting"),
-    STARTS_WAIT(When.AFTER_TENURE, "it keeps the starts of the streams waiting");
+    WORK_WAITS(When.AFTER_TENURE, "it keeps %s waiting");
 
     private enum When {
         AT_ONCE,

@@ -207,12 +207,13 @@ final class BudgetStepsTest extends History {
     }
 
     @Test
-    void aReplicaThatKeepsRejoiningCannotTakeEachRefill() {
+    void aRejoinCannotTakeTheRefillFromAnOlderRequest() {
         begin(3);
         left(0, 0, 0);
+        cluster.execute(1);
+        cluster.tick(1);
         machine(2).forget();
         cluster.tick(20);
-        cluster.execute(1);
 
         left(1);
         cluster.tick(20);

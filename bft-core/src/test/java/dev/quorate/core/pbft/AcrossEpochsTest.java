@@ -80,6 +80,8 @@ class AcrossEpochsTest extends FourReplicas {
         cluster.tick(2 * PATIENCE);
         assertThat(cluster.status(1).view()).isEqualTo(new View(2));
         cluster.lose((from, to, message) -> false);
+        cluster.tick(1); // The primary notices that no older request waits.
+
         endEpoch();
         cluster.tick(1);
 

@@ -29,7 +29,10 @@ import java.util.random.RandomGenerator;
  * not on other threads.
  */
 public interface Agreed {
-    /** The agreed time: the same at every replica, never goes back. */
+    /**
+     * The agreed time: the same at every replica, never goes back. A faulty primary can shift it by {@code maxClockSkewMillis}, and in
+     * MinBFT back to the time of the call before.
+     */
     Instant time();
 
     /**

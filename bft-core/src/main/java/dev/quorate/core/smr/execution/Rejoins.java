@@ -1,7 +1,6 @@
 package dev.quorate.core.smr.execution;
 
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.Limit;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
@@ -9,7 +8,6 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.smr.BackOff;
-import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Event;
@@ -37,11 +35,6 @@ import java.util.TreeSet;
  */
 public final class Rejoins {
     private static final int WINDOWS = 4;
-    /** A replica that has rejoined before waits until the epoch is so many idle status intervals old. */
-    private static final int IDLE_INTERVALS_TO_REPEAT = 5;
-
-    /** It also waits for so many cool-downs: a renewal can cost a second snapshot, which has its own. */
-    private static final int COOL_DOWNS_TO_REPEAT = 3;
 
     private static final class Pending {
         private final Verified<Rejoin> rejoin;
@@ -60,6 +53,7 @@ public final class Rejoins {
 
     private final Effects effects;
     private final long distance;
+    private final RenewalDelay delay;
 
     /** For each replica, by its permanent number, where an epoch last ended for its REJOIN: replicated state. */
     private final NavigableMap<Integer, SequenceNumber> executed = new TreeMap<>();
@@ -79,10 +73,6 @@ public final class Rejoins {
     private boolean askedForUsig;
     private boolean sentOwn;
     private boolean saidThatTooMany;
-    /** For how long this replica would not order a repeated REJOIN, and for how long a correct primary might not. */
-    private long ticksToRepeat;
-
-    private long mostTicksToRepeat;
 
     /** @param weakQuorum {@code f+1} */
     public Rejoins(ReplicaId self, ClusterConfig config, int weakQuorum, EpochEnd end, Window window, Effects effects) {
@@ -91,10 +81,7 @@ public final class Rejoins {
         this.weakQuorum = weakQuorum;
         this.end = end;
 
-        this.ticksToRepeat = (long) IDLE_INTERVALS_TO_REPEAT
-                * config.limits().get(Limit.IDLE_STATUS_INTERVAL)
-                / config.limits().get(Limit.STATUS_INTERVAL);
-        this.mostTicksToRepeat = ticksToRepeat;
+        this.delay = new RenewalDelay(config);
         this.effects = effects;
         this.distance = config.versions().has(Versions.Feature.CHECKPOINTS_ON_DEMAND) ? 0 : WINDOWS * window.length();
     }
@@ -156,10 +143,8 @@ public final class Rejoins {
 
     // --- everybody
 
-    /** The last epoch has ended with this cool-down. */
-    public void inherit(Carryover.CoolDown coolDown) {
-        ticksToRepeat += COOL_DOWNS_TO_REPEAT * coolDown.ticks();
-        mostTicksToRepeat += COOL_DOWNS_TO_REPEAT * coolDown.mostTicks();
+    public RenewalDelay delay() {
+        return delay;
     }
 
     /** Only its own sender can replace a REJOIN: one that is passed on may be the replay of an older one. */
@@ -180,31 +165,30 @@ public final class Rejoins {
             return Optional.empty(); // The usual case, on a hot path.
         }
         return pending.values().stream()
-                .filter(waiting -> isOpen(waiting, ticksToRepeat))
+                .filter(waiting -> isOpen(waiting, delay.isOver()))
                 .map(waiting -> waiting.rejoin)
                 .findFirst();
     }
 
     /** Whether every correct primary would order it. */
     private boolean isOpen(Pending waiting) {
-        return isOpen(waiting, mostTicksToRepeat);
+        return isOpen(waiting, delay.isOverEverywhere());
     }
 
-    private boolean isOpen(Pending waiting, long ticksLeft) {
+    private boolean isOpen(Pending waiting, boolean mayRepeat) {
         ReplicaId replica = waiting.rejoin.message().replica();
         boolean isEarly =
-                ticksLeft > 0 && executed.containsKey(config.replica(replica).number());
+                !mayRepeat && executed.containsKey(config.replica(replica).number());
         return !isEarly && !end.isSettledFor(replica) && !refused.contains(replica);
     }
 
     /** A status interval has passed: what the primary could order waits longer. */
     public void tick() {
-        ticksToRepeat = Math.max(0, ticksToRepeat - 1);
-        mostTicksToRepeat = Math.max(0, mostTicksToRepeat - 1);
+        delay.onTick();
         pending.values().stream().filter(this::isOpen).forEach(waiting -> waiting.ticks++);
     }
 
-    /** A view was entered: the new primary is not to blame for earlier waiting. */
+    /** A view was entered: its primary gets the REJOINs at once. */
     public void startOver() {
         pending.values().forEach(waiting -> waiting.ticks = 0);
     }
@@ -223,13 +207,11 @@ public final class Rejoins {
                 .toList();
     }
 
-    /** The longest wait, in ticks, of any REJOIN that could have been ordered. */
-    public long oldestWaiting() {
-        return pending.values().stream()
-                .filter(this::isOpen)
-                .mapToLong(waiting -> waiting.ticks)
-                .max()
-                .orElse(0);
+    /** The replicas whose REJOINs every correct primary would order. */
+    public List<ReplicaId> waiting() {
+        return pending.keySet().stream()
+                .filter(replica -> isOpen(pending.get(replica)))
+                .toList();
     }
 
     /** Executes the REJOIN in a batch. */

@@ -78,8 +78,8 @@ final class CheckpointPolicy {
 
     private long awaitedTicks;
 
-    /** The stable checkpoint when the last view was entered, and how many views were entered with it. */
-    private SequenceNumber stableAtEntry = SequenceNumber.ZERO;
+    /** The stable checkpoint when the last view was left, and how many views were left with it. */
+    private SequenceNumber stableAtViewChange = SequenceNumber.ZERO;
 
     private long views;
 
@@ -123,7 +123,7 @@ final class CheckpointPolicy {
         if (isAhead(wanted())) {
             request(Reason.CLIENT, wanted());
         }
-        if (views >= MOST_VIEWS && stable.equals(stableAtEntry)) {
+        if (isDueAfterViews()) {
             request(Reason.VIEWS, stable.next());
         }
         if (isRenewedMinBft && stable.equals(epochEnd.begin().sequenceNumber())) {
@@ -172,9 +172,14 @@ final class CheckpointPolicy {
         calls.onScheduled(execution.scheduled(), requests);
     }
 
-    void onEntered() {
-        views = window.low().equals(stableAtEntry) ? views + 1 : 1;
-        stableAtEntry = window.low();
+    /** Whether so many views have had the same stable checkpoint that the next one is due. */
+    boolean isDueAfterViews() {
+        return views >= MOST_VIEWS && window.low().equals(stableAtViewChange);
+    }
+
+    void onViewLeft() {
+        views = window.low().equals(stableAtViewChange) ? views + 1 : 1;
+        stableAtViewChange = window.low();
     }
 
     /** A status interval has passed. */

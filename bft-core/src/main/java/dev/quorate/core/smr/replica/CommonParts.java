@@ -1,18 +1,23 @@
 package dev.quorate.core.smr.replica;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Mode;
+import dev.quorate.core.smr.Readings;
 import dev.quorate.core.smr.Window;
 import dev.quorate.core.smr.checkpoint.Checkpoints;
 import dev.quorate.core.smr.execution.EpochEnd;
 import dev.quorate.core.smr.execution.ProtocolState;
 import dev.quorate.core.smr.state.SessionTable;
+import dev.quorate.core.smr.view.PrimaryJudge;
+import dev.quorate.core.smr.view.Synchronizer;
 import dev.quorate.core.wire.Sealer;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /**
  * Makes the parts that both protocols share. Only simulations override this: they put in a broken part, and see whether their
@@ -49,5 +54,14 @@ public class CommonParts {
             Effects effects,
             Supplier<Mode> mode) {
         return new Checkpoints(self, quorum, sealer, window, end, effects, mode);
+    }
+
+    public PrimaryJudge judge(
+            ClusterConfig config,
+            Readings readings,
+            Synchronizer views,
+            ToLongFunction<ClientId> held,
+            Effects effects) {
+        return new PrimaryJudge(config, readings, views, held, effects);
     }
 }

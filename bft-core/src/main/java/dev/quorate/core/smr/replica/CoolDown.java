@@ -46,14 +46,15 @@ final class CoolDown {
 
     /** A checkpoint has become stable. */
     void onStable() {
-        inherit(carryover());
+        inherit(carryover(false));
         unstableTicks = 0;
     }
 
     /** The cool-down that follows if the present checkpoint is over now. */
-    Carryover.CoolDown carryover() {
+    Carryover.CoolDown carryover(boolean hasMigrationFailed) {
         long most = 2 * Math.min(unstableTicks, longestTicks);
-        return new Carryover.CoolDown(Math.max(ticks, Math.min(2 * lagTicks, most)), Math.max(mostTicks, most));
+        return new Carryover.CoolDown(
+                Math.max(ticks, Math.min(2 * lagTicks, most)), Math.max(mostTicks, most), hasMigrationFailed);
     }
 
     void inherit(Carryover.CoolDown left) {

@@ -2,7 +2,6 @@ package dev.quorate.core.smr.replica;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
-import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Readings;
@@ -25,7 +24,6 @@ final class Deadlines {
     private boolean hasPulsed;
 
     private long dueTicks;
-    private long undecidedTicks;
 
     Deadlines(ClusterConfig config, Readings readings, Execution execution) {
         this.areInForce = config.versions().has(Versions.Feature.TIMERS);
@@ -53,7 +51,6 @@ final class Deadlines {
 
     void onInstalled(Event.StateInstalled state) {
         earliestMillis = state.deadlineMillis();
-        dueTicks = 0;
     }
 
     /** A view was entered: its primary is not to blame for earlier waits. */
@@ -61,16 +58,11 @@ final class Deadlines {
         dueTicks = 0;
     }
 
-    /**
-     * A status interval has passed.
-     *
-     * @param ordered the highest position with an accepted proposal
-     */
-    void onTick(SequenceNumber ordered) {
+    /** A status interval has passed. */
+    void onTick() {
         hasPulsed = false;
         // A correct primary's clock may be behind by the permitted skew.
         dueTicks = isDueAt(readings.wallClockMillis() - maxSkewMillis) ? dueTicks + 1 : 0;
-        undecidedTicks = hasTimers && ordered.isAfter(execution.scheduled()) ? undecidedTicks + 1 : 0;
     }
 
     /** Pulses follow each other at once only during a backlog. Otherwise one in a status interval serves all timers that have become due. */
@@ -92,11 +84,7 @@ final class Deadlines {
         return dueTicks;
     }
 
-    /**
-     * For how many status intervals a proposal has been undecided here. A single correct replica may have executed it, and may know of a timer
-     * that it has set. No client repeats a timer, so those who voted for the proposal have to insist on it.
-     */
-    long undecidedTicks() {
-        return undecidedTicks;
+    boolean hasTimers() {
+        return hasTimers;
     }
 }

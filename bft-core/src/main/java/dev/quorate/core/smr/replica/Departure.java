@@ -143,7 +143,7 @@ public final class Departure {
                                 next.usig().isPresent() ? timing.uiMillis() : 0,
                                 Optional.empty()),
                 parts.judge.carryover(),
-                parts.coolDown.carryover(),
+                parts.coolDown.carryover(end.message().isOfFailedMigration()),
                 parts.stateTransfer.fetched());
     }
 
@@ -152,7 +152,7 @@ public final class Departure {
         parts.synchronizer.inherit(carryover.timing());
         parts.judge.inherit(carryover.judging());
         parts.coolDown.inherit(carryover.coolDown());
-        parts.rejoins.inherit(carryover.coolDown());
+        parts.rejoins.delay().inherit(carryover.coolDown());
         parts.stateTransfer.inherit(carryover);
     }
 

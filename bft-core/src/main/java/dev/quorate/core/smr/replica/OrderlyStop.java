@@ -1,20 +1,12 @@
 package dev.quorate.core.smr.replica;
 
 import dev.quorate.core.Limit;
-import dev.quorate.core.Limits;
-import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.ReqCheckpoint;
 import dev.quorate.core.smr.Effect;
-import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Notice;
-import dev.quorate.core.smr.Window;
-import dev.quorate.core.smr.checkpoint.Checkpoints;
-import dev.quorate.core.smr.execution.Execution;
 import dev.quorate.core.smr.execution.ReplayCheck;
-import dev.quorate.core.smr.view.Synchronizer;
-import dev.quorate.core.wire.Sealer;
 
 /**
  * Lets a replica stop with nothing to replay, so that it can start again with another version of its service. It asks the primary
@@ -22,44 +14,13 @@ import dev.quorate.core.wire.Sealer;
  * then {@link ReplayCheck} guards the replay.
  */
 final class OrderlyStop {
-    private final ReplicaId self;
-    private final Limits limits;
-    private final Sealer sealer;
-    private final Window window;
-    private final Execution execution;
-    private final Checkpoints checkpoints;
-    private final CheckpointPolicy checkpointPolicy;
-    private final UiBudget budget;
-    private final Synchronizer synchronizer;
-    private final CurrentMode mode;
-    private final Effects effects;
+    private final ReplicaParts parts;
 
     /** The position that the checkpoint has to cover; null unless this replica waits to stop. */
     private SequenceNumber last;
 
-    OrderlyStop(
-            ReplicaId self,
-            Limits limits,
-            Sealer sealer,
-            Window window,
-            Execution execution,
-            Checkpoints checkpoints,
-            CheckpointPolicy checkpointPolicy,
-            UiBudget budget,
-            Synchronizer synchronizer,
-            CurrentMode mode,
-            Effects effects) {
-        this.self = self;
-        this.limits = limits;
-        this.sealer = sealer;
-        this.window = window;
-        this.execution = execution;
-        this.checkpoints = checkpoints;
-        this.checkpointPolicy = checkpointPolicy;
-        this.budget = budget;
-        this.synchronizer = synchronizer;
-        this.mode = mode;
-        this.effects = effects;
+    OrderlyStop(ReplicaParts parts) {
+        this.parts = parts;
     }
 
     // --- the replica that stops
@@ -71,32 +32,33 @@ final class OrderlyStop {
     }
 
     private void ask() {
-        if (last == null || !last.isAfter(window.low())) {
+        if (last == null || !last.isAfter(parts.window.low())) {
             return;
         }
-        ReqCheckpoint request = new ReqCheckpoint(self, last);
-        if (synchronizer.isPrimary()) {
+        ReqCheckpoint request = new ReqCheckpoint(parts.self, last);
+        if (parts.synchronizer.isPrimary()) {
             onRequest(request);
         } else {
-            effects.add(new Effect.Send(synchronizer.primary(), sealer.seal(request)));
+            parts.effects.add(new Effect.Send(parts.synchronizer.primary(), parts.sealer.seal(request)));
         }
     }
 
     /** After every event: reports once that the replica may stop. One that has lost its store has nothing to replay. */
     void reportIfReady() {
-        if (last != null && (mode.get() == Mode.REJOINING || isCovered())) {
+        if (last != null && (parts.mode.get() == Mode.REJOINING || isCovered())) {
             last = null;
-            effects.report(new Notice.ReadyToStop(window.low()));
+            parts.effects.report(new Notice.ReadyToStop(parts.window.low()));
         }
     }
 
     /** Whether the checkpoint that has just become stable is the one for which this replica waits to stop. */
     boolean endsWithNewCheckpoint(SequenceNumber stableBefore) {
-        return last != null && last.isAfter(stableBefore) && !last.isAfter(window.low());
+        return last != null && last.isAfter(stableBefore) && !last.isAfter(parts.window.low());
     }
 
     private boolean isCovered() {
-        return !last.isAfter(window.low()) && !last.isAfter(checkpoints.states().stored());
+        return !last.isAfter(parts.window.low())
+                && !last.isAfter(parts.checkpoints.states().stored());
     }
 
     /** A status interval has passed: the request may have been lost or put off, or the primary replaced. */
@@ -109,15 +71,15 @@ final class OrderlyStop {
 
     void onRequest(ReqCheckpoint request) {
         SequenceNumber at = request.sequenceNumber();
-        if (!synchronizer.isPrimary() || !window.contains(at)) {
+        if (!parts.synchronizer.isPrimary() || !parts.window.contains(at)) {
             return;
         }
         // Never beyond the checkpoint after what is under way, whatever position a faulty replica names.
         // Without a budget nothing is under way, and repeated requests must not spend the reserve.
-        int ahead = budget.permitsOrdering() ? limits.get(Limit.PIPELINE_DEPTH) : 0;
-        SequenceNumber underWay = execution.scheduled().plus(ahead);
+        int ahead = parts.budget.permitsOrdering() ? parts.limits.get(Limit.PIPELINE_DEPTH) : 0;
+        SequenceNumber underWay = parts.execution.scheduled().plus(ahead);
         if (!at.isAfter(underWay)) {
-            checkpointPolicy.request(CheckpointPolicy.Reason.STOP, at);
+            parts.checkpointPolicy.request(CheckpointPolicy.Reason.STOP, at);
         }
     }
 }

@@ -63,8 +63,6 @@ public final class Proposer {
     /** Null if the service is not being asked. */
     private Asked asked;
 
-    /** Whether requests were proposed in this epoch since its last REJOIN. */
-    private boolean hasServedClients;
     /** The REJOIN that was proposed last in this view. */
     private Optional<Verified<Rejoin>> lastRejoin = Optional.empty();
     /**
@@ -115,11 +113,11 @@ public final class Proposer {
         Optional<Verified<Rejoin>> rejoin = parts.rejoins.next();
         if (rejoin.isPresent()
                 && !rejoin.equals(lastRejoin)
-                && parts.budget.permitsRejoin(hasServedClients)
+                && parts.budget.permitsOrdering()
+                && parts.waits.isRejoinNext()
                 && reachCapacity(pipeline.depth())
                 && mayPropose(pipeline.depth())) {
             lastRejoin = rejoin;
-            hasServedClients = false;
             propose(Batches.of(rejoin.get()));
         }
     }
@@ -239,7 +237,6 @@ public final class Proposer {
             voided = lastProposed.value() - at.value();
         } else if (batch.hasTime()) {
             lastTimed = batch.runsService() ? at : lastTimed;
-            hasServedClients = true;
             pipeline.onProposed(at, parts.readings.wallClockMillis());
         }
         ordering.propose(at, batch);

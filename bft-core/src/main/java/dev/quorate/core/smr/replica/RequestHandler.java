@@ -72,7 +72,9 @@ public final class RequestHandler {
         if (id.number() <= scheduled) {
             return false; // With the service right now: its reply is on the way.
         }
-        RequestPool.Offer offer = parts.pool.offer(request, scheduled);
+        RequestPool.Offer offer = parts.rejoins.delay().defers(request.message(), parts.isPrimary())
+                ? RequestPool.Offer.REFUSED
+                : parts.pool.offer(request, scheduled);
         if (offer == RequestPool.Offer.REFUSED) {
             parts.effects.reject(RejectionReason.QUOTA_EXCEEDED, request);
         } else if (offer == RequestPool.Offer.ADDED) {

@@ -1,9 +1,8 @@
 package dev.quorate.core.smr.replica;
 
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.ConfigException;
-import dev.quorate.core.SignedChange;
 import dev.quorate.core.message.Request;
+import dev.quorate.core.smr.execution.ChangeKind;
 import dev.quorate.core.smr.request.RequestPool;
 import dev.quorate.usig.UsigBudget;
 import java.util.ArrayDeque;
@@ -72,7 +71,7 @@ final class UiBudget {
         if (request.kind() == Request.Kind.CHANGE
                 && excusesWaiting()
                 && pool.canOrder(request)
-                && takesEffect(request)) {
+                && ChangeKind.of(request, config) == ChangeKind.PLAIN) {
             change = Optional.of(request);
         }
     }
@@ -82,24 +81,9 @@ final class UiBudget {
         return change.filter(pool::canOrder).isPresent();
     }
 
-    /** Not if the service has to migrate: that may fail, and the change could then be sent again and again. */
-    private boolean takesEffect(Request request) {
-        try {
-            ClusterConfig next = SignedChange.decode(request.operation()).verify(config);
-            return next.versions().service() == config.versions().service();
-        } catch (IllegalArgumentException | ConfigException e) {
-            return false;
-        }
-    }
-
     /** Whether a primary may propose requests and REJOINs. */
     boolean permitsOrdering() {
         return hasSignedChange() || budget.filter(UsigBudget::isSpent).isEmpty();
-    }
-
-    /** With a low budget, clients go first: a replica that keeps rejoining would take each refill. */
-    boolean permitsRejoin(boolean hasServedClients) {
-        return permitsOrdering() && (hasServedClients || !excusesWaiting() || !pool.hasReady());
     }
 
     /** Whether a correct primary may be keeping requests and REJOINs waiting. */

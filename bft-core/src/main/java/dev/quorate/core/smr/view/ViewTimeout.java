@@ -2,22 +2,15 @@ package dev.quorate.core.smr.view;
 
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
-import dev.quorate.core.ReplicaId;
 import dev.quorate.core.smr.Carryover;
 import java.time.Duration;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * The view timeout: for how long a primary may be silent.
  *
- * <p>A primary <i>fails</i> if the timeout runs out in its view. The last {@code f} primaries that failed may all be faulty, so the
- * timeout doubles only when yet another one fails. A primary is <i>quick</i> if no silence among {@value #BATCHES} batches lasts
- * for more than a quarter of the timeout. No primary halves the timeout alone: either {@code f} others were quick before it, or it has
- * outlasted two tenures, so that nobody can have been waiting.
+ * <p>It follows from this replica's {@link Backlog} alone (docs/liveness.md). It doubles when overdue work outlives more than {@code f}
+ * tenures, however they ended. It halves after a tenure and {@value #BATCHES} batches in which nothing has waited for a quarter of it.
  *
  * <p>In MinBFT, the time includes that of {@value #UIS} UIs. A request waits for four in a row: primary and backup each finish the
  * one that they have begun, and then make that for its batch. The rest allows for batches before it, and for slower devices.
@@ -30,37 +23,33 @@ final class ViewTimeout {
     private final long timeoutMillis;
     private final long intervalMillis;
     private final int f;
+    private final Backlog backlog;
     private long uiMillis;
     private int doublings;
-    /** The last {@code f} primaries under which the time ran out, the oldest first. */
-    private final Set<ReplicaId> failed = new LinkedHashSet<>();
+    private long ticksToNextDoubling;
 
-    /** The primaries that were quick since the timeout last changed. */
-    private final Set<ReplicaId> quick = new TreeSet<>();
+    /** Since the last long wait. */
+    private long calmTicks;
 
-    private long ticksInOffice;
-    private boolean hasRunOut;
-    /** Since the last {@value #BATCHES} batches, or since the view began. */
-    private long longestSilence;
+    private int calmBatches;
 
-    private int batches;
-
-    ViewTimeout(Limits limits, int f) {
+    ViewTimeout(Limits limits, int f, Backlog backlog) {
+        this.backlog = backlog;
         this.timeoutMillis = limits.get(Limit.VIEW_TIMEOUT);
         this.intervalMillis = limits.get(Limit.STATUS_INTERVAL);
         this.f = f;
     }
 
     Carryover.Timing carryover(Carryover.Tenure tenure) {
-        return new Carryover.Timing(doublings, uiMillis, Optional.of(tenure), List.copyOf(failed), List.copyOf(quick));
+        return new Carryover.Timing(doublings, uiMillis, Optional.of(tenure), calmTicks, backlog.carryover());
     }
 
     /** Takes over the timeout of the last epoch. */
     void inherit(Carryover.Timing earlier) {
         doublings = earlier.doublings();
         uiMillis = Math.max(uiMillis, earlier.uiMillis());
-        failed.addAll(earlier.failed());
-        quick.addAll(earlier.quick());
+        calmTicks = earlier.calmTicks();
+        backlog.inherit(earlier.backlog());
     }
 
     /** From now on, one UI takes this long. */
@@ -91,47 +80,29 @@ final class ViewTimeout {
         return Math.max(2, (millis() + intervalMillis - 1) / intervalMillis);
     }
 
-    /** A status interval has passed in a view, whose primary has been silent for so many ticks. */
-    void onTick(long silentTicks) {
-        ticksInOffice++;
-        longestSilence = Math.max(longestSilence, silentTicks);
-    }
-
-    /** The time has run out: for the NEW-VIEW, or for the next batch. */
-    void runOut() {
-        hasRunOut = true;
+    /** A status interval has passed. */
+    void onTick() {
+        ticksToNextDoubling--;
+        calmTicks++;
+        if (4 * backlog.longestTicks() > Math.max(4, ticks())) {
+            calmTicks = 0;
+            calmBatches = 0;
+        }
     }
 
     /** A batch has been executed. */
-    void onBatch(ReplicaId primary) {
-        if (++batches == BATCHES) {
-            if (4 * longestSilence <= Math.max(4, ticks())) {
-                onQuick(primary);
-            }
-            batches = 0;
-            longestSilence = 0;
+    void onBatch() {
+        if (doublings > 0 && ++calmBatches >= BATCHES && calmTicks >= Tenure.TIMEOUTS * ticks()) {
+            doublings--;
+            calmBatches = 0;
         }
     }
 
-    private void onQuick(ReplicaId primary) {
-        quick.add(primary);
-        if (quick.size() > f || ticksInOffice >= 2 * Tenure.TIMEOUTS * ticks()) {
-            doublings = Math.max(0, doublings - 1);
-            failed.clear();
-            quick.clear();
-        }
-    }
-
-    /** The replica leaves the view of this primary. */
-    void onLeft(ReplicaId primary) {
-        if (hasRunOut && failed.add(primary) && failed.size() > f) {
-            failed.remove(failed.iterator().next());
+    /** A replica that catches up passes many views in a moment. So doublings are at least a timeout apart. */
+    void onTenureEnded() {
+        if (backlog.onTenureEnded(ticks()) > f && ticksToNextDoubling <= 0) {
+            ticksToNextDoubling = ticks();
             doublings = Math.min(doublings + 1, MAX_DOUBLINGS);
-            quick.clear();
         }
-        ticksInOffice = 0;
-        hasRunOut = false;
-        longestSilence = 0;
-        batches = 0;
     }
 }

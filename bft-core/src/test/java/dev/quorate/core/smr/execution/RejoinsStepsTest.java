@@ -23,6 +23,7 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.TestParts;
+import dev.quorate.core.smr.Work;
 import dev.quorate.core.smr.replica.CommonParts;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.MessageValidator;
@@ -104,16 +105,17 @@ class RejoinsStepsTest extends TestParts {
     @Test
     void aLaterRejoinOfAReplicaTakesOverTheWaitOfTheEarlierOne() {
         parts.rejoins.onRejoin(rejoin(2, NONCE));
-        repeat(3, parts.rejoins::tick);
+        repeat(2, () -> bare.passInterval(false));
         assertThat(step(() -> parts.rejoins.onRejoin(rejoin(2, NONCE))).rejections())
                 .containsExactly(DUPLICATE);
 
         parts.rejoins.onRejoin(rejoin(2, OTHER.toBytes()));
 
         assertThat(parts.rejoins.next()).contains(rejoin(2, OTHER.toBytes()));
-        assertThat(parts.rejoins.oldestWaiting()).isEqualTo(3);
+        bare.passInterval(false);
+        assertThat(parts.synchronizer.backlog().ticksInView(Work.Kind.REJOIN)).isEqualTo(3);
         bare.enter();
-        assertThat(parts.rejoins.oldestWaiting()).isZero();
+        assertThat(parts.synchronizer.backlog().ticksInView(Work.Kind.REJOIN)).isZero();
     }
 
     @Test
@@ -148,7 +150,7 @@ class RejoinsStepsTest extends TestParts {
         parts.rejoins.onRejoin(rejoin(2, OTHER.toBytes()));
         parts.rejoins.tick();
         assertThat(parts.rejoins.next()).isEmpty();
-        assertThat(parts.rejoins.oldestWaiting()).isZero();
+        assertThat(parts.rejoins.waiting()).isEmpty();
         assertThat(step(() -> schedule(Batches.of(rejoin(2, NONCE)))).notices(Notice.RejoinExecuted.class))
                 .isEmpty();
     }
@@ -202,7 +204,7 @@ class RejoinsStepsTest extends TestParts {
 
         repeat(14, parts.rejoins::tick);
         assertThat(parts.rejoins.next()).isEmpty();
-        assertThat(parts.rejoins.oldestWaiting()).isZero();
+        assertThat(parts.rejoins.waiting()).isEmpty();
 
         parts.rejoins.tick();
         assertThat(parts.rejoins.next()).contains(rejoin(2, NONCE));
@@ -278,8 +280,8 @@ class RejoinsStepsTest extends TestParts {
         assertThat(parts.rejoins.next()).contains(rejoin(2, NONCE));
 
         repeat(3 * (4 - 2) - 1, parts.rejoins::tick);
-        assertThat(parts.rejoins.oldestWaiting()).isZero();
+        assertThat(parts.rejoins.waiting()).isEmpty();
         parts.rejoins.tick();
-        assertThat(parts.rejoins.oldestWaiting()).isOne();
+        assertThat(parts.rejoins.waiting()).containsExactly(id(2));
     }
 }

@@ -54,7 +54,7 @@ class CoolDownTest extends TestParts {
                 new Carryover.CoolDown(6, 20),
                 new TreeMap<>());
         bare.inherit(last);
-        assertThat(parts.coolDown.carryover()).isEqualTo(last.coolDown());
+        assertThat(parts.coolDown.carryover(false)).isEqualTo(last.coolDown());
         assertThat(parts.judge.carryover()).isEqualTo(last.judging());
     }
 

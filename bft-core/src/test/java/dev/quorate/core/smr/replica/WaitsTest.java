@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Unsigned;
+import dev.quorate.core.View;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.smr.TestParts;
@@ -72,9 +73,7 @@ class WaitsTest extends TestParts {
         budget(isLow);
         pass(tenure);
         parts.rejoins.onRejoin(sealed(new Rejoin(id(2), 1, 0, Unsigned.ROOT.toBytes(), Bytes.EMPTY)));
-        repeat(tenure, parts.rejoins::tick);
-
-        pass(1);
+        pass(tenure);
 
         assertThat(suspects()).isEqualTo(!isLow);
     }
@@ -87,5 +86,32 @@ class WaitsTest extends TestParts {
         pass(1);
 
         assertThat(suspects()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRejoinDoesNotOvertakeAnOlderRequest(boolean isRequestOlder) {
+        parts.pool.offer(request(0, 1, 1), 0);
+        pass(isRequestOlder ? 1 : 0);
+        parts.rejoins.onRejoin(sealed(new Rejoin(id(2), 1, 0, Unsigned.ROOT.toBytes(), Bytes.EMPTY)));
+        pass(2);
+
+        assertThat(parts.waits.isRejoinNext()).isNotEqualTo(isRequestOlder);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 20", "true, 10"})
+    void viewsWithoutACheckpointDoubleTheTimeoutOfAReplicaThatHasNoOtherWork(boolean hasCheckpoint, long timeout) {
+        for (int view = 1; view <= 5; view++) {
+            parts.synchronizer.onPeerView(id(2), new View(view));
+            parts.synchronizer.onPeerView(id(3), new View(view));
+            parts.synchronizer.enter(new View(view));
+            if (hasCheckpoint && view == 4) {
+                stable(4);
+            }
+            pass(tenure);
+        }
+
+        assertThat(parts.synchronizer.timeoutTicks()).isEqualTo(timeout);
     }
 }

@@ -195,9 +195,8 @@ class PrimaryJudgeTest extends TestParts {
     void anythingThatWaitsForATenureIsAComplaint() {
         asksWithin(TENURE);
 
-        assertThat(asks(() -> judge.onWaited(TENURE - 1, Suspicion.REJOIN_WAITS)))
-                .isFalse();
-        assertThat(asks(() -> judge.onWaited(TENURE, Suspicion.REJOIN_WAITS))).isTrue();
+        assertThat(asks(() -> judge.onWaited(TENURE - 1, "a REJOIN"))).isFalse();
+        assertThat(asks(() -> judge.onWaited(TENURE, "a REJOIN"))).isTrue();
     }
 
     @Test

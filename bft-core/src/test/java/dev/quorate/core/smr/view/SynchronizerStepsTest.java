@@ -11,6 +11,7 @@ import dev.quorate.core.smr.Step;
 import dev.quorate.core.smr.Suspicion;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.core.smr.TimerId;
+import dev.quorate.core.smr.Work;
 import dev.quorate.core.smr.replica.CommonParts;
 import java.time.Duration;
 import java.util.List;
@@ -112,7 +113,7 @@ class SynchronizerStepsTest extends TestParts {
     }
 
     private Step complains() {
-        return step(() -> synchronizer.suspect(Suspicion.REJOIN_WAITS));
+        return step(() -> synchronizer.suspect(Suspicion.WORK_WAITS, "a REJOIN"));
     }
 
     @Test
@@ -237,7 +238,8 @@ class SynchronizerStepsTest extends TestParts {
     }
 
     @Test
-    void theNextViewGetsTwiceTheTimeAfterMoreThanFFailures() {
+    void theNextViewGetsTwiceTheTimeWhenWorkHasOutlivedMoreThanFTenures() {
+        repeat(10, () -> synchronizer.backlog().onTick(List.of(Work.TIMERS)));
         tick(10);
         areIn(2, 2, 3);
         timerFires(2);
@@ -262,6 +264,7 @@ class SynchronizerStepsTest extends TestParts {
 
     @Test
     void enteringAViewLateEndsTheOwnWishButTheTimeoutWasTooShort() {
+        repeat(10, () -> synchronizer.backlog().onTick(List.of(Work.TIMERS)));
         tick(10);
         areIn(2, 2, 3);
         timerFires(2);
@@ -362,20 +365,6 @@ class SynchronizerStepsTest extends TestParts {
     }
 
     @Test
-    void theTimeoutHalvesAfter32QuickBatchesOfASecondPrimary() {
-        synchronizer.inherit(new Carryover.Timing(2, 0, Optional.empty(), List.of(), List.of(id(3))));
-        tick(11);
-        repeat(32, synchronizer::onProgress);
-        tick(10);
-        repeat(31, synchronizer::onProgress);
-        assertThat(synchronizer.timeoutTicks()).isEqualTo(40);
-
-        synchronizer.onProgress();
-
-        assertThat(synchronizer.timeoutTicks()).isEqualTo(20);
-    }
-
-    @Test
     void aPrimaryThatIsTooFarBehindToBeginItsViewGivesItUp() {
         areIn(1, 2, 3);
         stable(4);
@@ -398,16 +387,5 @@ class SynchronizerStepsTest extends TestParts {
         synchronizer.recall(id(3), new View(1));
 
         assertThat(suspects().of(Effect.StartTimer.class)).hasSize(1);
-    }
-
-    @Test
-    void batchesThatAreExecutedBetweenViewsMakeNobodyQuick() {
-        parts.synchronizer.inherit(new Carryover.Timing(1, 0, Optional.empty()));
-        repeat(32, parts.synchronizer::onProgress);
-        parts.synchronizer.onPeerView(id(2), new View(2));
-        parts.synchronizer.onPeerView(id(3), new View(2));
-        repeat(32, parts.synchronizer::onProgress);
-
-        assertThat(parts.synchronizer.timing().doublings()).isEqualTo(1);
     }
 }

@@ -6,7 +6,9 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.smr.Carryover;
+import dev.quorate.core.smr.Work;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -17,7 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ViewTimeoutTest {
     private static final int BATCHES = 32;
 
-    private final ViewTimeout timeout = new ViewTimeout(Limits.defaults(), 2);
+    private Backlog backlog = new Backlog();
+    private ViewTimeout timeout = new ViewTimeout(Limits.defaults(), 2, backlog);
 
     @ParameterizedTest
     @CsvSource({"1000, 100, 10", "1000, 300, 4", "150, 100, 2", "100, 100, 2", "50, 600000, 2"})
@@ -25,138 +28,140 @@ class ViewTimeoutTest {
     void intervalsAreRoundedUp(int timeoutMillis, int intervalMillis, int ticks) {
         Limits limits =
                 Limits.defaults().with(Limit.VIEW_TIMEOUT, timeoutMillis).with(Limit.STATUS_INTERVAL, intervalMillis);
-        assertThat(new ViewTimeout(limits, 2).ticks()).isEqualTo(ticks);
+        assertThat(new ViewTimeout(limits, 2, backlog).ticks()).isEqualTo(ticks);
     }
 
-    private void fails(int views) {
-        for (int view = 0; view < views; view++) {
-            timeout.runOut();
-            timeout.onLeft(new ReplicaId(view % 5));
+    private void pass(long ticks, Work... waiting) {
+        for (long tick = 0; tick < ticks; tick++) {
+            backlog.onTick(List.of(waiting));
+            timeout.onTick();
         }
     }
 
-    private void orders(int batches, int silentTicks) {
-        for (int batch = 0; batch < batches; batch++) {
-            timeout.onTick(silentTicks);
-            timeout.onBatch(new ReplicaId(0));
+    private void outlive(int tenures, Work... waiting) {
+        for (int tenure = 0; tenure < tenures; tenure++) {
+            pass(timeout.ticks(), waiting);
+            timeout.onTenureEnded();
         }
     }
 
-    @Test
-    @DisplayName("a view that is left for another reason does not make anybody more patient")
-    void doublesOnlyWhenItHasRunOut() {
-        fails(2);
-        timeout.onLeft(new ReplicaId(2));
-        timeout.onLeft(new ReplicaId(3));
+    private void execute(int batches) {
+        IntStream.range(0, batches).forEach(batch -> timeout.onBatch());
+    }
 
-        assertThat(timeout.duration()).isEqualTo(Duration.ofSeconds(1));
+    private void renew() {
+        Carryover.Timing carried = timeout.carryover(new Carryover.Tenure(new ReplicaId(2), 0, false));
+        backlog = new Backlog();
+        timeout = new ViewTimeout(Limits.defaults(), 2, backlog);
+        timeout.inherit(carried);
     }
 
     @ParameterizedTest
-    @CsvSource({"2, 1", "3, 2", "4, 4", "8, 64", "100, 64"})
-    @DisplayName("the first f failures may be those of faulty primaries, and each further one doubles the time")
-    void doublesAfterFFailures(int views, int seconds) {
-        fails(views);
+    @CsvSource({"2, 1", "3, 2", "4, 4", "8, 64", "10, 64"})
+    void eachTenureAfterTheFirstFThatWorkOutlivesDoublesIt(int tenures, int seconds) {
+        outlive(tenures, Work.TIMERS);
 
         assertThat(timeout.duration()).isEqualTo(Duration.ofSeconds(seconds));
     }
 
     @Test
-    @DisplayName("faulty primaries that fail in each of their turns do not make anybody more patient")
-    void theSamePrimariesNeverDoubleIt() {
+    void faultyPrimariesThatFailInEachOfTheirTurnsNeverDoubleIt() {
         for (int round = 0; round < 10; round++) {
-            fails(2);
+            outlive(2, new Work(Work.Kind.REQUEST, round));
         }
 
         assertThat(timeout.ticks()).isEqualTo(10);
     }
 
     @Test
-    @DisplayName("where everything is slow the time stays long, and it halves when everything is fast again")
-    void staysWhereEverythingIsSlow() {
-        fails(4);
-        orders(10 * BATCHES, 11);
-        assertThat(timeout.ticks()).isEqualTo(40);
+    void aTenureThatEndsBeforeTheWorkIsOverdueDoesNotCount() {
+        pass(9, Work.TIMERS);
+        timeout.onTenureEnded();
+        outlive(2, Work.TIMERS);
 
-        orders(BATCHES, 10);
-        assertThat(timeout.ticks()).isEqualTo(20);
-        orders(BATCHES, 1);
         assertThat(timeout.ticks()).isEqualTo(10);
     }
 
-    private void hasQuickView(int primary) {
-        for (int batch = 0; batch < 10 * BATCHES; batch++) {
-            timeout.onBatch(new ReplicaId(primary));
+    @Test
+    void otherWorkAndNewViewsDoNotResetAWait() {
+        for (int view = 0; view < 3; view++) {
+            backlog.onEntered();
+            execute(10 * BATCHES);
+            outlive(1, new Work(Work.Kind.REQUEST, view), Work.TIMERS);
         }
-        timeout.onLeft(new ReplicaId(primary));
+
+        assertThat(timeout.ticks()).isEqualTo(20);
     }
 
     @Test
-    void fPrimariesCannotHalveItWithinTheirTenures() {
-        fails(3);
-        IntStream.of(0, 1, 0, 1).forEach(this::hasQuickView);
-        assertThat(timeout.ticks()).isEqualTo(20);
+    void aTimerThatFiresEndsTheWaitOfAllTimers() {
+        outlive(2, Work.TIMERS);
+        backlog.onDone(Work.TIMERS);
+        outlive(2, Work.TIMERS);
 
-        hasQuickView(2);
         assertThat(timeout.ticks()).isEqualTo(10);
     }
 
     @Test
-    void onePrimaryHalvesItAfterTwoTenures() {
-        fails(3);
-        orders(3 * BATCHES, 0);
-        assertThat(timeout.ticks()).isEqualTo(20);
+    void manyViewsInAMomentDoubleItOnce() {
+        pass(1_000, Work.TIMERS);
+        IntStream.range(0, 20).forEach(view -> timeout.onTenureEnded());
 
-        orders(BATCHES, 0);
-        assertThat(timeout.ticks()).isEqualTo(10);
+        assertThat(timeout.ticks()).isEqualTo(20);
     }
 
-    @Test
-    void aRenewalDoesNotEraseWhoHasFailed() {
-        fails(2);
-        ViewTimeout next = new ViewTimeout(Limits.defaults(), 2);
-        next.inherit(timeout.carryover(new Carryover.Tenure(new ReplicaId(2), 0, false)));
+    @ParameterizedTest
+    @CsvSource({"false, 20", "true, 10"})
+    void workThatComesBackAfterRenewalsKeepsItsAge(boolean isForgotten, int ticks) {
+        outlive(2, Work.TIMERS);
+        renew();
+        renew();
+        outlive(3);
+        assertThat(timeout.ticks()).as("dormant work does not count").isEqualTo(10);
+        if (isForgotten) {
+            backlog.forgetEarlierEpochs();
+        }
 
-        next.runOut();
-        next.onLeft(new ReplicaId(2));
+        outlive(1, Work.TIMERS);
 
-        assertThat(next.ticks()).isEqualTo(20);
+        assertThat(timeout.ticks()).isEqualTo(ticks);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"119, 64, 40", "120, 31, 40", "120, 32, 20", "120, 64, 10", "120, 96, 10"})
+    void itHalvesAfterACalmTenureAnd32Batches(int calmTicks, int batches, int ticks) {
+        outlive(4, Work.TIMERS);
+        pass(calmTicks);
+        renew();
+        execute(batches);
+
+        assertThat(timeout.ticks()).isEqualTo(ticks);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 20", "11, 40"})
+    void itNeverHalvesWhileWorkHasWaitedForMoreThanAQuarterOfIt(int waited, int ticks) {
+        outlive(4, Work.TIMERS);
+        pass(120);
+        pass(waited, Work.TIMERS);
+        execute(BATCHES);
+
+        assertThat(timeout.ticks()).isEqualTo(ticks);
     }
 
     @Test
     void theTimeOfEightUisIsAddedButNotDoubled() {
         timeout.allowForUis(25);
-        fails(3);
+        outlive(3, Work.TIMERS);
+
         assertThat(timeout.duration().toMillis()).isEqualTo(2_200);
     }
 
     @Test
     void thereIsTimeForUisThatTakeLessThanHalfTheTimeout() {
         timeout.allowForUis(25);
+
         assertThat(timeout.hasTimeForUis(23)).isTrue();
         assertThat(timeout.hasTimeForUis(24)).isFalse();
-    }
-
-    @Test
-    void eachHalvingNeedsItsOwnQuickPrimaries() {
-        fails(4);
-        IntStream.of(0, 1, 2).forEach(this::hasQuickView);
-        assertThat(timeout.ticks()).isEqualTo(20);
-    }
-
-    @Test
-    void failuresBeforeAHalvingDoNotCountTowardsTheNextDoubling() {
-        fails(3);
-        IntStream.of(0, 1, 2).forEach(this::hasQuickView);
-        fails(2);
-        assertThat(timeout.ticks()).isEqualTo(10);
-    }
-
-    @Test
-    void quickPrimariesBeforeADoublingDoNotCountTowardsTheNextHalving() {
-        IntStream.of(0, 1).forEach(this::hasQuickView);
-        fails(3);
-        hasQuickView(2);
-        assertThat(timeout.ticks()).isEqualTo(20);
     }
 }

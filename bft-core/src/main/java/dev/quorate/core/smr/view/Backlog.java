@@ -1,0 +1,88 @@
+package dev.quorate.core.smr.view;
+
+import dev.quorate.core.smr.Work;
+import dev.quorate.core.smr.Work.Age;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * The age of all {@link Work} that this replica waits for. Only doing the work ends its wait: no view, message or installed state
+ * resets it. Clients send their requests anew in each epoch, so the ages of the last epoch lie dormant for a while.
+ *
+ * <p>Bound: an entry for each session in the pool and each replica, a few more, and {@value #CARRIED} from earlier epochs.
+ */
+public final class Backlog {
+    private static final int CARRIED = 1 << 14;
+    private static final Age NEW = new Age(0, 0);
+
+    private final Map<Work, Age> dormant = new LinkedHashMap<>();
+    private Map<Work, Age> waiting = new LinkedHashMap<>();
+    private long ticksInView;
+
+    /** A status interval has passed, and this work still waits. */
+    public void onTick(List<Work> present) {
+        ticksInView++;
+        Map<Work, Age> before = waiting;
+        waiting = new LinkedHashMap<>();
+        for (Work work : present) {
+            Age age = before.getOrDefault(work, Objects.requireNonNullElse(dormant.remove(work), NEW));
+            waiting.put(work, new Age(age.ticks() + 1, age.tenures()));
+        }
+    }
+
+    /** For work that may be present again at the next tick. */
+    public void onDone(Work work) {
+        waiting.remove(work);
+    }
+
+    /** Clients have had time to follow into this epoch. */
+    public void forgetEarlierEpochs() {
+        dormant.clear();
+    }
+
+    public void onEntered() {
+        ticksInView = 0;
+    }
+
+    /** The longest wait of this kind. */
+    public long ticks(Work.Kind kind) {
+        return waiting.entrySet().stream()
+                .filter(work -> work.getKey().kind() == kind)
+                .mapToLong(work -> work.getValue().ticks())
+                .reduce(0, Math::max);
+    }
+
+    /** The part of that wait for which the present primary is to blame. */
+    public long ticksInView(Work.Kind kind) {
+        return Math.min(ticks(kind), ticksInView);
+    }
+
+    long longestTicks() {
+        return all().mapToLong(work -> work.getValue().ticks()).reduce(0, Math::max);
+    }
+
+    /** A tenure has ended. Returns the most tenures that any work has outlived after it had waited for {@code overdueTicks}. */
+    int onTenureEnded(long overdueTicks) {
+        waiting.replaceAll((work, age) -> age.ticks() < overdueTicks ? age : new Age(age.ticks(), age.tenures() + 1));
+        return waiting.values().stream().mapToInt(Age::tenures).reduce(0, Math::max);
+    }
+
+    List<Map.Entry<Work, Age>> carryover() {
+        return all().sorted(Comparator.comparingLong(work -> -work.getValue().ticks()))
+                .limit(CARRIED)
+                .map(Map.Entry::copyOf)
+                .toList();
+    }
+
+    void inherit(List<Map.Entry<Work, Age>> earlier) {
+        earlier.forEach(work -> dormant.put(work.getKey(), work.getValue()));
+    }
+
+    private Stream<Map.Entry<Work, Age>> all() {
+        return Stream.concat(waiting.entrySet().stream(), dormant.entrySet().stream());
+    }
+}

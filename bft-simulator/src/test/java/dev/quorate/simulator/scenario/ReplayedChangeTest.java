@@ -1,0 +1,93 @@
+package dev.quorate.simulator.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClusterChange;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Identity;
+import dev.quorate.core.Operation;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.SignedChange;
+import dev.quorate.core.SnapshotReader;
+import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.runtime.ReplicaCore;
+import dev.quorate.core.runtime.ReplicaUsig;
+import dev.quorate.simulator.network.LinkConditions;
+import dev.quorate.simulator.node.CoreFactory;
+import dev.quorate.usig.UsigDurability;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** All replicas are correct. A migration has failed, and client 1 keeps sending the signed change. */
+@Tag("long")
+final class ReplayedChangeTest {
+    private static final int SECONDS = 20;
+
+    private static final class CannotMigrate implements ReplicatedService {
+        @Override
+        public byte[] execute(Operation call) {
+            return new byte[] {'k'};
+        }
+
+        @Override
+        public int newestServiceVersion() {
+            return 1;
+        }
+
+        @Override
+        public void migrateToVersion(int version) {
+            throw new IllegalStateException("a mistake in the migration");
+        }
+
+        @Override
+        public void snapshot(SnapshotWriter out) {}
+
+        @Override
+        public void restore(SnapshotReader in) {}
+    }
+
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
+    void aCorrectClientKeepsMostOfItsCalls(Protocol protocol) {
+        assertThat(100.0 * calls(protocol, 1000) / calls(protocol, 0))
+                .as("per cent of the calls")
+                .isGreaterThan(60);
+    }
+
+    private static long calls(Protocol protocol, int times) {
+        Scenario scenario = (protocol == Protocol.PBFT ? Scenario.pbft(4) : Scenario.minbft(3))
+                .clients(2)
+                .usigs(UsigDurability.LOG)
+                .snapshotsTakeUpTo(Duration.ofSeconds(2))
+                .cores(new CoreFactory() {
+                    @Override
+                    public ReplicaCore replica(
+                            ClusterConfig config, Identity identity, ReplicatedService unused, ReplicaUsig usig) {
+                        return ReplicaCore.create(config, identity, new CannotMigrate(), Optional.of(usig));
+                    }
+                })
+                .start();
+        scenario.network(new LinkConditions(10_000_000, 0, 0, 1, 0, 0, 0));
+        ClusterConfig config = scenario.config(0);
+        SignedChange change = SignedChange.of(
+                config,
+                ClusterChange.of(config).raiseServiceVersion().next(),
+                scenario.members().replicas());
+        for (int millis = 0, sent = 0; millis < 1000 * SECONDS; millis += 5) {
+            if (scenario.client(0).isIdle()) {
+                scenario.client(0).invoke("call");
+            }
+            if (scenario.client(1).isIdle() && sent++ < times) {
+                scenario.client(1).change(change);
+            }
+            scenario.runFor(Duration.ofMillis(5));
+        }
+        return scenario.client(0).results().values().stream()
+                .filter("k"::equals)
+                .count();
+    }
+}
