@@ -9,8 +9,8 @@ import dev.quorate.simulator.check.PrimaryReplacementChecker;
 import dev.quorate.simulator.check.TenureChecker;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.FaultInjector;
+import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.fault.RunPlan;
-import dev.quorate.simulator.fault.SlowdownRuns;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.node.client.SimClient;
 import java.util.List;
@@ -109,7 +109,7 @@ final class Run {
     }
 
     private List<Phase> progressPhases() {
-        boolean playsForTime = plan.hasSlowdowns() && SlowdownRuns.playsForTime(world.seed());
+        boolean playsForTime = plan.hasSlowdowns() && plan.has(Feature.PLAYING_FOR_TIME);
         boolean spendsBudgets = UsigBudgetPhase.isIn(plan);
         boolean endsIdle = plan.hasStrategies()
                 || spendsBudgets
@@ -210,7 +210,7 @@ final class Run {
         cluster.stopLiars();
         injector.mendLinks(); // A replica that keeps losing its primary rightly keeps asking for another one.
         return new IdlePhase(world, cluster)
-                .run(this::runUntil, timers, plan.service().servesFirms());
+                .run(this::runUntil, timers, plan.service().hasTimersAndReceipts());
     }
 
     private Optional<Violation> spendBudgets() {

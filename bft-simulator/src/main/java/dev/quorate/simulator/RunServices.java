@@ -72,7 +72,7 @@ record RunServices(Supplier<? extends ReplicatedService> services, RunPlan plan)
 
     /** A user's service that predicts or has a map runs with its own state alone. */
     private ReplicatedService withFaults(ReplicatedService plain) {
-        ReplicatedService inner = plan.service().servesFirms() ? new AlarmClock(plain) : plain;
+        ReplicatedService inner = plan.service().hasTimersAndReceipts() ? new AlarmClock(plain) : plain;
         boolean grows = plan.stateParts() > 0
                 && !(inner instanceof PredictingService || ForwardingService.unwrap(inner) instanceof MapService);
         ReplicatedService service = grows ? new LargeState(inner, plan.stateParts()) : inner;

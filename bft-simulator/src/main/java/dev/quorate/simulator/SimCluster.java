@@ -24,10 +24,10 @@ import dev.quorate.simulator.byzantine.Twins;
 import dev.quorate.simulator.byzantine.WatchLies;
 import dev.quorate.simulator.crypto.SimulatedUsigs;
 import dev.quorate.simulator.fault.FaultyReplica;
+import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.fault.MapPlan;
 import dev.quorate.simulator.fault.PlannedChange;
 import dev.quorate.simulator.fault.RunPlan;
-import dev.quorate.simulator.fault.SlowdownRuns;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.node.Ending;
 import dev.quorate.simulator.node.Outbox;
@@ -338,7 +338,7 @@ final class SimCluster implements Operator.Machines {
             behaviours.add(playsForTime() ? Spells.draw(own, plan.limits()).of(behaviour) : behaviour);
         }
         if (plan.fastReads()) {
-            // Not one of the kinds that a seed draws from: those runs would become others.
+
             behaviours.add(new StaleReads());
         }
         if (plan.service().map().filter(MapPlan::proofs).isPresent()) {
@@ -360,7 +360,7 @@ final class SimCluster implements Operator.Machines {
     }
 
     private boolean playsForTime() {
-        return plan.hasSlowdowns() && SlowdownRuns.playsForTime(world.seed());
+        return plan.hasSlowdowns() && plan.has(Feature.PLAYING_FOR_TIME);
     }
 
     private void addTwins(ReplicaId id) {
@@ -386,7 +386,7 @@ final class SimCluster implements Operator.Machines {
                     .filter(MapPlan::watches)
                     .flatMap(MapPlan::shape)
                     .ifPresent(client::watch);
-            if (plan.service().servesFirms()) {
+            if (plan.service().hasTimersAndReceipts()) {
                 client.askForReceipts();
             }
             clients.add(client);
@@ -424,6 +424,8 @@ final class SimCluster implements Operator.Machines {
 
     /** Starts everybody: the replicas at random times, the clients at once. */
     void start() {
+        // As much as the transport queues for a peer.
+        world.network().setMaxQueuedBytes(6L * plan.limits().maxBatchMessageBytes() + 2L * inForce.maxMessageBytes());
         Randomness random = world.seed().stream("start");
         for (SimReplica replica : List.copyOf(replicas.values()).subList(0, replicas.size() - plan.spares())) {
             world.scheduler().after(random.between(0, plan.maxStartNanos()), () -> {

@@ -23,27 +23,20 @@ import dev.quorate.simulator.check.ServiceWords;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.check.WatchesChecker;
 import dev.quorate.simulator.crypto.SimulatedSignatures;
-import dev.quorate.simulator.fault.Absences;
-import dev.quorate.simulator.fault.Budgets;
-import dev.quorate.simulator.fault.ExtraFaults;
-import dev.quorate.simulator.fault.FirmRuns;
-import dev.quorate.simulator.fault.MapRuns;
-import dev.quorate.simulator.fault.Mismatches;
+import dev.quorate.simulator.fault.Feature;
+import dev.quorate.simulator.fault.FeatureDraw;
 import dev.quorate.simulator.fault.RunPlan;
-import dev.quorate.simulator.fault.SlowdownRuns;
-import dev.quorate.simulator.fault.Strategies;
 import dev.quorate.simulator.fault.Swarm;
-import dev.quorate.simulator.fault.Upgrades;
 import dev.quorate.simulator.incident.FlawedCode;
 import dev.quorate.simulator.incident.Incident;
 import dev.quorate.simulator.journal.Journal;
-import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.node.CoreFactory;
 import dev.quorate.simulator.node.Members;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.node.client.Application;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -54,6 +47,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Simulates clusters that replicate a service, under faults drawn from a seed. In a test:
@@ -69,28 +63,21 @@ import java.util.function.Supplier;
  */
 public final class Simulation {
     private static final int KEPT_EVENTS = 400;
-    private static final double SHARE_WITH_BACKUPS = 0.25;
 
     private final Supplier<? extends ReplicatedService> services;
     private final OperationGenerator operations;
     private final Set<String> logged = new ConcurrentSkipListSet<>();
-    private boolean drawsTimers = true;
+    private final Set<Feature> forced = EnumSet.noneOf(Feature.class);
+    private final Set<Feature> omitted = EnumSet.noneOf(Feature.class);
     private ServiceWords words = ServiceWords.BYTES;
-    /** Whether the command {@code simulate} runs the same, with the built-in service. */
-    private boolean isCommand;
+    private Feature.Service service = Feature.Service.USERS;
 
     private Optional<Function<Bytes, Optional<Bytes>>> keys = Optional.empty();
     private Predicate<Bytes> reads = operation -> false;
     private Optional<OperationGenerator> faultyOperations = Optional.empty();
     private Protocol protocol = Protocol.PBFT;
     private OptionalInt replicas = OptionalInt.empty();
-    private boolean manyChanges;
     private boolean mild;
-    private boolean atNewestLevel;
-    private boolean onMap;
-    private boolean watches;
-    private boolean slowdowns;
-    private boolean operators;
     private String signatureScheme = SimulatedSignatures.NAME;
     private Reduction reduction = Reduction.NONE;
     private CoreFactory cores = CoreFactory.PRODUCTION;
@@ -109,21 +96,21 @@ public final class Simulation {
                 .keys(SimService::keyOf)
                 .reads(SimService::isRead)
                 .operationsOfFaultyClients(SimService::faultyOperation);
-        registers.isCommand = true;
+        registers.service = Feature.Service.BUILT_IN;
         return registers;
     }
 
     /** Simulates an application with its processes, as {@code simulate --application} does. */
     public static Simulation ofApplication(Application application) {
-        Simulation simulation = of(application::newService, application::nextOperation)
-                .reads(application::isRead)
-                .atNewestLevel();
+        Simulation simulation =
+                of(application::newService, application::nextOperation).reads(application::isRead);
+        simulation.service = Feature.Service.APPLICATION;
         simulation.application = Optional.of(application);
         return simulation;
     }
 
     /**
-     * Simulates a service of your own, in its newest version.
+     * Simulates a service of your own, in its newest version and at the newest level.
      *
      * @param services makes one service in its initial state for each start of each replica; they must not share
      *     anything
@@ -188,14 +175,12 @@ public final class Simulation {
      * Otherwise few runs have changes. With {@link #ofRegisters}, some runs also raise the level and the version of the service.
      */
     public Simulation manyChanges() {
-        this.manyChanges = true;
-        return this;
+        return with(Feature.CHANGES);
     }
 
     /**
      * Leaves out the extra faults: unusual limits, a network that stays slow or broken, faults of the service, faults at
-     * protocol events, strategies, slowdowns, upgrades, backups, probes of health, and maps that were not asked for.
-     * The rest of each seed's plan stays the same.
+     * protocol events, strategies, slowdowns, upgrades, backups, probes of health, earlier levels, and maps that were not asked for.
      */
     public Simulation mild() {
         this.mild = true;
@@ -209,36 +194,53 @@ public final class Simulation {
      * @throws IllegalStateException unless this simulation comes from {@link #ofRegisters}
      */
     public Simulation onMap() {
-        if (!isCommand) {
+        if (service != Feature.Service.BUILT_IN) {
             throw new IllegalStateException("onMap is for ofRegisters: to simulate your own map, extend MapService");
         }
-        this.onMap = true;
-        return this;
+        return with(Feature.MAP);
     }
 
-    /** Runs on a map as {@link #onMap} does, and lets correct clients also watch ranges of the map. No other run has watches. */
+    /** Runs on a map as {@link #onMap} does, and lets correct clients also watch ranges of the map. */
     public Simulation withWatches() {
-        this.watches = true;
-        return onMap();
+        return onMap().with(Feature.WATCHES);
     }
 
     /** Has faulty members try to keep correct clients waiting in every run, and not only in some. */
     public Simulation withSlowdowns() {
-        this.slowdowns = true;
-        return this;
+        return with(Feature.SLOWDOWNS);
     }
 
     /**
      * Has a call halt or split the replicas in every run, and not only in some. Their operators then restart, recover or restore the
-     * cluster. Such a run has no changes of the configuration, strategies, slowdowns or watches.
+     * cluster. Such a run has no proofs or watches.
      *
      * @throws IllegalStateException unless this simulation comes from {@link #ofRegisters}
      */
     public Simulation withOperators() {
-        if (!isCommand) {
-            throw new IllegalStateException("withOperators is for ofRegisters, whose service gets a flaw");
+        return with(Feature.OPERATORS);
+    }
+
+    /**
+     * Gives every run these features and those that they need, as far as its cluster can have them.
+     *
+     * @throws IllegalStateException if a feature needs the simulator's own service, and this simulation has another
+     */
+    public Simulation with(Feature... features) {
+        for (Feature feature : features) {
+            if (!feature.appliesTo(service)) {
+                throw new IllegalStateException(
+                        "the feature " + feature.label() + " is for ofRegisters, the simulator's own service");
+            }
+            forced.add(feature);
+            omitted.remove(feature);
         }
-        this.operators = true;
+        return this;
+    }
+
+    /** Gives no run these features, or any that needs one of them. */
+    public Simulation without(Feature... features) {
+        omitted.addAll(List.of(features));
+        forced.removeAll(omitted);
         return this;
     }
 
@@ -274,80 +276,41 @@ public final class Simulation {
 
     /** The plan of the run of a seed. */
     public RunPlan plan(long seed) {
-        return reduction.apply(incident(seed)
-                .map(incident -> planWith(incident, new Seed(seed)))
-                .orElseGet(() -> usualPlan(seed)));
+        RunPlan plan = Swarm.plan(new Seed(seed), featureDraw(), signatureScheme);
+        return reduction.apply(
+                application.map(own -> own.extend(new Seed(seed), plan)).orElse(plan));
     }
 
-    /** Empty unless the run has operators. They replace no run of another kind that was asked for. */
-    private Optional<Incident> incident(long seed) {
-        boolean isOrdinary = isCommand && !mild && !onMap;
-        return operators || (isOrdinary && Incident.isDrawn(new Seed(seed), usualPlan(seed)))
-                ? Optional.of(Incident.draw(new Seed(seed), firstVersions(new Seed(seed))))
-                : Optional.empty();
-    }
-
-    private RunPlan planWith(Incident incident, Seed seed) {
-        RunPlan plan = incident.adapt(Swarm.plan(seed, protocol, signatureScheme, replicas, false));
-        return MapRuns.add(
-                seed,
-                mild ? plan : FirmRuns.add(seed, ExtraFaults.add(seed, plan, false), firstVersions(seed)),
-                false,
-                mild,
-                false);
-    }
-
-    /** Draws no timers and receipts, for a regression seed whose rare situation they would hide. No option of the command does this. */
-    Simulation withoutTimers() {
-        drawsTimers = false;
-        return this;
-    }
-
-    private RunPlan usualPlan(long seed) {
-        RunPlan plan = Swarm.plan(new Seed(seed), protocol, signatureScheme, replicas, manyChanges);
-        if (slowdowns || (!mild && SlowdownRuns.isDrawn(new Seed(seed), plan))) {
-            plan = SlowdownRuns.add(new Seed(seed), plan);
-        } else if (!mild) {
-            plan = ExtraFaults.add(new Seed(seed), Strategies.add(new Seed(seed), plan), isCommand);
+    /** The simulator's own service begins where upgrades can raise it. Any other one decides on its version and its map. */
+    private FeatureDraw featureDraw() {
+        if (service == Feature.Service.BUILT_IN) {
+            return new FeatureDraw(service, Versions.newest(), protocol, replicas, mild, forced, omitted);
         }
-        if (application.isPresent()) {
-            plan = application.get().extend(new Seed(seed), plan);
-        }
-        if (!mild && manyChanges && isCommand) {
-            plan = Upgrades.add(new Seed(seed), plan);
-        }
-        boolean hasMap = isCommand
-                ? onMap || (!mild && MapRuns.isDrawn(new Seed(seed), plan))
-                : ForwardingService.unwrap(services.get()) instanceof MapService;
-        if (hasMap) {
-            plan = MapRuns.add(new Seed(seed), plan, isCommand, mild, watches);
-        }
-        if (!mild && isCommand) {
-            Versions first = firstVersions(new Seed(seed));
-            plan = Budgets.addForCalls(new Seed(seed), Mismatches.add(new Seed(seed), plan, first), first);
-            plan = ExtraFaults.varyTrials(new Seed(seed), plan, first);
-            plan = drawsTimers ? FirmRuns.add(new Seed(seed), plan, first) : plan;
-        }
-        if (!mild && (isCommand || application.isPresent())) {
-            plan = Absences.add(new Seed(seed), Budgets.addForUsigs(new Seed(seed), plan));
-        }
-        return plan;
+        ReplicatedService own = services.get();
+        Set<Feature> always = EnumSet.copyOf(forced);
+        Set<Feature> never = EnumSet.copyOf(omitted);
+        (ForwardingService.unwrap(own) instanceof MapService ? always : never).add(Feature.MAP);
+        return new FeatureDraw(service, Versions.newest(own), protocol, replicas, mild, always, never);
     }
 
     /** Runs one seed. */
     public SimulationResult run(long seed) {
-        return SharedWarnings.during(logged, () -> simulate(seed));
+        return run(seed, UnaryOperator.identity());
     }
 
-    private SimulationResult simulate(long seed) {
-        RunPlan plan = plan(seed);
+    /** Runs a plan that a test has edited, to script what chance rarely draws. No command repeats such a run. */
+    SimulationResult run(long seed, UnaryOperator<RunPlan> edit) {
+        return SharedWarnings.during(logged, () -> simulate(seed, edit.apply(plan(seed))));
+    }
+
+    private SimulationResult simulate(long seed, RunPlan plan) {
         Keyring keyring = new Keyring(cores, new Seed(seed), SignatureScheme.named(signatureScheme));
-        Optional<Incident> incident = incident(seed);
-        if (incident.isPresent()) {
-            FlawedCode code = new FlawedCode(incident.get(), plan.service().servesFirms());
+        if (plan.has(Feature.OPERATORS)) {
+            Incident incident = Incident.draw(new Seed(seed), plan.versions());
+            FlawedCode code = new FlawedCode(incident, plan.service().hasTimersAndReceipts());
             World world = world(new Seed(seed), plan, keyring, code::deployed);
             observer.accept(world);
-            new IncidentRun(world, keyring, plan, incident.get(), code).execute(!mild);
+            new IncidentRun(world, keyring, plan, incident, code).execute(!mild);
             return result(world, plan, List.of());
         }
         World world = world(new Seed(seed), plan, keyring, new RunServices(services, plan)::forReplica);
@@ -385,18 +348,16 @@ public final class Simulation {
         return words.remarks();
     }
 
-    /** Every run begins at the level of a new cluster. By default, half of them begin at an earlier one. */
+    /** Every run begins at the level of a new cluster. Only {@link #ofRegisters} has runs that begin at an earlier one. */
     public Simulation atNewestLevel() {
-        atNewestLevel = true;
-        return this;
+        return without(Feature.OLD_LEVEL);
     }
 
     private World world(Seed seed, RunPlan plan, Keyring keyring, Supplier<ReplicatedService> deployed) {
         int atFirst = plan.clients().size()
                 + plan.byzantineClients()
                 + (plan.changes().isEmpty() ? 0 : 1);
-        Versions versions = firstVersions(seed);
-        boolean hasBackups = hasBackups(seed, plan, versions);
+        boolean hasBackups = plan.has(Feature.BACKUPS);
         Members all = Members.create(
                 seed,
                 plan.protocol(),
@@ -412,41 +373,10 @@ public final class Simulation {
             admitted.add(new ClientInfo(last.id(), last.key(), true));
         }
         Members members = new Members(
-                all.config().toBuilder().clients(admitted).build().withVersions(versions),
+                all.config().toBuilder().clients(admitted).build().withVersions(plan.versions()),
                 all.replicas(),
                 all.clients());
         return new World(seed, members, plan.timing(), keyring, deployed, new Journal(KEPT_EVENTS));
-    }
-
-    /** Not in runs with strategies: one more client might replace their faulty primary by chance. */
-    private boolean hasBackups(Seed seed, RunPlan plan, Versions versions) {
-        return !mild
-                && !plan.hasStrategies()
-                && versions.has(Versions.Feature.BACKUPS)
-                && seed.stream("swarm: backups").chance(SHARE_WITH_BACKUPS);
-    }
-
-    /**
-     * A user's service runs in its newest version. The simulator's own begins where upgrades can raise it. Half of the runs begin
-     * at the newest level, and mild ones at the first.
-     */
-    private Versions firstVersions(Seed seed) {
-        Versions newest = isCommand ? Versions.newest() : Versions.newest(services.get());
-        if (newest.service() > 0 || atNewestLevel) {
-            return newest;
-        } else if (mild) {
-            return Versions.FIRST;
-        }
-        Randomness random = seed.stream("swarm: level");
-        if (random.chance(0.5)) {
-            return newest;
-        }
-        // The earlier levels are equally likely. A new one leaves most seeds at the level that they had.
-        int level = random.between(1, 2);
-        for (int later = 3; later < newest.level(); later++) {
-            level = random.chance(1.0 / later) ? later : level;
-        }
-        return new Versions(level, 0);
     }
 
     private List<Checker> checkers(World world, RunPlan plan) {
@@ -491,7 +421,7 @@ public final class Simulation {
                 world.journal().events(),
                 world.journal().digest(),
                 world.violation().isPresent() ? world.journal().lastInWords() : List.of(),
-                isCommand || application.isPresent()
+                service != Feature.Service.USERS
                         ? command(world.seed(), plan)
                         : words.repeat(world.seed().value()));
     }
@@ -516,20 +446,14 @@ public final class Simulation {
                 .append(seed);
         replicas.ifPresent(n -> command.append(" --replicas ").append(n));
         application.ifPresent(any -> command.append(" --application"));
-        if (manyChanges) {
-            command.append(" --changes");
-        }
         if (mild) {
             command.append(" --mild");
         }
-        if (operators) {
-            command.append(" --operators");
+        if (!forced.isEmpty()) {
+            command.append(" --with ").append(Feature.labels(forced));
         }
-        if (slowdowns) {
-            command.append(" --slowdowns");
-        }
-        if (onMap) {
-            command.append(watches ? " --watches" : " --map");
+        if (!omitted.isEmpty()) {
+            command.append(" --without ").append(Feature.labels(omitted));
         }
         if (!plan.signatureScheme().equals(SimulatedSignatures.NAME)) {
             command.append(" --signatures ").append(plan.signatureScheme());

@@ -1,45 +1,111 @@
 package dev.quorate.simulator;
 
+import static dev.quorate.core.Protocol.MINBFT;
+import static dev.quorate.core.Protocol.PBFT;
+import static dev.quorate.simulator.Seeds.only;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
+import dev.quorate.simulator.byzantine.ByzantineKind;
+import dev.quorate.simulator.fault.Fault;
+import dev.quorate.simulator.fault.Feature;
+import dev.quorate.simulator.fault.PlannedChange;
+import dev.quorate.simulator.node.client.ClientPlan;
 import dev.quorate.simulator.situation.Situation;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Ordinary seeds that reach cross-checks, budgets, cut links, and a removal while away. */
+/** Runs that reach cross-checks, budgets, cut links, timers, receipts, and a removal while away. */
 final class DriverRunsTest {
-    @ParameterizedTest
-    @CsvSource({
-        "MINBFT, false, 45, DECLARATIONS_NAMED SPLIT_NAMED",
-        "PBFT, false, 1698, MISMATCHED_PEER_IGNORED FALSE_CHECKSUMS",
-        "MINBFT, false, 31, USIG_BUDGET_SPENT",
-        "PBFT, false, 104, CALL_OVER_BUDGET WRAPPED_MAP_RESTORED",
-        "PBFT, false, 156, ONLY_ONE_HEARS_ALL",
-        "PBFT, true, 110, REMOVED_WHILE_AWAY",
-        "PBFT, true, 53, TIMER_BEFORE_CALL TIMER_IN_PULSE RECEIPT RECEIPT_FOLLOWS_KEYS",
-        "MINBFT, true, 100, TIMER_BEFORE_CALL TIMER_IN_PULSE RECEIPT RECEIPT_FOLLOWS_KEYS"
-    })
-    void aSeedHoldsAndReachesItsSituations(Protocol protocol, boolean changes, long seed, String situations) {
-        Simulation simulation = Simulation.ofRegisters().protocol(protocol);
+    private static final long SECOND = 1_000_000_000;
 
-        SimulationResult result =
-                (changes ? simulation.manyChanges() : simulation).run(seed).requireHolds();
-
-        for (String name : situations.split(" ", -1)) {
-            assertThat(result.coverage().of(Situation.valueOf(name).description()))
-                    .as("%s. If the seed has lost it, take one that reaches it", name)
-                    .isPositive();
-        }
+    @Test
+    void otherDeclarationsAreNamed() {
+        Seeds.of(only(MINBFT, Feature.MISMATCHES))
+                .timely(4 * SECOND)
+                .withFaults(new Fault(0, Fault.Kind.OTHER_DECLARATIONS, SECOND / 10, 3 * SECOND, Seeds.replicas(2), 1))
+                .reach(Situation.DECLARATIONS_NAMED, Situation.MISMATCHED_PEER_IGNORED);
     }
 
-    /** These seeds draw a one-way link, long pauses of up to <i>f</i> replicas, and flapping links. */
+    @Test
+    void aSplitIsNamed() {
+        Seeds.of(only(MINBFT, Feature.DIVERGENCE))
+                .where(plan -> plan.limits().get(Limit.CHECKPOINT_INTERVAL) == 32)
+                .timely(4 * SECOND)
+                .reach(Situation.SPLIT_NAMED);
+    }
+
+    @Test
+    void falseChecksumsDoNoHarm() {
+        Seeds.of(only(PBFT, Feature.MISMATCHES))
+                .timely(3 * SECOND)
+                .withLiar(1, ByzantineKind.LIES_IN_CROSS_CHECKS)
+                .reach(Situation.FALSE_CHECKSUMS);
+    }
+
+    @Test
+    void callsWaitForTheBudgetsOfUsigs() {
+        Seeds.of(only(MINBFT, Feature.USIG_BUDGETS)).reach(Situation.USIG_BUDGET_SPENT);
+    }
+
+    @Test
+    void aWrappedMapKeepsItsCallBudget() {
+        Seeds.of(only(PBFT, Feature.MAP, Feature.CALL_BUDGETS, Feature.WRAPPED_MAP))
+                .where(plan -> plan.limits().get(Limit.CHECKPOINT_INTERVAL) <= 4
+                        && plan.limits().get(Limit.MAX_CALL_READS) == 4)
+                .firstCounting(Situation.CALL_OVER_BUDGET.description(), Situation.WRAPPED_MAP_RESTORED.description());
+    }
+
+    @Test
+    void theOnlyReplicaThatHearsAllMayNotStop() {
+        Seeds.of(only(PBFT).reduced(Reduction.NONE.withClients(1).withOperations(0)))
+                .timely(0)
+                .atMost(200)
+                .reach(Situation.ONLY_ONE_HEARS_ALL);
+    }
+
+    @Test
+    void aReplicaLearnsThatItWasRemovedWhileAway() {
+        Seeds.of(only(PBFT, Feature.CHANGES, Feature.ABSENCE))
+                .where(plan -> plan.has(Feature.ABSENCE) && plan.changes().size() == 2)
+                .reach(Situation.REMOVED_WHILE_AWAY);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {2, 9, 24})
+    @EnumSource
+    void timersFireAndReceiptsFollowNewKeys(Protocol protocol) {
+        Seeds.of(only(protocol, Feature.TIMERS_AND_RECEIPTS))
+                .timely(SECOND)
+                .withChanges(new PlannedChange(0, List.of(PlannedChange.Kind.REPLICA_KEYS), 15))
+                .reach(
+                        Situation.TIMER_BEFORE_CALL,
+                        Situation.TIMER_IN_PULSE,
+                        Situation.RECEIPT,
+                        Situation.RECEIPT_FOLLOWS_KEYS);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ONE_WAY_LINK", "LONG_PAUSES", "FLAPPING_LINKS"})
     @Tag("long")
-    void aSingleReplicaRuns(long seed) {
-        Simulation.ofRegisters().replicas(1).run(seed).requireHolds();
+    void aSingleReplicaRuns(Feature feature) {
+        Simulation.ofRegisters().replicas(1).with(feature).requireHolds(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"THIN_LINKS", "SLOW_MACHINES"})
+    @Tag("long")
+    void finiteResourcesDelayALightLoad(Feature feature) {
+        Seeds seeds = Seeds.of(only(PBFT, feature).mild())
+                .where(plan -> plan.faults().get(0).group().size() == 4)
+                .timely(0)
+                .edited(draft -> draft.clients = List.of(new ClientPlan(0, 1, 1, 1, 0, 0, false, false)));
+        double limited = seeds.firstCounting("invocation completes: OK").virtualSeconds();
+
+        assertThat(seeds.withFaults().firstCounting("invocation completes: OK").virtualSeconds())
+                .isLessThan(limited);
     }
 }

@@ -22,6 +22,7 @@ import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.ProofsChecker;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.Fault;
+import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.fault.Trigger;
 import dev.quorate.simulator.node.MapDamage;
@@ -66,14 +67,10 @@ final class MapRunsTest {
                     && plan.byzantineClients() == 0
                     && plan.changes().isEmpty()
                     && !plan.hasStrategies()
+                    && !plan.has(Feature.OPERATORS)
                     && plan.limits().get(Limit.CHECKPOINT_INTERVAL) <= 2
                     && fits.test(plan);
         });
-    }
-
-    private static boolean has(RunPlan plan, Fault.Kind kind) {
-        return plan.faults().stream()
-                .anyMatch(fault -> fault.kind() == kind && fault.trigger().isEmpty());
     }
 
     @Test
@@ -96,37 +93,36 @@ final class MapRunsTest {
     /** A large state has a wrapper in other runs. */
     @Test
     void aUsersMapServiceRestartsFromItsEngine() {
-        long seed = seed(tallies(), plan -> plan.stateParts() > 0 && has(plan, Fault.Kind.CRASH));
         List<Event.Recovered> starts = new ArrayList<>();
-
-        tallies()
+        Simulation simulation = tallies()
+                .mild()
+                .replicas(4)
+                .with(Feature.LARGE_STATE, Feature.FULL_RESTARTS)
+                .without(Feature.FAULTY_CLIENTS, Feature.CHANGES, Feature.FAULTY_REPLICAS)
+                .reduced(Reduction.NONE.withClients(1).withOperations(10))
                 .watchedBy(world -> world.observe(observation -> {
                     if (observation instanceof Observation.Began began) {
                         starts.add(began.memory());
                     }
-                }))
-                .run(seed)
-                .requireHolds();
+                }));
 
-        assertThat(starts)
-                .anyMatch(start -> start.state().flatMap(StateImage::map).isPresent());
+        Seeds.of(simulation)
+                .where(plan -> plan.limits().get(Limit.CHECKPOINT_INTERVAL) <= 2)
+                .first(run -> starts.stream()
+                        .anyMatch(
+                                start -> start.state().flatMap(StateImage::map).isPresent()));
     }
 
     @Test
     @Tag("long")
     void aUsersMapServiceInMemoryRejoinsAfterEachStop() {
-        long seed = seed(
-                tallies(),
-                plan -> plan.service().map().orElseThrow().inMemory().stream()
+        Seeds.of(tallies().replicas(4).without(Feature.FAULTY_CLIENTS, Feature.CHANGES))
+                .where(plan -> plan.service().map().orElseThrow().inMemory().stream()
                         .anyMatch(id -> plan.faults().stream()
                                 .anyMatch(fault -> fault.kind() == Fault.Kind.CRASH
                                         && fault.trigger().isEmpty()
-                                        && fault.group().equals(List.of(new Peer.OfReplica(id))))));
-
-        Coverage coverage = tallies().run(seed).requireHolds().coverage();
-
-        assertThat(coverage.of("store: LOST")).isPositive();
-        assertThat(coverage.of(Situation.REJOINED.description())).isPositive();
+                                        && fault.group().equals(List.of(new Peer.OfReplica(id))))))
+                .firstCounting("store: LOST", Situation.REJOINED.description());
     }
 
     @ParameterizedTest
@@ -152,19 +148,19 @@ final class MapRunsTest {
 
         SimulationResult result = simulation.run(seed);
 
-        assertThat(result.replay()).contains("--map");
+        assertThat(result.replay()).contains("--with map");
         assertThat(simulation.run(seed).digest()).isEqualTo(result.digest());
     }
 
     @Test
     @Tag("long")
     void proofsAreComparedWithTheServiceAndWithEarlierCalls() {
-        Simulation simulation = Simulation.ofRegisters().onMap();
+        Simulation simulation = Seeds.only(Protocol.PBFT, Feature.MAP, Feature.PROOFS);
         long seed = seed(
                 simulation,
                 plan -> plan.clients().get(0).operations() > 30
-                        && plan.service().maxPaddingBytes() == 0
-                        && plan.service().map().orElseThrow().proofs());
+                        && plan.maxStartNanos() == 0
+                        && plan.conditions().loss() == 0);
         List<Observation> history = new ArrayList<>();
         RunPlan plan = simulation
                 .watchedBy(world -> world.observe(history::add))

@@ -1,71 +1,110 @@
 package dev.quorate.simulator;
 
+import static dev.quorate.core.Protocol.PBFT;
+import static dev.quorate.simulator.Seeds.only;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.simulator.broken.BrokenCores;
 import dev.quorate.simulator.broken.BrokenStores;
+import dev.quorate.simulator.byzantine.ByzantineKind;
+import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.fault.Fault;
+import dev.quorate.simulator.fault.Feature;
+import dev.quorate.simulator.fault.Trigger;
+import dev.quorate.simulator.node.NodeTiming;
 import dev.quorate.simulator.situation.Situation;
 import dev.quorate.testing.FirstCasesInGate;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Seeds in which the power fails before a sync. They hold, and fail without the rules that make late syncs safe. */
+/** Runs in which the power fails before a sync. They hold, and fail without the rules that make late syncs safe. */
 final class OneSyncRunsTest {
-    private static final long LOSES_A_VOTE = 108;
+    private static final long MILLI = 1_000_000;
 
-    private static Simulation simulation() {
-        return Simulation.ofRegisters().atNewestLevel();
+    /** The power of these replicas fails again and again, just after a proposal. Syncs take longer than messages. */
+    private static Seeds losingPower(Simulation simulation, int... replicas) {
+        return Seeds.of(simulation)
+                .where(plan -> plan.clients().get(0).operations() > 15
+                        && plan.clients().get(0).operations() < 30)
+                .timely(3_000 * MILLI)
+                .edited(draft -> {
+                    draft.timing = new NodeTiming(20 * MILLI, 0, 0, 0);
+                    draft.faults = IntStream.range(0, 3)
+                            .mapToObj(i -> new Fault(
+                                    i,
+                                    Fault.Kind.POWER_FAILURE,
+                                    0,
+                                    5 * MILLI,
+                                    Seeds.replicas(replicas),
+                                    0,
+                                    Optional.of(new Trigger(
+                                            Trigger.Moment.SENDS_PROPOSAL, 2 + 4 * i, i * MILLI / 2, false))))
+                            .toList();
+                });
     }
 
-    private static void requireReached(SimulationResult result, String situations) {
-        for (String name : situations.split(" ", -1)) {
-            assertThat(result.coverage().of(Situation.valueOf(name).description()))
-                    .as("%s. If the seed has lost it, take one that reaches it", name)
-                    .isPositive();
-        }
+    private static void requireBroken(Seeds broken, String invariant, String words) {
+        Violation found = broken.firstViolation();
+
+        assertThat(found.explanation()).contains(words);
+        assertThat(found.invariant()).isEqualTo(invariant);
     }
 
-    private static void requireBroken(Simulation broken, String invariant, String words) {
-        requireBroken(broken.run(LOSES_A_VOTE), invariant, words);
+    @Test
+    void allReplicasMayLoseTheirLastVotes() {
+        losingPower(only(PBFT), 0, 1, 2, 3)
+                .reach(Situation.ALL_DOWN, Situation.RECORD_LOST, Situation.PRIMARY_IN_DOUBT);
     }
 
-    private static void requireBroken(SimulationResult result, String invariant, String words) {
-        assertThat(result.violation()).hasValueSatisfying(found -> {
-            assertThat(found.explanation()).contains(words);
-            assertThat(found.invariant()).isEqualTo(invariant);
-        });
+    @Test
+    void aBackupInDoubtAbstains() {
+        losingPower(only(PBFT), 3).reach(Situation.BACKUP_ABSTAINS, Situation.REPLY_SPARED);
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        LOSES_A_VOTE + ", ALL_DOWN RECORD_LOST PRIMARY_IN_DOUBT",
-        "659, BACKUP_ABSTAINS BACKUP_IN_DOUBT_MISSED REPLY_SPARED",
-        "426, SURPLUS_VOTE_DROPPED DEFERRED_VOTE_FORGED"
-    })
-    void aSeedHoldsAndReachesItsSituations(long seed, String situations) {
-        requireReached(simulation().run(seed).requireHolds(), situations);
+    @Test
+    void backupsInDoubtAskForAnotherViewIfTheyAreNeeded() {
+        losingPower(only(PBFT), 2, 3).reach(Situation.BACKUP_IN_DOUBT_MISSED);
+    }
+
+    @Test
+    void aVoteIsVerifiedOnlyIfItCounts() {
+        Seeds.of(only(PBFT))
+                .withLiar(1, ByzantineKind.CORRUPTS)
+                .reach(Situation.SURPLUS_VOTE_DROPPED, Situation.DEFERRED_VOTE_FORGED);
     }
 
     @Test
     void aSingleReplicaGetsOverItsDoubt() {
-        requireReached(simulation().replicas(1).run(6).requireHolds(), "RECORD_LOST PRIMARY_IN_DOUBT");
+        losingPower(only(PBFT).replicas(1), 0)
+                .where(plan -> plan.limits().get(Limit.CHECKPOINT_INTERVAL) == 32)
+                .reach(Situation.RECORD_LOST, Situation.PRIMARY_IN_DOUBT);
     }
 
     @Test
     void withoutDoubtAReplicaVotesAgain() {
-        requireBroken(simulation().cores(BrokenCores.withoutDoubt()), "keeps-its-word", "");
+        requireBroken(losingPower(only(PBFT).cores(BrokenCores.withoutDoubt()), 0, 1, 2, 3), "keeps-its-word", "");
     }
 
     @Test
-    void anExecutionMayNotOvertakeTheSyncOfTheOwnCommit() {
-        requireBroken(
-                simulation().cores(BrokenCores.executingBeforeTheSync()),
-                "durable-first",
-                "before a quorum's votes are durable");
+    void anExecutionMayNotOvertakeTheSyncOfTheOwnCommit() { // The own COMMIT completes a quorum only if those of
+        // others have overtaken a PREPARE.
+        Seeds seeds = Seeds.of(only(PBFT).cores(BrokenCores.executingBeforeTheSync()))
+                .where(plan ->
+                        plan.conditions().reordering() > 0.5 && plan.timing().maxSyncNanos() > 0);
+
+        assertThat(seeds.runs()
+                        .flatMap(run -> run.violation().stream())
+                        .filter(found -> found.explanation().contains("before a quorum's votes are durable"))
+                        .map(Violation::invariant)
+                        .findFirst())
+                .contains("durable-first");
     }
 
     @ParameterizedTest
@@ -82,19 +121,21 @@ final class OneSyncRunsTest {
     @FirstCasesInGate(2)
     void nothingMayOvertakeTheSyncOfARecordThatBinds(Protocol protocol, MessageType type) {
         requireBroken(
-                simulation().protocol(protocol).cores(BrokenStores.notWaitingFor(type)),
+                Seeds.of(only(protocol).cores(BrokenStores.notWaitingFor(type)))
+                        .timely(3_000 * MILLI)
+                        .withFaults(new Fault(0, Fault.Kind.CRASH, 200 * MILLI, 3_000 * MILLI, Seeds.replicas(0), 0)),
                 "durable-first",
                 "before it has synced");
     }
 
-    /** The discard that follows a STABLE syncs, too. So this needs a seed in which something comes between them. */
+    /** The discard that follows a STABLE syncs, too. So this needs a run in which something comes between them. */
     @Test
     @Tag("long")
     void nothingMayOvertakeTheSyncOfAStable() {
         requireBroken(
-                simulation()
-                        .cores(BrokenStores.notWaitingFor(MessageType.STABLE))
-                        .run(64),
+                Seeds.of(only(PBFT, Feature.MAP, Feature.MAP_TRANSFERS, Feature.RANDOM_FAULTS)
+                                .cores(BrokenStores.notWaitingFor(MessageType.STABLE)))
+                        .atMost(150),
                 "durable-first",
                 "before it has synced");
     }

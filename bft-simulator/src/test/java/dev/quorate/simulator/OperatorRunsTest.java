@@ -3,6 +3,7 @@ package dev.quorate.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Protocol;
+import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.situation.Situation;
 import java.util.EnumSet;
 import org.junit.jupiter.api.Tag;
@@ -13,12 +14,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Runs in which a call halts or splits the replicas. */
 final class OperatorRunsTest {
     @ParameterizedTest
-    @CsvSource({"MINBFT, 83, KEYED_CALL_REFUSED", "PBFT, 1267, RESULTS_GIVEN_UP"})
-    void anOrdinarySeedRecovers(Protocol protocol, long seed, Situation situation) {
-        SimulationResult run =
-                Simulation.ofRegisters().protocol(protocol).run(seed).requireHolds();
-
-        assertThat(run.coverage().of(situation, protocol)).isPositive();
+    @CsvSource({"MINBFT, KEYED_CALL_REFUSED", "PBFT, RESULTS_GIVEN_UP"})
+    void aClusterRecovers(Protocol protocol, Situation situation) {
+        Seeds.of(Seeds.only(protocol, Feature.MAP, Feature.OPERATORS)).reach(situation);
     }
 
     @ParameterizedTest
@@ -27,17 +25,14 @@ final class OperatorRunsTest {
     void allRemediesHoldAndRepeatExactly(Protocol protocol) {
         Simulation simulation =
                 Simulation.ofRegisters().protocol(protocol).withOperators().atNewestLevel();
-        Coverage all = new Coverage();
-
-        for (long seed = 0; seed < 25; seed++) {
-            SimulationResult run = simulation.run(seed).requireHolds();
-            all.add(run.coverage());
-            if (seed < 5) {
-                assertThat(simulation.run(seed).digest()).as("seed %s", seed).isEqualTo(run.digest());
-            }
+        Seeds.of(simulation)
+                .atMost(100)
+                .reach(EnumSet.range(Situation.CALL_HALTS, Situation.CLUSTER_RESTORED)
+                        .toArray(Situation[]::new));
+        for (long seed = 0; seed < 5; seed++) {
+            assertThat(simulation.run(seed).digest())
+                    .as("seed %s", seed)
+                    .isEqualTo(simulation.run(seed).digest());
         }
-
-        assertThat(EnumSet.range(Situation.CALL_HALTS, Situation.CLUSTER_RESTORED))
-                .allMatch(situation -> all.of(situation, protocol) > 0);
     }
 }

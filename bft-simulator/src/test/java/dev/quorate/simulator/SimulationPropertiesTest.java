@@ -19,10 +19,9 @@ import net.jqwik.api.statistics.Statistics;
  * seed is not a smaller run, so jqwik need not look for one: {@code simulate --shrink} does.
  */
 final class SimulationPropertiesTest {
-    /** A few ordinary seeds, and those of runs that failed once. They were recorded without extra faults. */
     @Provide
-    Arbitrary<Long> regressionSeeds() {
-        return Arbitraries.of(0L, 1L, 2L, 116L, 153L, 319L, 468L, 520L, 1186L, 3007L, 3686L, 4476L);
+    Arbitrary<Long> firstSeeds() {
+        return Arbitraries.longs().between(0, 11);
     }
 
     @Provide
@@ -37,7 +36,7 @@ final class SimulationPropertiesTest {
     }
 
     @Property(generation = GenerationMode.EXHAUSTIVE, shrinking = ShrinkingMode.OFF)
-    void everyInvariantHolds(@ForAll("regressionSeeds") long seed) {
+    void everyInvariantHolds(@ForAll("firstSeeds") long seed) {
         holdsAndIsDecided(Simulation.ofRegisters().mild(), seed);
     }
 

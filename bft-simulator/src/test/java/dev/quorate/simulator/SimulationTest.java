@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.fault.Fault;
+import dev.quorate.simulator.fault.RunPlan;
+import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,7 +57,7 @@ final class SimulationTest {
 
     @Test
     @Tag("long")
-    @Timeout(value = 30, unit = TimeUnit.MINUTES) // Its 121 runs share the cores with all other tests.
+    @Timeout(value = 30, unit = TimeUnit.MINUTES) // Its runs share the cores with all other tests.
     void runsMeetFaultsOfEveryKind() {
         Coverage all = new Coverage();
         for (long seed = 200; seed < 260; seed++) {
@@ -66,19 +69,20 @@ final class SimulationTest {
                     .requireHolds()
                     .coverage());
         }
-        // A stalled USIG is too rare for so few seeds.
-        all.add(Simulation.ofRegisters()
-                .protocol(Protocol.MINBFT)
-                .withSlowdowns()
-                .run(111)
-                .requireHolds()
-                .coverage());
-        for (Fault.Kind kind : Fault.Kind.values()) {
-            assertThat(all.of("fault: " + kind.words())).as(kind.words()).isPositive();
+        // Only flags force the other two: see DriverRunsTest.
+        for (Fault.Kind kind : EnumSet.complementOf(EnumSet.of(Fault.Kind.THIN_LINKS, Fault.Kind.SLOW_MACHINE))) {
+            requireCounted(
+                    all,
+                    "fault: " + kind.words(),
+                    plan -> plan.faults().stream().anyMatch(fault -> fault.kind() == kind));
         }
         for (ByzantineKind kind : ByzantineKind.values()) {
-            if (!kind.isStrategy()) { // These are too rare for so few seeds: see StrategiesTest.
-                assertThat(all.of("byzantine replica: " + kind)).as("%s", kind).isPositive();
+            if (!kind.isStrategy()) { // See StrategiesTest.
+                requireCounted(
+                        all,
+                        "byzantine replica: " + kind,
+                        plan -> plan.faulty().stream()
+                                .anyMatch(liar -> liar.kinds().contains(kind)));
             }
         }
         assertThat(all.of("byzantine replica: TWINS")).isPositive();
@@ -92,5 +96,19 @@ final class SimulationTest {
         assertThat(all.of("notice: ReadyToStop")).isPositive();
         assertThat(all.of("USIG: was ahead of the store")).isPositive();
         assertThat(all.of("USIG: a volatile counter is lost")).isPositive();
+    }
+
+    /** Searches further seeds for what is too rare for the first ones. */
+    private static void requireCounted(Coverage all, String what, Predicate<RunPlan> fits) {
+        for (Protocol protocol : Protocol.values()) {
+            if (all.of(what) == 0) {
+                Seeds.of(Simulation.ofRegisters().protocol(protocol))
+                        .where(fits)
+                        .atMost(3)
+                        .runs()
+                        .forEach(run -> all.add(run.requireHolds().coverage()));
+            }
+        }
+        assertThat(all.of(what)).as(what).isPositive();
     }
 }

@@ -22,6 +22,7 @@ import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.FaultyReplica;
+import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.CoreFactory;
 import java.util.ArrayList;
@@ -31,8 +32,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,39 +39,20 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** That strategies have their effect, and that the checks of their runs can fail. */
 final class StrategiesTest {
-    private static final int SEEDS = 5_000;
 
     private static Simulation on(Protocol protocol) {
-        return Simulation.ofRegisters().protocol(protocol).replicas(protocol == Protocol.PBFT ? 4 : 3);
+        return Seeds.only(protocol, Feature.ATTACKERS, Feature.UNDISTURBED, Feature.STRATEGIES);
     }
 
     /** The first run in which replica 0 has just these strategies, and nothing else goes wrong. */
     private static SimulationResult run(Simulation simulation, ByzantineKind... kinds) {
         List<FaultyReplica> wanted =
                 List.of(new FaultyReplica(new ReplicaId(0), FaultyReplica.Nature.BYZANTINE, List.of(kinds)));
-        return simulation.run(LongStream.range(0, 10 * SEEDS)
-                .filter(seed -> {
-                    RunPlan plan = simulation.plan(seed);
-                    return plan.faulty().equals(wanted)
-                            && plan.faultPhaseNanos() == 0
-                            && plan.changes().isEmpty()
-                            && plan.activeByzantineClients() == 0;
-                })
+        return Seeds.of(simulation)
+                .where(plan -> plan.faulty().equals(wanted))
+                .runs()
                 .findFirst()
-                .orElseThrow());
-    }
-
-    @Test
-    void everyStrategyIsInSomePlan() {
-        Simulation simulation = on(Protocol.MINBFT);
-
-        assertThat(LongStream.range(0, SEEDS)
-                        .mapToObj(simulation::plan)
-                        .flatMap(plan -> plan.faulty().stream())
-                        .flatMap(replica -> replica.kinds().stream()))
-                .containsAll(Stream.of(ByzantineKind.values())
-                        .filter(ByzantineKind::isStrategy)
-                        .toList());
+                .orElseThrow();
     }
 
     @ParameterizedTest

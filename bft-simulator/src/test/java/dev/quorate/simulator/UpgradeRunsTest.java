@@ -13,14 +13,13 @@ import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaUsig;
 import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.node.CoreFactory;
 import java.io.IOException;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -62,27 +61,24 @@ final class UpgradeRunsTest {
     }
 
     private static Simulation upgrading(Protocol protocol) {
-        return Simulation.ofRegisters().manyChanges().protocol(protocol);
+        return Simulation.ofRegisters().with(Feature.UPGRADES).protocol(protocol);
     }
 
     @ParameterizedTest
-    @CsvSource({"PBFT, 31", "MINBFT, 22", "MINBFT, 4"})
+    @EnumSource
     @Tag("long")
-    void theServiceMigratesUnderFaults(Protocol protocol, long seed) {
+    void theServiceMigratesUnderFaults(Protocol protocol) {
         Set<Integer> versions = new TreeSet<>();
 
-        upgrading(protocol)
+        Simulation simulation = upgrading(protocol)
+                .with(Feature.OLD_LEVEL)
                 .watchedBy(world -> world.observe(observation -> {
                     if (observation instanceof Observation.Began epoch) {
                         versions.add(epoch.config().versions().service());
                     }
-                }))
-                .run(seed)
-                .requireHolds();
+                }));
 
-        assertThat(versions)
-                .as("Seed %d no longer migrates twice. Replace it by a seed that does", seed)
-                .contains(0, 1, 2);
+        Seeds.of(simulation).first(run -> versions.containsAll(Set.of(0, 1, 2)));
     }
 
     @ParameterizedTest
@@ -97,20 +93,16 @@ final class UpgradeRunsTest {
             }
         };
 
-        SimulationResult result = upgrading(Protocol.MINBFT).cores(broken).run(22);
+        Seeds seeds = Seeds.of(
+                Seeds.only(Protocol.MINBFT, Feature.CHANGES, Feature.UPGRADES).cores(broken));
 
-        assertThat(result.violation())
-                .hasValueSatisfying(
-                        violation -> assertThat(violation.invariant()).isEqualTo("linearizability"));
+        assertThat(seeds.firstViolation().invariant()).isEqualTo("linearizability");
     }
 
     @Tag("long")
     @ParameterizedTest
     @EnumSource
     void proofsAndWatchesHoldAcrossMigrations(Protocol protocol) {
-        Simulation simulation = upgrading(protocol).withWatches();
-        LongStream.range(200, 222)
-                .filter(seed -> simulation.plan(seed).raisesVersions())
-                .forEach(seed -> simulation.run(seed).requireHolds());
+        upgrading(protocol).with(Feature.PROOFS, Feature.WATCHES).requireHolds(9);
     }
 }

@@ -65,7 +65,7 @@ final class WatchRunsTest {
 
         assertThat(result.coverage().of("watch reports changes")).isPositive();
         assertThat(result.coverage().of("watch reports a gap")).isZero();
-        assertThat(result.replay()).contains("--watches");
+        assertThat(result.replay()).contains("--with map,watches");
         assertThat(deceived.violation())
                 .hasValueSatisfying(
                         violation -> assertThat(violation.invariant()).isEqualTo("true-watches"));

@@ -97,6 +97,20 @@ final class StartsTest extends History {
         assertThat(suspicions(0)).singleElement().asString().contains("starts");
     }
 
+    @Test
+    void overdueStartsKeepNoIdleClusterTalking() {
+        beginAs(2, 3);
+        int last = 5 * Cluster.WINDOW;
+        propose(last, fromTheBeginning(3), false);
+        tell(checkpoint(1, last, from(last + 1, 1, last + 1)));
+        cluster.tick(1);
+        int first = sent(self(), MinStarts.class).size();
+
+        cluster.tick(100);
+
+        assertThat(sent(self(), MinStarts.class)).isNotEmpty().hasSize(first);
+    }
+
     private void proposeNullBatch(int at) {
         tell(prepare(0, at, Batches.nullBatch()));
         if (at % Cluster.INTERVAL == 0) {

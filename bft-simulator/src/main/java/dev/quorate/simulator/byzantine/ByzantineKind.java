@@ -1,119 +1,168 @@
 package dev.quorate.simulator.byzantine;
 
+import static dev.quorate.core.Protocol.MINBFT;
+import static dev.quorate.core.Protocol.PBFT;
+import static dev.quorate.simulator.byzantine.ByzantineKind.Repertoire.LIES;
+import static dev.quorate.simulator.byzantine.ByzantineKind.Repertoire.PLAYING_FOR_TIME;
+import static dev.quorate.simulator.byzantine.ByzantineKind.Repertoire.SLOWDOWNS;
+import static dev.quorate.simulator.byzantine.ByzantineKind.Repertoire.STRATEGIES;
+
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.kernel.Randomness;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 
-/** The ways in which a replica of a random run may be faulty; it may have several of them. */
+/**
+ * The ways in which a replica of a random run may be faulty; it may have several of them. Each kind has a weight in percent, the protocol
+ * that it is limited to, if any, and the repertoires that contain it, its own first. An attacker's messages pass through its kinds in this
+ * order: one that rejoins has to see its own HANDOVER.
+ */
+@SuppressWarnings("ImmutableEnumChecker") // The lists are immutable.
 public enum ByzantineKind {
-    EQUIVOCATES,
-    VOTES_FOR_ALL,
-    WITHHOLDS,
-    DELAYS,
-    REPEATS,
-    REPLAYS,
+    REJOINS(28, STRATEGIES, SLOWDOWNS, PLAYING_FOR_TIME),
+    REJOINS_TO_LEAD(14, STRATEGIES, SLOWDOWNS),
+    CENSORS(30, STRATEGIES),
+    HELPS_NOBODY(20, STRATEGIES),
+
+    EQUIVOCATES(20, PBFT, LIES),
+    VOTES_FOR_ALL(20, PBFT, LIES),
+    WITHHOLDS(15, LIES, STRATEGIES),
+    DELAYS(20, LIES),
+    REPEATS(20, LIES),
+    REPLAYS(20, LIES),
     /** Sends lies of the same type beside or instead of its messages. */
-    MUTATES,
-    CORRUPTS,
-    FORGES,
-    FLOODS_FUTURE,
-    REPROPOSES,
-    FORGES_REQUESTS,
-    LIES_IN_REPLIES,
-    LIES_IN_CHECKPOINTS,
-    LIES_IN_STATUS,
-    EQUIVOCATES_IN_VIEW_CHANGES,
-    WITHHOLDS_NEW_VIEWS,
-    SPAMS_VIEW_CHANGES,
-    DAWDLES,
-    LIES_IN_STATE,
-    TRICKLES_STATE,
-    LIES_ABOUT_TIME,
+    MUTATES(20, LIES),
     /** Like {@link #MUTATES}, and also sends lies of any type out of the blue. */
-    IMPROVISES,
-
-    /** Only in runs on a map. */
-    LIES_ABOUT_NODES,
-
-    /** These are for MinBFT only. */
-    BREAKS_ORDER,
-    VOTES_OUT_OF_TURN,
-    CONFUSES_VIEWS,
-    BURNS_COUNTERS,
-    LIES_ABOUT_STREAMS,
-    LIES_IN_MIN_STATUS,
-    PINS_STREAMS,
-    INVENTS_EPOCHS,
+    IMPROVISES(60, LIES),
+    CORRUPTS(20, LIES),
+    FORGES(20, LIES),
+    FLOODS_FUTURE(20, LIES),
+    REPROPOSES(20, LIES),
+    FORGES_REQUESTS(25, LIES),
+    LIES_IN_REPLIES(20, LIES),
+    LIES_IN_CHECKPOINTS(20, LIES),
+    LIES_IN_STATUS(20, PBFT, LIES),
+    EQUIVOCATES_IN_VIEW_CHANGES(25, PBFT, LIES),
+    WITHHOLDS_NEW_VIEWS(20, LIES),
+    SPAMS_VIEW_CHANGES(15, LIES, STRATEGIES),
+    DAWDLES(12, LIES, STRATEGIES),
+    LIES_IN_STATE(20, LIES),
+    TRICKLES_STATE(15, LIES),
+    LIES_ABOUT_TIME(15, LIES),
+    BREAKS_ORDER(40, MINBFT, LIES),
+    VOTES_OUT_OF_TURN(40, MINBFT, LIES),
+    CONFUSES_VIEWS(45, MINBFT, LIES),
+    BURNS_COUNTERS(40, MINBFT, LIES),
+    LIES_ABOUT_STREAMS(40, MINBFT, LIES),
+    LIES_IN_MIN_STATUS(40, MINBFT, LIES),
+    PINS_STREAMS(15, MINBFT, LIES),
+    INVENTS_EPOCHS(15, MINBFT, LIES),
     /** Rejoins without having forgotten anything, and goes on with its old USIG, too. */
-    USES_OLD_USIG,
-    /** These are {@linkplain #isStrategy strategies}. */
-    REJOINS,
-    REJOINS_TO_LEAD,
-    CENSORS,
-    HELPS_NOBODY,
-    /** These are strategies for MinBFT only. */
-    KEEPS_ALL_STARTS,
-    KEEPS_ANOTHER_START,
-    KEEPS_OWN_START,
-    PADS_STREAM,
-    FILLS_QUOTA,
-    LEAVES_GAP,
+    USES_OLD_USIG(30, MINBFT, LIES),
 
-    /** These strategies are {@linkplain #isSlowdown slowdowns}. */
-    IGNORES_CLIENTS,
-    DELAYS_REQUESTS,
-    TRICKLES_REQUESTS,
-    KEEPS_ASKING,
-    ORDERS_NULL_BATCHES,
-    FAVOURS_SOME,
-    FALLS_SILENT,
-    REPLAYS_IN_BURSTS,
-    SPOILS_CERTIFICATES,
-    HURRIES_IN_EVERY_TURN,
-    /** These are slowdowns for MinBFT only. */
-    PADS_BEFORE_VIEW_CHANGE,
-    PADS_BEFORE_VOTES,
-    REPLAYS_BEGINS,
-    /** This and the following are no strategies. */
-    LIES_IN_CROSS_CHECKS,
-    FORGES_RECEIPTS,
-    IGNORES_TIMERS;
+    KEEPS_ALL_STARTS(15, MINBFT, STRATEGIES),
+    KEEPS_ANOTHER_START(35, MINBFT, STRATEGIES),
+    KEEPS_OWN_START(25, MINBFT, STRATEGIES),
+    PADS_STREAM(18, MINBFT, STRATEGIES),
+    LEAVES_GAP(20, MINBFT, STRATEGIES),
+
+    IGNORES_CLIENTS(12, SLOWDOWNS),
+    DELAYS_REQUESTS(13, SLOWDOWNS),
+    TRICKLES_REQUESTS(15, SLOWDOWNS),
+    ORDERS_NULL_BATCHES(20, SLOWDOWNS),
+    HURRIES_IN_EVERY_TURN(35, PLAYING_FOR_TIME),
+    KEEPS_ASKING(18, SLOWDOWNS, PLAYING_FOR_TIME),
+    SPOILS_CERTIFICATES(25, SLOWDOWNS),
+    FAVOURS_SOME(50, SLOWDOWNS),
+    REPLAYS_IN_BURSTS(25, SLOWDOWNS, PLAYING_FOR_TIME),
+    FALLS_SILENT(25, SLOWDOWNS),
+    PADS_BEFORE_VIEW_CHANGE(30, MINBFT, PLAYING_FOR_TIME),
+    PADS_BEFORE_VOTES(40, MINBFT, PLAYING_FOR_TIME),
+    REPLAYS_BEGINS(35, MINBFT, PLAYING_FOR_TIME),
+
+    // These are in no repertoire: the feature that they attack adds them.
+    FILLS_QUOTA(30, MINBFT),
+    LIES_ABOUT_NODES(80),
+    LIES_IN_CROSS_CHECKS(100),
+    FORGES_RECEIPTS(100),
+    IGNORES_TIMERS(50);
+
+    /** The kinds of each set act on the same messages, so a replica has at most one of them. */
+    private static final List<Set<ByzantineKind>> ALTERNATIVES = List.of(
+            Set.of(REJOINS, REJOINS_TO_LEAD),
+            Set.of(KEEPS_ALL_STARTS, KEEPS_ANOTHER_START, KEEPS_OWN_START),
+            Set.of(PADS_STREAM, LEAVES_GAP),
+            Set.of(IGNORES_CLIENTS, DELAYS_REQUESTS, TRICKLES_REQUESTS),
+            Set.of(PADS_BEFORE_VIEW_CHANGE, PADS_BEFORE_VOTES));
+
+    /** What the liars of a run draw their kinds from. */
+    public enum Repertoire {
+        LIES,
+        STRATEGIES,
+        SLOWDOWNS,
+        PLAYING_FOR_TIME;
+
+        /** Draws each kind by its weight, and starts over until one of them is typical of this repertoire. */
+        public List<ByzantineKind> draw(Protocol protocol, Randomness random) {
+            List<ByzantineKind> kinds = new ArrayList<>();
+            for (ByzantineKind kind : ByzantineKind.values()) {
+                if (kind.repertoires.contains(this)
+                        && kind.appliesTo(protocol)
+                        && random.chance(kind.weight())
+                        && ALTERNATIVES.stream()
+                                .allMatch(set -> !set.contains(kind) || Collections.disjoint(set, kinds))) {
+                    kinds.add(kind);
+                }
+            }
+            return kinds.stream().anyMatch(this::isTypical) ? kinds : draw(protocol, random);
+        }
+
+        private boolean isTypical(ByzantineKind kind) {
+            return this == PLAYING_FOR_TIME ? kind.isSlowdown() : kind.belongsTo(this);
+        }
+    }
+
+    private final int percent;
+
+    /** Null if it applies to all protocols. */
+    private final Protocol only;
+
+    private final List<Repertoire> repertoires;
+
+    ByzantineKind(int percent, Repertoire... repertoires) {
+        this(percent, null, repertoires);
+    }
+
+    ByzantineKind(int percent, Protocol only, Repertoire... repertoires) {
+        this.percent = percent;
+        this.only = only;
+        this.repertoires = List.of(repertoires);
+    }
+
+    /** The probability that a liar which may have this kind draws it. */
+    public double weight() {
+        return percent / 100.0;
+    }
+
+    public boolean appliesTo(Protocol protocol) {
+        return only == null || only == protocol;
+    }
 
     /** Whether only the runs with slowdowns draw it. */
     public boolean isSlowdown() {
-        return switch (this) {
-            case IGNORES_CLIENTS, DELAYS_REQUESTS, TRICKLES_REQUESTS, KEEPS_ASKING, ORDERS_NULL_BATCHES -> true;
-            case FAVOURS_SOME, FALLS_SILENT, REPLAYS_IN_BURSTS, SPOILS_CERTIFICATES -> true;
-            case HURRIES_IN_EVERY_TURN, PADS_BEFORE_VIEW_CHANGE, PADS_BEFORE_VOTES, REPLAYS_BEGINS -> true;
-            default -> false;
-        };
+        return belongsTo(SLOWDOWNS) || belongsTo(PLAYING_FOR_TIME);
     }
 
     /** Whether it is a strategy: it avoids what would give the replica away, and does harm only over many windows. */
     public boolean isStrategy() {
-        return switch (this) {
-            case REJOINS, REJOINS_TO_LEAD, CENSORS, HELPS_NOBODY -> true;
-            case KEEPS_ALL_STARTS, KEEPS_ANOTHER_START, KEEPS_OWN_START, PADS_STREAM, FILLS_QUOTA, LEAVES_GAP -> true;
-            default -> isSlowdown();
-        };
+        return belongsTo(STRATEGIES) || isSlowdown() || this == FILLS_QUOTA;
     }
 
-    /**
-     * The kind to use in a protocol: this kind or, if the protocol lacks the messages that it lies about, a kind that does as much
-     * harm.
-     */
-    public ByzantineKind in(Protocol protocol) {
-        if (protocol != Protocol.MINBFT) {
-            return this;
-        }
-        return switch (this) {
-            case EQUIVOCATES -> BREAKS_ORDER;
-            case VOTES_FOR_ALL -> VOTES_OUT_OF_TURN;
-            case LIES_IN_STATUS -> LIES_IN_MIN_STATUS;
-            case EQUIVOCATES_IN_VIEW_CHANGES -> CONFUSES_VIEWS;
-            default -> this;
-        };
+    private boolean belongsTo(Repertoire repertoire) {
+        return repertoires.indexOf(repertoire) == 0;
     }
 
     /** A behaviour of this kind, as strong as drawn. Behaviours have state: each replica gets its own. */

@@ -4,6 +4,7 @@ import dev.quorate.crypto.Digest;
 import dev.quorate.simulator.Coverage;
 import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.SimulationResult;
+import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.fault.RunPlan;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -12,6 +13,9 @@ import java.util.function.Supplier;
 
 /** Runs seeds of one simulation, and adds up what they show. Read the sums when all runs have ended. */
 final class Campaign {
+    /** The standard campaign runs the seeds from 0 to this one. */
+    static final int LAST_STANDARD_SEED = 499;
+
     /** Failures are kept whole, with their last events; after so many a campaign has said enough, and ends. */
     private static final int MAX_FAILURES = 20;
 
@@ -39,9 +43,7 @@ final class Campaign {
             result = simulations.get().run(seed);
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             RunPlan plan = simulations.get().plan(seed);
-            String run = plan.protocol().configName()
-                    + (plan.hastyOperator() ? " --changes" : "")
-                    + (plan.service().map().isPresent() ? " --map" : "");
+            String run = plan.protocol().configName() + " with " + Feature.labels(plan.features());
             throw new IllegalStateException("the simulator itself failed at seed " + seed + " of " + run + ": " + e, e);
         }
         boolean goesOn = add(seed, result);

@@ -44,7 +44,7 @@ final class CampaignCommand implements Callable<Integer> {
     @Option(
             names = "--seeds",
             paramLabel = "A..B",
-            defaultValue = "0..1999",
+            defaultValue = "0.." + Campaign.LAST_STANDARD_SEED,
             converter = SeedRange.Converter.class,
             description = "The seeds (default: ${DEFAULT-VALUE}). A short campaign may miss situations.")
     private SeedRange seeds;

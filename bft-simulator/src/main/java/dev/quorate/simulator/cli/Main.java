@@ -6,11 +6,14 @@ import dev.quorate.simulator.Shrinker;
 import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.SimulationResult;
 import dev.quorate.simulator.crypto.SimulatedSignatures;
+import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.node.client.Application;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -85,6 +88,22 @@ public final class Main implements Callable<Integer> {
             names = "--operators",
             description = "Have a call halt or split the replicas in every run, and their operators find the way out.")
     private boolean operators;
+
+    @Option(names = "--thin-links", description = "Give replicas an uplink and a downlink of 1 to 100 Mbit/s.")
+    private boolean thinLinks;
+
+    @Option(names = "--slow-machines", description = "Have replicas take up to 2 ms for each incoming frame.")
+    private boolean slowMachines;
+
+    @Option(
+            names = "--with",
+            paramLabel = "FEATURE",
+            split = ",",
+            description = "Give every run these features, such as backups,strategies.")
+    private List<String> with = new ArrayList<>();
+
+    @Option(names = "--without", paramLabel = "FEATURE", split = ",", description = "Give no run these features.")
+    private List<String> without = new ArrayList<>();
 
     @Option(
             names = "--signatures",
@@ -204,6 +223,14 @@ public final class Main implements Callable<Integer> {
         if (watches) {
             simulation.withWatches();
         }
+        if (thinLinks) {
+            simulation.with(Feature.THIN_LINKS);
+        }
+        if (slowMachines) {
+            simulation.with(Feature.SLOW_MACHINES);
+        }
+        with.forEach(label -> simulation.with(Feature.labelled(label)));
+        without.forEach(label -> simulation.without(Feature.labelled(label)));
         return replicas == null ? simulation : simulation.replicas(replicas);
     }
 

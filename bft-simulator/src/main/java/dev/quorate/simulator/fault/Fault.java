@@ -48,8 +48,12 @@ public record Fault(
         DEAFEN("one-way partition"),
         SLOW_LINKS("slow links"),
         LOSSY_LINKS("lossy links"),
-        /** The links carry little at a time. */
+        /** The uplink and the downlink of each member of the group carry little for a while. */
         NARROW_LINKS("narrow links"),
+        /** The replicas are correct, but their uplinks and downlinks never carry more than {@code strength} bytes in a millisecond. */
+        THIN_LINKS("thin links"),
+        /** The replicas are correct, but need {@code strength} microseconds for each incoming frame, and for each 16 KiB. */
+        SLOW_MACHINE("slow machine"),
         /** The connections between the first of the group and the others break and come back, again and again. */
         FLAPPING_LINKS("flapping links"),
         /** Nothing gets from the first of the group to the others of it. */
@@ -117,44 +121,6 @@ public record Fault(
                         NARROW_LINKS,
                         FLAPPING_LINKS,
                         ONE_WAY_LINK -> true;
-                case PAUSE,
-                        WRONG_CLOCK,
-                        CRASH,
-                        CRASH_WITHOUT_DISK,
-                        SLOW_DISK,
-                        FAILING_DISK,
-                        FULL_DISK,
-                        TORN_WRITE,
-                        CORRUPT_DISK,
-                        MISDIRECTED_WRITE,
-                        POWER_FAILURE,
-                        HUNG_SERVICE,
-                        DIVERGENCE,
-                        WRONG_PREDICTIONS,
-                        DAMAGED_MAP,
-                        SLOW_USIG,
-                        STALLED_USIG,
-                        SHORT_BUDGET,
-                        OTHER_DECLARATIONS -> false;
-            };
-        }
-
-        /** Whether only {@link LastingFaults}, {@link ExtraFaults}, {@link SlowdownRuns}, {@link Mismatches}, {@link Budgets} or {@link MapRuns} draws it. */
-        boolean isDrawnSeparately() {
-            return switch (this) {
-                case NARROW_LINKS,
-                        FLAPPING_LINKS,
-                        ONE_WAY_LINK,
-                        WRONG_CLOCK,
-                        POWER_FAILURE,
-                        HUNG_SERVICE,
-                        DIVERGENCE,
-                        WRONG_PREDICTIONS,
-                        DAMAGED_MAP,
-                        SLOW_USIG,
-                        STALLED_USIG,
-                        SHORT_BUDGET,
-                        OTHER_DECLARATIONS -> true;
                 default -> false;
             };
         }
@@ -188,9 +154,13 @@ public record Fault(
         this(index, kind, atNanos, durationNanos, group, strength, Optional.empty());
     }
 
-    /** Whether it never heals, and so counts among the {@code f}. A replica with a slow USIG is correct, and has to keep up. */
+    /** Whether it never heals, and so counts among the {@code f}. A replica with slow hardware is correct, and has to keep up. */
     boolean impairsForEver() {
-        return !heals() && kind != Kind.SLOW_USIG;
+        return !heals() && kind != Kind.SLOW_USIG && kind != Kind.THIN_LINKS && kind != Kind.SLOW_MACHINE;
+    }
+
+    boolean isWrongClockOf(Peer machine) {
+        return kind == Kind.WRONG_CLOCK && group.contains(machine);
     }
 
     /** Whether it ends by itself. */

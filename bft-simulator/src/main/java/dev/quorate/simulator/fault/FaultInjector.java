@@ -147,7 +147,9 @@ public final class FaultInjector {
             case DEAFEN -> outwards(fault, (from, to) -> network.cut(to, from));
             case SLOW_LINKS -> bothWays(fault, (from, to) -> network.slow(from, to, fault.strength()));
             case LOSSY_LINKS -> bothWays(fault, (from, to) -> network.lossy(from, to, fault.strength() / 100.0));
-            case NARROW_LINKS -> bothWays(fault, (from, to) -> network.narrow(from, to, fault.strength()));
+            case NARROW_LINKS, THIN_LINKS -> fault.group().forEach(member -> network.narrow(member, fault.strength()));
+            case SLOW_MACHINE ->
+                fault.group().forEach(member -> network.setFrameNanos(member, fault.strength() * 1_000L));
             case FLAPPING_LINKS -> flap(fault, world.seed().stream("flapping links", fault.index()));
             case ONE_WAY_LINK -> within(fault, network::cut);
             case PAUSE -> replicas(fault, SimReplica::pause);
@@ -227,7 +229,8 @@ public final class FaultInjector {
             case DEAFEN -> mend(fault, (one, other) -> network.mend(other, one));
             case SLOW_LINKS -> bothWays(fault, (from, to) -> network.slow(from, to, 1));
             case LOSSY_LINKS -> bothWays(fault, (from, to) -> network.lossy(from, to, 0));
-            case NARROW_LINKS -> bothWays(fault, (from, to) -> network.narrow(from, to, 0));
+            case NARROW_LINKS, THIN_LINKS -> fault.group().forEach(member -> network.widen(member, fault.strength()));
+            case SLOW_MACHINE -> fault.group().forEach(member -> network.setFrameNanos(member, 0));
             case FLAPPING_LINKS -> {
                 if (broken.remove(fault)) {
                     within(fault, this::join);

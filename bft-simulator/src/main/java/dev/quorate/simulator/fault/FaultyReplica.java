@@ -43,7 +43,7 @@ public record FaultyReplica(ReplicaId id, Nature nature, List<ByzantineKind> kin
     FaultyReplica alsoLying(ByzantineKind kind) {
         List<ByzantineKind> more = new ArrayList<>(kinds);
         more.add(kind);
-        return nature == Nature.BYZANTINE ? new FaultyReplica(id, nature, more) : this;
+        return nature == Nature.BYZANTINE && !kinds.contains(kind) ? new FaultyReplica(id, nature, more) : this;
     }
 
     @Override

@@ -3,22 +3,25 @@ package dev.quorate.simulator.fault;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.ReplicaId;
+import dev.quorate.core.Versions;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.byzantine.ByzantineKind;
-import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.network.LinkConditions;
 import dev.quorate.simulator.node.NodeTiming;
 import dev.quorate.simulator.node.client.ClientPlan;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 
 /**
  * Everything about a run that is decided before it begins.
  *
+ * @param features those that the seed has drawn, or that were forced
+ * @param versions with which the cluster begins
  * @param replicas how many
  * @param limits of the cluster's configuration; small, so that a short run meets them
  * @param conditions of the network until the faults heal
@@ -34,12 +37,13 @@ import java.util.stream.IntStream;
  * @param faultPhaseNanos after how long the faults heal
  * @param stateParts of how many parts the replicas' states consist besides what the service keeps, so that fetching one takes
  *     long; 0 in most runs
- * @param fastReads whether the cluster is configured for them, and clients use them
  * @param changes of the configuration while it runs; none in most runs
  * @param hastyOperator whether one change follows the other at once, if it is time for it, and not only after a break.
  *     Such an operator also hands the new configuration to some replicas
  */
 public record RunPlan(
+        Set<Feature> features,
+        Versions versions,
         Protocol protocol,
         String signatureScheme,
         int replicas,
@@ -58,10 +62,11 @@ public record RunPlan(
         long faultPhaseNanos,
         int stateParts,
         ServicePlan service,
-        boolean fastReads,
+
         List<PlannedChange> changes,
         boolean hastyOperator) {
     public RunPlan {
+        features = Collections.unmodifiableSet(new TreeSet<>(features));
         clients = List.copyOf(clients);
         faulty = List.copyOf(faulty);
         faults = List.copyOf(faults);
@@ -96,6 +101,8 @@ public record RunPlan(
         Draft draft = new Draft();
         edit.accept(draft);
         return new RunPlan(
+                features,
+                versions,
                 protocol,
                 signatureScheme,
                 replicas,
@@ -114,27 +121,17 @@ public record RunPlan(
                 draft.faultPhaseNanos,
                 draft.stateParts,
                 draft.service,
-                fastReads,
                 draft.changes,
                 hastyOperator);
     }
 
-    /** A copy with one more fault. */
-    RunPlan withFault(Fault.Kind kind, long atNanos, long durationNanos, List<Peer> group, int strength) {
-        List<Fault> more = new ArrayList<>(faults);
-        more.add(new Fault(faults.size(), kind, atNanos, durationNanos, group, strength));
-        return with(draft -> draft.faults = more);
+    public boolean has(Feature feature) {
+        return features.contains(feature);
     }
 
-    /** Whether the run has a phase of faults, and no strategy that another fault might end by chance. */
-    boolean hasRoomForFaults() {
-        return faultPhaseNanos > 0 && !hasStrategies();
-    }
-
-    /** One or more of the first members. */
-    List<Peer> someReplicas(Randomness random) {
-        return random.shuffled(machines().subList(0, replicas))
-                .subList(0, random.chance(0.5) ? 1 : random.between(1, replicas));
+    /** Whether the cluster is configured for fast reads, and clients use them. */
+    public boolean fastReads() {
+        return has(Feature.FAST_READS);
     }
 
     /** Whether a change raises the level or the version of the service. */
@@ -144,9 +141,7 @@ public record RunPlan(
 
     /** Whether the clock of this machine is wrong at any time. */
     public boolean hasWrongClock(Peer machine) {
-        return faults.stream()
-                .anyMatch(fault ->
-                        fault.kind() == Fault.Kind.WRONG_CLOCK && fault.group().contains(machine));
+        return faults.stream().anyMatch(fault -> fault.isWrongClockOf(machine));
     }
 
     /** Whether a fault of this machine, or of one of its links, never heals. */
@@ -158,13 +153,6 @@ public record RunPlan(
     /** How many replicas there are that are no members at first. */
     public int spares() {
         return changes.stream().mapToInt(PlannedChange::spares).sum();
-    }
-
-    /** The machines of all replicas, the spares last. */
-    List<Peer> machines() {
-        return IntStream.range(0, replicas + spares())
-                .<Peer>mapToObj(number -> new Peer.OfReplica(new ReplicaId(number)))
-                .toList();
     }
 
     /** How many clients there are that are not admitted at first. */
@@ -187,7 +175,7 @@ public record RunPlan(
         return faulty.stream().flatMap(replica -> replica.kinds().stream()).anyMatch(ByzantineKind::isStrategy);
     }
 
-    /** Whether this is one of the {@link SlowdownRuns}. */
+    /** Whether a faulty replica tries to keep correct clients waiting. */
     public boolean hasSlowdowns() {
         return faulty.stream().flatMap(replica -> replica.kinds().stream()).anyMatch(ByzantineKind::isSlowdown);
     }
@@ -205,11 +193,12 @@ public record RunPlan(
                 activeByzantineClients,
                 byzantineClients,
                 faultPhaseNanos / 1e9));
+        words.add("at level " + versions.level() + ", with " + Feature.labels(features));
         words.add(limits.toString());
         if (stateParts > 0) {
             words.add("a state of " + stateParts + " parts");
         }
-        words.add(fastReads ? "with fast reads" : "without fast reads");
+
         words.add(conditions.toString());
         if (!healed.equals(LinkConditions.timely())) {
             words.add("after the faults: " + healed);

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param freezes whether it writes its snapshots while it goes on; only an erratic one does
  * @param maxPaddingBytes up to how many bytes it appends to some results; 0 for none
  * @param map present if it runs as a {@link dev.quorate.core.MapService}
- * @param servesFirms whether it sets timers, and correct clients ask for receipts
+ * @param hasTimersAndReceipts whether it sets timers, and correct clients ask for receipts
  */
 public record ServicePlan(
         boolean erratic,
@@ -18,19 +18,7 @@ public record ServicePlan(
         boolean freezes,
         int maxPaddingBytes,
         Optional<MapPlan> map,
-        boolean servesFirms) {
+        boolean hasTimersAndReceipts) {
     /** The service as it is. */
     public static final ServicePlan PLAIN = new ServicePlan(false, false, false, 0, Optional.empty(), false);
-
-    ServicePlan withFaults() {
-        return new ServicePlan(true, predicts, freezes, maxPaddingBytes, map, servesFirms);
-    }
-
-    ServicePlan servingFirms() {
-        return new ServicePlan(erratic, predicts, freezes, maxPaddingBytes, map, true);
-    }
-
-    ServicePlan on(MapPlan plan) {
-        return new ServicePlan(erratic, predicts, freezes, maxPaddingBytes, Optional.of(plan), servesFirms);
-    }
 }

@@ -3,21 +3,17 @@ package dev.quorate.simulator.incident;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.ClientId;
-import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.OperationGenerator;
 import dev.quorate.simulator.SimService;
-import dev.quorate.simulator.fault.FaultyReplica;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.node.World;
-import dev.quorate.simulator.node.client.ClientPlan;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -34,22 +30,13 @@ public record Incident(boolean splits, Remedy remedy, boolean hasKeys, boolean i
     /** The client whose call meets the flaw. */
     public static final ClientId CULPRIT = new ClientId(0);
 
-    private static final double SHARE_OF_RUNS = 0.12;
     private static final int KEYS = 8;
-    private static final int CALLS_OF_CULPRIT = 50;
 
     /** The ways out that docs/guides/bad-calls.md names. */
     public enum Remedy {
         RESTART,
         RECOVER,
         RESTORE
-    }
-
-    /** Whether an ordinary seed has operators. */
-    public static boolean isDrawn(Seed seed, RunPlan plan) {
-        return seed.stream("swarm: runs with operators").chance(SHARE_OF_RUNS)
-                && plan.changes().isEmpty()
-                && !plan.hasStrategies();
     }
 
     public static Incident draw(Seed seed, Versions versions) {
@@ -62,34 +49,6 @@ public record Incident(boolean splits, Remedy remedy, boolean hasKeys, boolean i
                 hasKeys,
                 hasKeys && random.chance(0.7),
                 0.7 * random.fraction());
-    }
-
-    /** Nobody can stop twins, and a recovery needs counters that last. The culprit keeps one session open beyond the fault phase. */
-    public RunPlan adapt(RunPlan plan) {
-        return plan.with(draft -> {
-            draft.limits = hasKeys ? plan.limits().with(Limit.KEYED_CALL_MIB, 1) : plan.limits();
-            draft.changes = List.of();
-            draft.maxStartNanos = Math.min(plan.maxStartNanos(), plan.faultPhaseNanos() / 2);
-            draft.stateParts = 0;
-            draft.faulty = plan.faulty().stream().map(Incident::stoppable).toList();
-            draft.clients = new ArrayList<>(plan.clients());
-            draft.clients.set(
-                    CULPRIT.value(),
-                    new ClientPlan(
-                                    CALLS_OF_CULPRIT,
-                                    CALLS_OF_CULPRIT,
-                                    1,
-                                    2,
-                                    6 * plan.faultPhaseNanos() / CALLS_OF_CULPRIT,
-                                    0)
-                            .withAttention());
-        });
-    }
-
-    private static FaultyReplica stoppable(FaultyReplica replica) {
-        return replica.nature() == FaultyReplica.Nature.TWINS || replica.nature() == FaultyReplica.Nature.VOLATILE
-                ? new FaultyReplica(replica.id(), FaultyReplica.Nature.AMNESIC, List.of())
-                : replica;
     }
 
     /** The calls of correct clients. There are few keys, so most calls with a key are repetitions. */

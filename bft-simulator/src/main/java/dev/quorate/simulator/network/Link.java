@@ -15,20 +15,22 @@ final class Link {
     private static final long LONGEST_DELAY_NANOS = 1_000_000_000L;
 
     private final Randomness random;
+    private final Connection connection;
     private final Deque<Packet> held = new ArrayDeque<>();
     private int drops;
     private int holds;
     private int slowness = 1;
     private double extraLoss;
-    /** How many bytes it carries in a millisecond; 0 if any number. */
-    private int width;
-    /** When it has carried everything that was sent so far. */
-    private long freeAt;
 
     private long lastArrival;
 
-    Link(Randomness random) {
+    Link(Randomness random, Connection connection) {
         this.random = random;
+        this.connection = connection;
+    }
+
+    Connection connection() {
+        return connection;
     }
 
     Randomness random() {
@@ -59,15 +61,6 @@ final class Link {
         extraLoss = loss;
     }
 
-    void setWidth(int bytesPerMilli) {
-        width = bytesPerMilli;
-    }
-
-    /** Whether more waits than it carries in a while: it loses what comes then, like any queue that is full. */
-    boolean isFull(long now) {
-        return width > 0 && freeAt - now > LONGEST_DELAY_NANOS;
-    }
-
     boolean loses(LinkConditions conditions) {
         double loss = Math.max(conditions.loss(), extraLoss);
         return loss > 0 && random.chance(loss);
@@ -82,10 +75,9 @@ final class Link {
         return held.poll();
     }
 
-    /** When a frame of this length that is sent now arrives. */
-    long arrival(LinkConditions conditions, long now, int bytes) {
-        freeAt = width > 0 ? Math.max(now, freeAt) + bytes * 1_000_000L / width : now;
-        long at = freeAt + Math.min(conditions.drawDelay(random) * slowness, LONGEST_DELAY_NANOS);
+    /** When a frame that is sent now arrives. */
+    long arrival(LinkConditions conditions, long now) {
+        long at = now + Math.min(conditions.drawDelay(random) * slowness, LONGEST_DELAY_NANOS);
         boolean overtakes = conditions.reordering() > 0 && random.chance(conditions.reordering());
         if (!overtakes) {
             at = Math.max(at, lastArrival);

@@ -21,6 +21,8 @@ public final class SimNetwork {
     private final int replicas;
     private final List<Link> links = new ArrayList<>();
     private final List<Node> nodes = new ArrayList<>();
+    private final List<Site> sites = new ArrayList<>();
+    private long maxQueuedBytes = Long.MAX_VALUE;
     /** The latest arrival of all frames, and of those that were sent before the links last changed their speed. */
     private long lastArrivalNanos;
 
@@ -47,9 +49,10 @@ public final class SimNetwork {
         int size = replicas + clients;
         for (int i = 0; i < size; i++) {
             nodes.add(null);
+            sites.add(new Site(scheduler));
         }
         for (int i = 0; i < size * size; i++) {
-            links.add(new Link(seed.stream("link", i)));
+            links.add(new Link(seed.stream("link", i), new Connection(sites.get(i / size), sites.get(i % size))));
         }
     }
 
@@ -74,7 +77,7 @@ public final class SimNetwork {
             if (!link.hold(packet)) {
                 lose(packet, to, "the link holds too many");
             }
-        } else if (link.isFull(scheduler.now())) {
+        } else if (link.connection().queuedBytes() + packet.frame().length() > maxQueuedBytes) {
             lose(packet, to, "the link is full");
         } else if (link.loses(conditions)) {
             lose(packet, to, "bad luck");
@@ -88,9 +91,11 @@ public final class SimNetwork {
 
     private void deliverLater(Link link, Packet packet, Peer to) {
         long sentAt = scheduler.now();
-        long arrival = link.arrival(conditions, sentAt, packet.frame().length());
-        lastArrivalNanos = Math.max(lastArrivalNanos, arrival);
-        scheduler.at(arrival, () -> node(to).receive(packet, sentAt));
+        link.connection().carry(packet.frame().length(), () -> {
+            long arrival = link.arrival(conditions, scheduler.now());
+            lastArrivalNanos = Math.max(lastArrivalNanos, arrival);
+            scheduler.at(arrival, () -> node(to).receive(packet, sentAt));
+        });
     }
 
     /** Until this time, frames may wait behind one that a link has delayed before it healed. */
@@ -157,10 +162,27 @@ public final class SimNetwork {
         link(from, to).setExtraLoss(loss);
     }
 
-    /** Lets a link carry no more than so many bytes in a millisecond; 0 for any number. */
-    public void narrow(Peer from, Peer to, int bytesPerMilli) {
-        link(from, to).setWidth(bytesPerMilli);
+    /** Limits the uplink and the downlink of a member, which all its connections share, until {@link #widen} undoes it. */
+    public void narrow(Peer member, int bytesPerMilli) {
+        sites.get(index(member)).narrow(bytesPerMilli);
+    }
+
+    /** Undoes one {@link #narrow} with the same width. */
+    public void widen(Peer member, int bytesPerMilli) {
+        Site site = sites.get(index(member));
+        site.widen(bytesPerMilli);
+        lastArrivalNanos = Math.max(lastArrivalNanos, site.freeAtNanos());
         settledNanos = lastArrivalNanos;
+    }
+
+    /** Lets a member take so long for each incoming frame, and again for each 16 KiB. */
+    public void setFrameNanos(Peer member, long nanos) {
+        sites.get(index(member)).setFrameNanos(nanos);
+    }
+
+    /** Bounds the queue of each connection. A frame that does not fit is lost. */
+    public void setMaxQueuedBytes(long bytes) {
+        maxQueuedBytes = bytes;
     }
 
     /** Tells both ends that they are connected again. */

@@ -11,6 +11,7 @@ import dev.quorate.simulator.explore.Search;
 import dev.quorate.simulator.explore.SmallWorld;
 import dev.quorate.simulator.explore.SmallWorlds;
 import dev.quorate.simulator.fault.Fault;
+import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.fault.MapPlan;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.CoreFactory;
@@ -60,7 +61,11 @@ final class BrokenMapsTest {
     @MethodSource("rareMistakes")
     @Tag("long")
     void aFewRunsShow(String words, CoreFactory cores) {
-        Simulation simulation = Simulation.ofRegisters().onMap().replicas(4).cores(cores);
+        Simulation simulation = Simulation.ofRegisters()
+                .onMap()
+                .without(Feature.OPERATORS, Feature.WRAPPED_MAP, Feature.ATTACKERS)
+                .replicas(4)
+                .cores(cores);
 
         Optional<Violation> first = LongStream.range(0, MAX_RUNS)
                 .mapToObj(seed -> simulation.run(seed).violation())
@@ -77,6 +82,7 @@ final class BrokenMapsTest {
     void damageThatNoOperationMeetsHasToBeFound() {
         Simulation simulation = Simulation.ofRegisters()
                 .onMap()
+                .without(Feature.OPERATORS, Feature.WRAPPED_MAP, Feature.ATTACKERS)
                 .replicas(4)
                 .reduced(Reduction.NONE.withClients(1).withByzantineClients(0))
                 .cores(BrokenMaps.withoutScrubbing());

@@ -8,6 +8,7 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.simulator.Reduction;
 import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.fault.Fault;
+import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.CoreFactory;
 import java.util.Set;
@@ -28,6 +29,7 @@ final class BrokenRecoveryTest {
                     RunPlan plan = Simulation.ofRegisters().plan(seed);
                     return plan.replicas() == 4
                             && plan.changes().isEmpty()
+                            && !plan.has(Feature.OPERATORS)
                             && plan.byzantineClients() == 0
                             && plan.faulty().stream()
                                     .noneMatch(faulty -> faulty.nature().lies())

@@ -269,21 +269,18 @@ final class MinBftLiesTest {
         });
     }
 
-    /** The first seeds are those in which most of them are told. */
     @Test
     @Tag("long")
     void eachLieIsToldInSomeRunAndSurvived() {
         Set<LieDetector.Lie> told = EnumSet.noneOf(LieDetector.Lie.class);
-        Iterator<Long> seeds = LongStream.concat(LongStream.of(236, 375, 222), LongStream.range(0, 400))
+        Simulation simulation = Simulation.ofRegisters().mild().protocol(Protocol.MINBFT);
+        Iterator<Long> seeds = LongStream.range(0, 1_000)
+                .filter(seed -> simulation.plan(seed).faulty().stream()
+                        .anyMatch(liar -> !liar.kinds().isEmpty()))
                 .iterator();
         while (seeds.hasNext() && told.size() < LieDetector.Lie.values().length) {
             LieDetector everybody = new LieDetector();
-            Simulation.ofRegisters()
-                    .mild()
-                    .protocol(Protocol.MINBFT)
-                    .cores(everybody)
-                    .run(seeds.next())
-                    .requireHolds();
+            simulation.cores(everybody).run(seeds.next()).requireHolds();
             told.addAll(everybody.told());
         }
         assertThat(told).containsExactlyInAnyOrder(LieDetector.Lie.values());

@@ -82,7 +82,7 @@ final class MainTest {
     void writesADiagram(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("run.html");
 
-        assertThat(simulate("--seed", "1", "--limit-operations", "2", "--trace", file.toString()))
+        assertThat(simulate("--seed", "1", "--mild", "--limit-operations", "2", "--trace", file.toString()))
                 .isZero();
 
         assertThat(Files.readString(file)).startsWith("<!").contains("PRE_PREPARE");
@@ -95,6 +95,7 @@ final class MainTest {
         assertThat(simulate("campaign", "--minutes", "0")).isEqualTo(2);
         assertThat(simulate("campaign", "--jobs", "0")).isEqualTo(2);
         assertThat(simulate("--seed", "1", "--seeds", "0..1")).isEqualTo(2);
+        assertThat(simulate("--seed", "1", "--with", "luck")).isEqualTo(2);
         assertThat(simulate("--seed", "1", "--protocol", "paxos")).isEqualTo(2);
         assertThat(simulate("--seed", "1", "--signatures", "rot13")).isEqualTo(2);
         assertThat(err.toString()).contains("known: pbft, minbft").contains("unknown signature scheme");

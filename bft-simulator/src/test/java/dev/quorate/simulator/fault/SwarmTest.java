@@ -2,29 +2,49 @@ package dev.quorate.simulator.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.Versions;
 import dev.quorate.core.wire.Peer;
+import dev.quorate.simulator.SimService;
+import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.byzantine.ByzantineKind;
-import dev.quorate.simulator.crypto.SimulatedSignatures;
-import dev.quorate.simulator.kernel.Seed;
 import java.util.HashSet;
 import java.util.List;
-import java.util.OptionalInt;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What every plan has to be like, so that a run may demand what it demands. */
 final class SwarmTest {
+    private static final int SEEDS = 500;
+
+    /** The limits that no protocol reads, each with the reason. */
+    private static final Map<Limit, String> CONSTANT = Map.of(
+            Limit.MAX_FRAME_BYTES,
+            "only the transport cuts messages into pieces, and it is not simulated",
+            Limit.MAX_PAGE_ENTRIES,
+            "only a service reads it",
+            Limit.QUOTA_MIB,
+            "only a service reads it",
+            Limit.KEYED_CALL_SECONDS,
+            "only a service reads it");
+
     private static RunPlan plan(long seed) {
         return plan(Protocol.PBFT, seed);
     }
 
     private static RunPlan plan(Protocol protocol, long seed) {
-        return Swarm.plan(new Seed(seed), protocol, SimulatedSignatures.NAME, OptionalInt.empty(), false);
+        return Simulation.ofRegisters().protocol(protocol).plan(seed);
     }
 
     private static List<Peer> thatMayForget(RunPlan plan) {
@@ -74,7 +94,7 @@ final class SwarmTest {
     @Property(seed = "1")
     void behavioursAreThoseOfTheProtocol(@ForAll Protocol protocol, @ForAll long seed) {
         for (FaultyReplica replica : plan(protocol, seed).faulty()) {
-            assertThat(replica.kinds()).doesNotHaveDuplicates().allMatch(kind -> kind.in(protocol) == kind);
+            assertThat(replica.kinds()).doesNotHaveDuplicates().allMatch(kind -> kind.appliesTo(protocol));
         }
     }
 
@@ -111,5 +131,104 @@ final class SwarmTest {
         }
         assertThat(atOnce).isPositive();
         assertThat(inTurn).isPositive();
+    }
+
+    private static List<RunPlan> plans(Simulation simulation) {
+        return LongStream.range(0, SEEDS).mapToObj(simulation::plan).toList();
+    }
+
+    private static List<RunPlan> plans(Protocol protocol) {
+        return plans(Simulation.ofRegisters().protocol(protocol));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void everyLimitVariesOrIsListed(Protocol protocol) {
+        List<RunPlan> plans = plans(protocol);
+
+        assertThat(Stream.of(Limit.values())
+                        .filter(limit -> plans.stream()
+                                        .map(plan -> plan.limits().get(limit))
+                                        .distinct()
+                                        .count()
+                                == 1))
+                .containsExactlyInAnyOrderElementsOf(CONSTANT.keySet());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void whatNeverHealsOrDivergesCountsAmongTheF(Protocol protocol) {
+        for (RunPlan plan : plans(protocol)) {
+            Set<Peer> counted = new HashSet<>();
+            plan.faulty().forEach(replica -> counted.add(new Peer.OfReplica(replica.id())));
+            for (Fault fault : plan.faults()) {
+                if (fault.kind().loses()
+                        || fault.kind() == Fault.Kind.DIVERGENCE
+                        || fault.kind() == Fault.Kind.DAMAGED_MAP) {
+                    assertThat(counted).containsAll(fault.group());
+                } else if (fault.impairsForEver()) {
+                    assertThat(fault.group()).containsAnyElementsOf(counted);
+                }
+            }
+            IntStream.range(0, plan.replicas())
+                    .mapToObj(i -> new Peer.OfReplica(new ReplicaId(i)))
+                    .filter(plan::hasWrongClock)
+                    .forEach(counted::add);
+            assertThat(counted).hasSizeLessThanOrEqualTo(protocol.maxFaulty(plan.replicas()));
+        }
+    }
+
+    @Test
+    void someUsigsAreSlowForAWhileAndSomeForEver() {
+        assertThat(plans(Protocol.MINBFT).stream()
+                        .flatMap(plan -> plan.faults().stream())
+                        .filter(fault -> fault.kind() == Fault.Kind.SLOW_USIG)
+                        .map(Fault::heals))
+                .contains(true, false);
+    }
+
+    @Test
+    void everyMomentTriggersAFaultInSomePlan() {
+        assertThat(plans(Protocol.MINBFT).stream()
+                        .flatMap(plan -> plan.faults().stream())
+                        .flatMap(fault -> fault.trigger().stream())
+                        .map(Trigger::moment))
+                .contains(Trigger.Moment.values());
+    }
+
+    @Test
+    void aForcedFeatureBringsWhatItNeedsAndDisplacesWhatExcludesIt() {
+        assertThat(plans(Simulation.ofRegisters().with(Feature.WRAPPED_MAP).without(Feature.CHANGES)))
+                .allSatisfy(plan -> {
+                    assertThat(plan.features())
+                            .contains(Feature.MAP, Feature.CALL_BUDGETS, Feature.WRAPPED_MAP)
+                            .doesNotContain(Feature.OPERATORS, Feature.CHANGES, Feature.UPGRADES);
+                    assertThat(plan.versions().has(Versions.Feature.WRAPPED_MAP_BUDGET))
+                            .isTrue();
+                });
+    }
+
+    @Test
+    void mildRunsHaveNoAttackers() {
+        assertThat(plans(Simulation.ofRegisters().mild())).noneMatch(RunPlan::hasStrategies);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theSmallestClustersHavePlans(Protocol protocol) {
+        for (int n = 1; n <= 2; n++) {
+            assertThat(plans(Simulation.ofRegisters().protocol(protocol).replicas(n)))
+                    .allMatch(plan -> plan.faulty().isEmpty());
+        }
+    }
+
+    @Test
+    void aUsersServiceRunsUnchangedAtTheNewestLevel() {
+        for (RunPlan plan : plans(Simulation.of(SimService::new, SimService::randomOperation))) {
+            assertThat(plan.versions()).isEqualTo(Versions.newest());
+            assertThat(plan.service()).isEqualTo(ServicePlan.PLAIN);
+            assertThat(plan.limits().changed())
+                    .doesNotContainKeys(Limit.MAX_RESULT_BYTES, Limit.KEPT_RESULT_BYTES, Limit.MAX_PREDICTION_BYTES);
+        }
     }
 }

@@ -106,23 +106,6 @@ final class SimNetworkTest {
     }
 
     @Test
-    void aNarrowLinkCarriesOneFrameAfterTheOtherAndLosesWhatIsTooMuch() {
-        network.narrow(A, B, 1);
-        long begin = scheduler.now();
-        for (int i = 0; i < 5; i++) {
-            network.send(new Packet(A, Bytes.wrap(new byte[400])), B);
-        }
-        long end = begin + 800_000_000;
-        while (scheduler.step(end)) {
-            // Nothing but deliveries is scheduled.
-        }
-        assertThat(received).as("after 800 ms, at 400 ms each").hasSize(1);
-        runToTheEnd();
-
-        assertThat(received).hasSize(3);
-    }
-
-    @Test
     void anInterceptorMayKeepPackets() {
         List<Packet> kept = new ArrayList<>();
         network.intercept((packet, to) -> packet.frame().at(0) == 1 && kept.add(packet));

@@ -37,11 +37,4 @@ class ShopTest {
     void seedsHold(Protocol protocol) {
         simulation(protocol).requireHolds(10);
     }
-
-    /** A client measures a round trip across a partition, and then loses the whole of a result. */
-    @Test
-    @Tag("long")
-    void aClientAsksAgainSoonAfterAnOutage() {
-        simulation(Protocol.MINBFT).run(640).requireHolds();
-    }
 }

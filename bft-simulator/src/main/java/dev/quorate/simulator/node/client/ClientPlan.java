@@ -20,28 +20,4 @@ public record ClientPlan(
         long maxThinkNanos,
         double abandonment,
         boolean callsAtEpochEnds,
-        boolean attentive) {
-    /** A client whose calls all follow results. */
-    public ClientPlan(
-            int operations,
-            int operationsPerSession,
-            int concurrentSessions,
-            int pipeline,
-            long maxThinkNanos,
-            double abandonment) {
-        this(operations, operationsPerSession, concurrentSessions, pipeline, maxThinkNanos, abandonment, false, false);
-    }
-
-    /** A copy of this plan for an attentive client. */
-    public ClientPlan withAttention() {
-        return new ClientPlan(
-                operations,
-                operationsPerSession,
-                concurrentSessions,
-                pipeline,
-                maxThinkNanos,
-                abandonment,
-                callsAtEpochEnds,
-                true);
-    }
-}
+        boolean attentive) {}

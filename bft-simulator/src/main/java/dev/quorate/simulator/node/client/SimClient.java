@@ -57,6 +57,7 @@ public final class SimClient implements SimNetwork.Node {
     /** The map of which it asks for proofs; empty if it asks for none. */
     private Optional<ServiceOnMap.Shape> proven = Optional.empty();
 
+    private Optional<ClusterConfig> lastKnown = Optional.empty();
     private boolean asksForReceipts;
 
     private Optional<SimWatcher> watcher = Optional.empty();
@@ -193,9 +194,9 @@ public final class SimClient implements SimNetwork.Node {
         return left;
     }
 
-    /** The configuration that it knows; empty while it has no session. */
+    /** The configuration that it knows; empty before its first session. */
     public Optional<ClusterConfig> config() {
-        return anyDriver().map(SessionRun::config);
+        return anyDriver().map(SessionRun::config).or(() -> lastKnown);
     }
 
     /** How many of its invocations have not ended. */
@@ -205,6 +206,7 @@ public final class SimClient implements SimNetwork.Node {
 
     /** A session that has nothing more to do says so. */
     void ended(SimSession session) {
+        lastKnown = config();
         sessions.remove(session);
         world.scheduler().after(random.between(0, plan.maxThinkNanos()), this::openNext);
     }

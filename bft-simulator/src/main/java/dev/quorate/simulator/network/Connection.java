@@ -1,0 +1,110 @@
+package dev.quorate.simulator.network;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * Carries frames through the uplink of one {@link Site} and the downlink of another. It has only one slice waiting at each, so the
+ * connections of a site take turns. As in the transport, small frames pass a large one after each of its pieces.
+ */
+final class Connection {
+    /** Also the most that is sent and not yet read, so a slow receiver holds up the sender's queue and not its uplink. */
+    private static final int PIECE_BYTES = 256 << 10;
+
+    private static final int LENGTH_BYTES = 4;
+
+    private static final class Frame {
+        private final Runnable deliver;
+        private int left;
+
+        private Frame(int bytes, Runnable deliver) {
+            this.left = bytes;
+            this.deliver = deliver;
+        }
+    }
+
+    private record Slice(int bytes, List<Frame> ending) {}
+
+    private final Site source;
+    private final Site target;
+    private final Deque<Frame> small = new ArrayDeque<>();
+    private final Deque<Frame> large = new ArrayDeque<>();
+    private final Deque<Slice> arrived = new ArrayDeque<>();
+    private Deque<Frame> current = small;
+    private int leftOfPiece;
+    private long queuedBytes;
+    private long unreadBytes;
+    private boolean isSending;
+
+    Connection(Site source, Site target) {
+        this.source = source;
+        this.target = target;
+    }
+
+    long queuedBytes() {
+        return queuedBytes;
+    }
+
+    /** Runs {@code deliver} when a frame of this length has passed both sites; at once if neither is limited. */
+    void carry(int bytes, Runnable deliver) {
+        if (!source.isLimited() && !target.isLimited() && queuedBytes + unreadBytes == 0) {
+            deliver.run();
+            return;
+        }
+        Frame frame = new Frame(LENGTH_BYTES + bytes, deliver);
+        (frame.left > PIECE_BYTES ? large : small).add(frame);
+        queuedBytes += frame.left;
+        send();
+    }
+
+    private void send() {
+        if (isSending || queuedBytes == 0 || unreadBytes >= PIECE_BYTES) {
+            return;
+        }
+        Slice slice = cut((int) Math.min(queuedBytes, Math.min(source.sliceBytes(), target.sliceBytes())));
+        queuedBytes -= slice.bytes();
+        unreadBytes += slice.bytes();
+        isSending = true;
+        source.send(slice.bytes(), () -> {
+            isSending = false;
+            arrived.add(slice);
+            if (arrived.size() == 1) {
+                read();
+            }
+            send();
+        });
+    }
+
+    private Slice cut(int bytes) {
+        List<Frame> ending = new ArrayList<>();
+        for (int room = bytes; room > 0; ) {
+            if (leftOfPiece == 0) {
+                current = small.isEmpty() ? large : small;
+                leftOfPiece = Math.min(PIECE_BYTES, current.element().left);
+            }
+            int part = Math.min(leftOfPiece, room);
+            room -= part;
+            leftOfPiece -= part;
+            current.element().left -= part;
+            if (current.element().left == 0) {
+                ending.add(current.remove());
+            }
+        }
+        return new Slice(bytes, ending);
+    }
+
+    private void read() {
+        Slice slice = arrived.element();
+        target.receive(slice.bytes(), slice.ending().size(), () -> {
+            arrived.remove();
+            unreadBytes -= slice.bytes();
+            slice.ending().forEach(frame -> frame.deliver.run());
+            if (!arrived.isEmpty()) {
+                read();
+            }
+            send();
+        });
+    }
+}

@@ -1,0 +1,76 @@
+package dev.quorate.simulator.network;
+
+import dev.quorate.simulator.kernel.Scheduler;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** The resources that all connections of one member share: an uplink, a downlink, and a processor for incoming frames. All are unlimited at first. */
+final class Site {
+    private static final int SEGMENT_BYTES = 1_448;
+    private static final int HEADER_BYTES = 52;
+    private static final int MAX_SLICE_BYTES = 16 << 10;
+
+    private final Scheduler scheduler;
+
+    /** In bytes per millisecond. Faults may overlap, and then the narrowest counts. */
+    private final List<Integer> widths = new ArrayList<>();
+
+    private long frameNanos;
+    private long uplinkFreeAt;
+    private long downlinkFreeAt;
+    private long processorFreeAt;
+
+    Site(Scheduler scheduler) {
+        this.scheduler = scheduler;
+    }
+
+    void narrow(int bytesPerMilli) {
+        widths.add(bytesPerMilli);
+    }
+
+    void widen(int bytesPerMilli) {
+        widths.remove(Integer.valueOf(bytesPerMilli));
+    }
+
+    void setFrameNanos(long nanos) {
+        frameNanos = nanos;
+    }
+
+    boolean isLimited() {
+        return !widths.isEmpty() || frameNanos > 0;
+    }
+
+    /** When the work that it has begun is done. */
+    long freeAtNanos() {
+        return Math.max(processorFreeAt, Math.max(uplinkFreeAt, downlinkFreeAt));
+    }
+
+    /** How much a connection may send in one turn: about two milliseconds' worth. */
+    int sliceBytes() {
+        return widths.isEmpty()
+                ? MAX_SLICE_BYTES
+                : Math.min(MAX_SLICE_BYTES, Math.max(SEGMENT_BYTES, 2 * Collections.min(widths)));
+    }
+
+    void send(int bytes, Runnable then) {
+        uplinkFreeAt = occupy(uplinkFreeAt, nanosOnWire(bytes), then);
+    }
+
+    void receive(int bytes, int frames, Runnable then) {
+        long work = frameNanos * frames + frameNanos * bytes / MAX_SLICE_BYTES;
+        downlinkFreeAt =
+                occupy(downlinkFreeAt, nanosOnWire(bytes), () -> processorFreeAt = occupy(processorFreeAt, work, then));
+    }
+
+    private long occupy(long freeAt, long nanos, Runnable then) {
+        long end = Math.max(freeAt, scheduler.now()) + nanos;
+        scheduler.at(end, then);
+        return end;
+    }
+
+    private long nanosOnWire(long bytes) {
+        long segments = (bytes + SEGMENT_BYTES - 1) / SEGMENT_BYTES;
+        return widths.isEmpty() ? 0 : (bytes + segments * HEADER_BYTES) * 1_000_000 / Collections.min(widths);
+    }
+}
