@@ -330,6 +330,11 @@ public final class Scenario {
 
     // --- time
 
+    /** The virtual time since the scenario began. */
+    Duration elapsed() {
+        return Duration.ofNanos(world.now());
+    }
+
     /** Lets virtual time pass. */
     public Scenario runFor(Duration duration) {
         run(world.now() + duration.toNanos(), () -> false);

@@ -302,6 +302,16 @@ public final class BrokenCores {
         return ignoring(event -> event instanceof Event.TimerFired);
     }
 
+    /** Replicas that overlook the timers in a state that they have fetched. */
+    public static CoreFactory withoutDeadlinesOfStates() {
+        return wrapped(right -> replacing(
+                right,
+                event -> Stream.of(
+                        event instanceof Event.StateInstalled state
+                                ? new Event.StateInstalled(state.sequenceNumber(), state.hasMaps())
+                                : event)));
+    }
+
     /** Replicas that wait for a NEW-VIEW for ever. */
     public static CoreFactory withoutViewTimers() {
         return ignoring(event ->

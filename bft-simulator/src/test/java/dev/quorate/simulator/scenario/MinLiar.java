@@ -24,8 +24,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** A faulty replica of MinBFT that a test plays. Whatever it says with its USIG, it can tell anybody whenever it likes. */
@@ -33,6 +35,9 @@ final class MinLiar {
     private final Scenario scenario;
     private final PlayedReplica self;
     private final List<Verified<? extends ReplicaMessage>> said = new ArrayList<>();
+
+    /** For each replica, how many of these messages {@link #tellNews} has sent it. */
+    private final Map<Integer, Integer> told = new TreeMap<>();
 
     MinLiar(Scenario scenario, int replica) {
         this.scenario = scenario;
@@ -64,6 +69,29 @@ final class MinLiar {
         said.forEach(message -> self.send(message, to));
     }
 
+    /** These hear what it has said since their last news, at 20,000 messages a second. */
+    void tellNews(int... to) {
+        for (int replica : to) {
+            int from = told.getOrDefault(replica, 0);
+            for (int sent = 1; from + sent <= said.size(); sent++) {
+                self.send(said.get(from + sent - 1), replica);
+                if (sent % 100 == 0) {
+                    scenario.runFor(Duration.ofMillis(5));
+                }
+            }
+            told.put(replica, said.size());
+        }
+    }
+
+    /** The CHECKPOINTs that it has got for a position, in the order of their senders. */
+    List<Verified<Checkpoint>> checkpointsAt(long at) {
+        return self.received(Checkpoint.class).stream()
+                .filter(vote -> vote.message().sequenceNumber().value() == at)
+                .distinct()
+                .sorted(Comparator.comparing(vote -> vote.message().replica()))
+                .toList();
+    }
+
     /** Certifies messages that only take up counters: proposals of view 0 at position 0, which is always settled. */
     void pad(int messages) {
         for (int i = 0; i < messages; i++) {
@@ -71,23 +99,32 @@ final class MinLiar {
         }
     }
 
+    void wish(int replica, long view) {
+        self.send(self.seal(new ReqViewChange(self.id(), new View(view))), replica);
+    }
+
     /** Has a replica leave for a view, as soon as that wants to, too. */
     void lure(int replica, long view) {
-        self.send(self.seal(new ReqViewChange(self.id(), new View(view))), replica);
+        wish(replica, view);
         scenario.runUntil(() -> scenario.status(replica).view().number() >= view, LATER);
     }
 
     /** Accepts what a replica has found of the beginning of a view, and waits until that has entered it. */
     void accept(int replica, long view) {
         scenario.runUntil(() -> accepted(replica, view).isPresent(), LATER);
-        self.send(same(accepted(replica, view).orElseThrow().message()), replica);
+        second(accepted(replica, view).orElseThrow().message());
+    }
+
+    /** Answers an ACCEPT with the same one, to its sender alone. */
+    void second(MinAccept accept) {
+        self.send(same(accept), accept.replica().value());
     }
 
     private Verified<MinAccept> same(MinAccept other) {
         return self.seal(new MinAccept(self.id(), other.view(), other.beginning()));
     }
 
-    private Optional<Verified<MinAccept>> accepted(int replica, long view) {
+    Optional<Verified<MinAccept>> accepted(int replica, long view) {
         return self.received(MinAccept.class).stream()
                 .filter(accept -> accept.message().replica().value() == replica
                         && accept.message().view().number() == view)

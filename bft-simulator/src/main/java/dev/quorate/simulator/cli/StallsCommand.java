@@ -1,0 +1,138 @@
+package dev.quorate.simulator.cli;
+
+import dev.quorate.core.Protocol;
+import dev.quorate.simulator.node.CoreFactory;
+import dev.quorate.simulator.stall.StallSearch;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The command {@code simulate stalls}. */
+@Command(
+        name = "stalls",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = "Searches for a way in which faulty replicas can keep a call or a timer waiting for ever.",
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:the work was done under every strategy",
+            "1:a strategy stalled a cluster, or made a replica fail",
+            "2:the command is wrong, or the search itself failed"
+        })
+final class StallsCommand implements Callable<Integer> {
+    @Option(
+            names = "--protocol",
+            paramLabel = "NAME",
+            split = ",",
+            defaultValue = "pbft,minbft",
+            description = "pbft or minbft (default: both).")
+    private List<String> protocols;
+
+    @Option(
+            names = {"-f", "--faults"},
+            paramLabel = "F",
+            split = ",",
+            defaultValue = "1,2",
+            description = "How many replicas are faulty (default: ${DEFAULT-VALUE}).")
+    private List<Integer> faults;
+
+    @Option(
+            names = "--seeds",
+            paramLabel = "A..B",
+            converter = SeedRange.Converter.class,
+            defaultValue = "0..7",
+            description = "Search once for each seed from A to B (default: ${DEFAULT-VALUE}).")
+    private SeedRange seeds;
+
+    @Option(
+            names = "--attempts",
+            paramLabel = "N",
+            defaultValue = "200",
+            description = "How many strategies each search tries (default: ${DEFAULT-VALUE}).")
+    private int attempts;
+
+    @Option(names = "--jobs", paramLabel = "N", description = "How many searches at a time (default: one a processor).")
+    private Integer jobs;
+
+    @Spec
+    private CommandSpec spec;
+
+    private final CoreFactory cores;
+    private int searches;
+    private int findings;
+
+    StallsCommand() {
+        this(CoreFactory.PRODUCTION);
+    }
+
+    StallsCommand(CoreFactory cores) {
+        this.cores = cores;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        long start = System.nanoTime();
+        try {
+            searchAll();
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            spec.commandLine().getErr().println("simulate: " + e.getMessage());
+            return ExitCode.USAGE;
+        }
+        spec.commandLine()
+                .getOut()
+                .printf(
+                        Locale.ROOT,
+                        "%d of %d searches found a stall, in %.0f s%n",
+                        findings,
+                        searches,
+                        (System.nanoTime() - start) / 1e9);
+        return findings == 0 ? ExitCode.OK : ExitCode.SOFTWARE;
+    }
+
+    private void searchAll() throws InterruptedException {
+        if (attempts < 1) {
+            throw new IllegalArgumentException("--attempts must be at least 1, not " + attempts);
+        }
+        for (int f : faults) {
+            for (Protocol protocol : protocols.stream().map(Protocol::named).toList()) {
+                Jobs.run(seeds.first(), seeds.last(), jobs, seed -> {
+                    print(protocol.configName(), f, seed, new StallSearch(protocol, f, seed, cores).run(attempts));
+                    return true;
+                });
+            }
+        }
+    }
+
+    private synchronized void print(String protocol, int f, long seed, StallSearch.Result result) {
+        PrintWriter out = spec.commandLine().getOut();
+        long planned = (seeds.last() - seeds.first() + 1) * faults.size() * protocols.size();
+        out.printf(
+                Locale.ROOT,
+                "%d/%d  %s, seed %d: %s. Longest wait in %d attempts: %.1f tenures%n",
+                ++searches,
+                planned,
+                protocol,
+                seed,
+                result.setup(),
+                result.attempts(),
+                result.tenures());
+        if (result.finding().isPresent()) {
+            findings++;
+            out.printf("%nSTALL: %s%n", result.finding().get());
+            out.printf(
+                    Locale.ROOT,
+                    "to repeat it: bft-simulator/simulate stalls --protocol %s -f %d --seeds %d..%d --attempts %d%n%n",
+                    protocol,
+                    f,
+                    seed,
+                    seed,
+                    attempts);
+        }
+    }
+}

@@ -1,0 +1,7 @@
+/**
+ * An adversary that searches for stalls (docs/search.md). {@link dev.quorate.simulator.stall.StallSearch} varies the faulty replicas'
+ * {@code Strategy}, and an {@code Attempt} measures how long each one keeps production's replicas from doing their work.
+ *
+ * <p>API level: internal.
+ */
+package dev.quorate.simulator.stall;

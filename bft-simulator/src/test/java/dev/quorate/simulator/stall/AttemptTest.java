@@ -1,0 +1,46 @@
+package dev.quorate.simulator.stall;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.Protocol;
+import dev.quorate.core.smr.Notice;
+import dev.quorate.simulator.kernel.Seed;
+import dev.quorate.simulator.node.CoreFactory;
+import dev.quorate.simulator.stall.Rule.Move;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A search whose messages correct replicas ignore would find nothing. Here the first two primaries lie, and a timer waits. */
+final class AttemptTest {
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
+    void liarsBeginAViewAndKeepItForItsTenure(Protocol protocol) {
+        Attempt.Outcome outcome = play(protocol, Move.NEW_VIEW, Move.ACCEPT, Move.PROPOSALS_OF_NULL_BATCHES);
+
+        assertThat(outcome.tenures()).isBetween(1.9, 2.5);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
+    @Tag("long")
+    void liarsEndOneEpochAfterAnother(Protocol protocol) {
+        Attempt.Outcome outcome =
+                play(protocol, Move.NEW_VIEW, Move.ACCEPT, Move.PROPOSAL_OF_REJOIN, Move.PROPOSALS_OF_MARKERS);
+
+        // The first correct primary comes with the third epoch, before any timeout has run out.
+        assertThat(outcome.behaviour()).containsKey(Notice.RejoinExecuted.class.getSimpleName());
+        assertThat(outcome.tenures()).isLessThan(0.3);
+    }
+
+    private static Attempt.Outcome play(Protocol protocol, Move... moves) {
+        Setup drawn = Setup.draw(protocol, 2, new Seed(0));
+        Setup setup = new Setup(drawn.seed(), drawn.members(), drawn.n(), List.of(0, 1), true, List.of(), 1);
+        Attempt.Outcome outcome = new Attempt(setup, CoreFactory.PRODUCTION)
+                .play(new Strategy(Stream.of(moves).map(Rule::always).toList(), 700));
+        assertThat(outcome.failure()).isEmpty();
+        return outcome;
+    }
+}
