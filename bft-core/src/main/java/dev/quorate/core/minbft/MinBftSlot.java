@@ -79,7 +79,9 @@ final class MinBftSlot {
         return decided == null ? Optional.empty() : batch(decided);
     }
 
+    /** A COMMIT proves its PREPARE, also to a replica that cannot read the primary's stream. */
     boolean isProposedIn(View view) {
-        return views.containsKey(view) && in(view).proposal != null;
+        return views.containsKey(view)
+                && (in(view).proposal != null || !in(view).votes.isEmpty());
     }
 }

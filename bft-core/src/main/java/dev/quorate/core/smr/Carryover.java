@@ -26,6 +26,7 @@ public record Carryover(Timing timing, Judging judging, CoolDown coolDown, Sorte
      * @param uiMillis how long a UI takes; 0 in PBFT
      * @param tenure the running tenure; empty if the next epoch's first primary begins a new one
      * @param calmTicks for how long nothing has waited long
+     * @param calmBatches how many batches were executed meanwhile
      * @param backlog the work that waited, the oldest first
      */
     public record Timing(
@@ -33,9 +34,10 @@ public record Carryover(Timing timing, Judging judging, CoolDown coolDown, Sorte
             long uiMillis,
             Optional<Tenure> tenure,
             long calmTicks,
+            int calmBatches,
             List<Map.Entry<Work, Work.Age>> backlog) {
         public Timing(int doublings, long uiMillis, Optional<Tenure> tenure) {
-            this(doublings, uiMillis, tenure, 0, List.of());
+            this(doublings, uiMillis, tenure, 0, 0, List.of());
         }
     }
 

@@ -12,6 +12,7 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -72,5 +73,21 @@ final class StaleProposalTest extends History {
         demand(1, 1, 3, 4);
         tell(viewChange(1, 1), viewChange(3, 1), newView(1, 0, 1, 2, 3));
         tell(begun(beginning(1, 0, batch(1)), 1, 3, 4));
+    }
+
+    @Test
+    void aBackupInsistsOnAProposalThatItKnowsOnlyFromAVote() {
+        cluster = new Cluster(
+                rules,
+                new Keys(
+                        TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults()).at(Versions.newest())),
+                List.of(2));
+        self().handle(new Event.Started(Bytes.EMPTY, true));
+        prepare(0, 1, batch(1)); // A gap in the primary's stream.
+        tell(commit(1, prepare(0, 2, batch(2))));
+
+        cluster.tick(20);
+
+        assertThat(suspicions(0)).isNotEmpty();
     }
 }

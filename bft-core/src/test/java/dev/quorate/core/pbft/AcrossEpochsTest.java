@@ -74,13 +74,13 @@ class AcrossEpochsTest extends FourReplicas {
     @Test
     @DisplayName("V9 a timeout that has doubled stays so in the next epoch")
     void v9TheTimeoutOutlivesTheEpoch() {
-        // The timeout runs out in view 0, and in view 1.
-        cluster.lose((from, to, message) -> to < 2 && message.type() == MessageType.REQUEST);
-        cluster.request(1, "late", 2, 3);
-        cluster.tick(2 * PATIENCE);
-        assertThat(cluster.status(1).view()).isEqualTo(new View(2));
+        // A request outlives the tenures of all replicas.
+        cluster.lose((from, to, message) -> message.type() == MessageType.PRE_PREPARE
+                && cluster.status(from).view().number() < 4);
+        cluster.request(1, "late", 0, 1, 2, 3);
+        cluster.tick(4 * PATIENCE + 1);
+        assertThat(cluster.status(1).view()).isEqualTo(new View(4));
         cluster.lose((from, to, message) -> false);
-        cluster.tick(1); // The primary notices that no older request waits.
 
         endEpoch();
         cluster.tick(1);

@@ -2,6 +2,7 @@ package dev.quorate.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
@@ -11,15 +12,21 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaUsig;
+import dev.quorate.core.wire.Sealer;
+import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.simulator.network.LinkConditions;
 import dev.quorate.simulator.node.CoreFactory;
+import dev.quorate.simulator.node.Ending;
 import dev.quorate.usig.UsigDurability;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** All replicas are correct. A migration has failed, and client 1 keeps sending the signed change. */
@@ -89,5 +96,67 @@ final class ReplayedChangeTest {
         return scenario.client(0).results().values().stream()
                 .filter("k"::equals)
                 .count();
+    }
+
+    /** The REJOIN and the replay wait for the same delay. */
+    @ParameterizedTest
+    @CsvSource({
+        "PBFT, false, 10",
+        "PBFT, true, 10",
+        "PBFT, true, 110",
+        "MINBFT, false, 10",
+        "MINBFT, true, 10",
+        "MINBFT, true, 110"
+    })
+    void aReplicaRejoinsForTheSecondTime(Protocol protocol, boolean replays, long linkMillis) throws Exception {
+        Scenario scenario = (protocol == Protocol.PBFT ? Scenario.pbft(4) : Scenario.minbft(3))
+                .clients(2)
+                .faultyClients(1)
+                .usigs(UsigDurability.LOG)
+                .cores(new CoreFactory() {
+                    @Override
+                    public ReplicaCore replica(
+                            ClusterConfig config, Identity identity, ReplicatedService unused, ReplicaUsig usig) {
+                        return CoreFactory.PRODUCTION.replica(config, identity, new CannotMigrate(), usig);
+                    }
+                })
+                .start();
+        scenario.network(new LinkConditions(linkMillis * 1_000_000, 0, 0, 1, 0, 0, 0));
+        for (int loss = 1; loss <= 2; loss++) {
+            scenario.runFor(Duration.ofSeconds(2));
+            scenario.replica(2).crash(Ending.KILLED);
+            scenario.replica(2).restart(false);
+            ClusterConfig first = scenario.config(0);
+            SignedChange change = SignedChange.of(
+                    first,
+                    ClusterChange.of(first).raiseServiceVersion().next(),
+                    scenario.members().replicas());
+            for (int millis = 0; millis < 60_000 && scenario.count("notice: Rejoined") < loss; millis += 10) {
+                ClusterConfig config = scenario.config(0);
+                if (linkMillis > 100 && scenario.client(0).isIdle()) {
+                    scenario.client(0).invoke("call");
+                }
+                if (replays && loss == 2) {
+                    Sealer sealer = new Sealer(
+                            config.clusterId(),
+                            config.epoch().code(),
+                            1,
+                            SignatureScheme.named(config.signatureScheme())
+                                    .signer(scenario.members().clients().get(1).key()));
+                    RequestId id =
+                            new RequestId(new ClientId(1), 100 + config.epoch().renewals(), 1);
+                    scenario.client(1)
+                            .send(
+                                    sealer.seal(new Request(id, change.encode(), Request.Kind.CHANGE)),
+                                    scenario.status(0).primary().value());
+                }
+                scenario.runFor(Duration.ofMillis(10));
+            }
+            assertThat(scenario.count("notice: Rejoined"))
+                    .as(
+                            "rejoins in %s; REJOINs executed: %d",
+                            scenario.config(0).epoch(), scenario.count("notice: RejoinExecuted"))
+                    .isEqualTo(loss);
+        }
     }
 }

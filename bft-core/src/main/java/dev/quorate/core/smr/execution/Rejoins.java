@@ -7,6 +7,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
 import dev.quorate.core.message.Rejoin;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.smr.BackOff;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
@@ -17,6 +18,7 @@ import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -60,7 +62,8 @@ public final class Rejoins {
     /** Replicas whose REJOIN was refused. A correct primary orders no other one of theirs in this epoch. */
     private final Set<ReplicaId> refused = new TreeSet<>();
 
-    private final Map<ReplicaId, Pending> pending = new TreeMap<>();
+    /** The oldest first. */
+    private final Map<ReplicaId, Pending> pending = new LinkedHashMap<>();
     /** The random number of this replica's REJOIN; empty if it has not lost its memory. */
     private Bytes ownNonce = Bytes.EMPTY;
     /** The epoch and the identity of its new USIG, which it needs in MinBFT; 0 before there is one. */
@@ -142,6 +145,12 @@ public final class Rejoins {
     }
 
     // --- everybody
+
+    /** Whether a request would retry a failed migration too soon. It stays out of the pool, and its client repeats it. */
+    public boolean defers(Request request, boolean isPrimary) {
+        return delay.defers(
+                request, isPrimary, end.at().isAfter(SequenceNumber.ZERO) || !refused.containsAll(pending.keySet()));
+    }
 
     public RenewalDelay delay() {
         return delay;

@@ -54,11 +54,11 @@ public final class RenewalDelay {
         return mostTicks <= 0;
     }
 
-    /** Whether a request would retry a failed migration too soon. It stays out of the pool, and its client repeats it. */
-    public boolean defers(Request request, boolean isPrimary) {
+    /** A change takes the place of a renewal, so a retry also waits for a rejoin that is under way. */
+    boolean defers(Request request, boolean isPrimary, boolean isRejoinUnderWay) {
         return followsFailedMigration
                 && request.kind() == Request.Kind.CHANGE
-                && !(isPrimary ? isOver() : isOverEverywhere())
+                && (isRejoinUnderWay || !(isPrimary ? isOver() : isOverEverywhere()))
                 && ChangeKind.of(request, config) == ChangeKind.MIGRATION;
     }
 }

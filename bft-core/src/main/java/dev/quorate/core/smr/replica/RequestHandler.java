@@ -72,7 +72,7 @@ public final class RequestHandler {
         if (id.number() <= scheduled) {
             return false; // With the service right now: its reply is on the way.
         }
-        RequestPool.Offer offer = parts.rejoins.delay().defers(request.message(), parts.isPrimary())
+        RequestPool.Offer offer = parts.rejoins.defers(request.message(), parts.isPrimary())
                 ? RequestPool.Offer.REFUSED
                 : parts.pool.offer(request, scheduled);
         if (offer == RequestPool.Offer.REFUSED) {

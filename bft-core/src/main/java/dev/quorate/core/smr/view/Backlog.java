@@ -1,5 +1,6 @@
 package dev.quorate.core.smr.view;
 
+import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.smr.Work;
 import dev.quorate.core.smr.Work.Age;
 import java.util.Comparator;
@@ -19,9 +20,14 @@ public final class Backlog {
     private static final int CARRIED = 1 << 14;
     private static final Age NEW = new Age(0, 0);
 
+    private final QuorumSystem quorums;
     private final Map<Work, Age> dormant = new LinkedHashMap<>();
     private Map<Work, Age> waiting = new LinkedHashMap<>();
     private long ticksInView;
+
+    Backlog(QuorumSystem quorums) {
+        this.quorums = quorums;
+    }
 
     /** A status interval has passed, and this work still waits. */
     public void onTick(List<Work> present) {
@@ -61,14 +67,19 @@ public final class Backlog {
         return Math.min(ticks(kind), ticksInView);
     }
 
-    long longestTicks() {
-        return all().mapToLong(work -> work.getValue().ticks()).reduce(0, Math::max);
+    /** A tenure has ended. Work has outlived it if it has waited for {@code overdueTicks}. Returns whether any is stuck. */
+    boolean onTenureEnded(long overdueTicks) {
+        waiting.replaceAll((work, age) -> age.ticks() < overdueTicks ? age : new Age(age.ticks(), age.tenures() + 1));
+        return waiting.entrySet().stream().anyMatch(this::isStuck);
     }
 
-    /** A tenure has ended. Returns the most tenures that any work has outlived after it had waited for {@code overdueTicks}. */
-    int onTenureEnded(long overdueTicks) {
-        waiting.replaceAll((work, age) -> age.ticks() < overdueTicks ? age : new Age(age.ticks(), age.tenures() + 1));
-        return waiting.values().stream().mapToInt(Age::tenures).reduce(0, Math::max);
+    boolean hasStuckWork() {
+        return all().anyMatch(this::isStuck);
+    }
+
+    /** Whether a correct primary has failed at it. A faulty client may have made all other replicas refuse its request. */
+    private boolean isStuck(Map.Entry<Work, Age> work) {
+        return work.getValue().tenures() >= (work.getKey().kind() == Work.Kind.REQUEST ? quorums.n() : quorums.weak());
     }
 
     List<Map.Entry<Work, Age>> carryover() {

@@ -9,8 +9,8 @@ import java.util.Optional;
 /**
  * The view timeout: for how long a primary may be silent.
  *
- * <p>It follows from this replica's {@link Backlog} alone (docs/liveness.md). It doubles when overdue work outlives more than {@code f}
- * tenures, however they ended. It halves after a tenure and {@value #BATCHES} batches in which nothing has waited for a quarter of it.
+ * <p>It follows from this replica's {@link Backlog} alone (docs/liveness.md). It doubles at the end of a tenure if work is stuck.
+ * It halves after a tenure and {@value #BATCHES} batches without stuck work, and without a silence of a quarter of it.
  *
  * <p>In MinBFT, the time includes that of {@value #UIS} UIs. A request waits for four in a row: primary and backup each finish the
  * one that they have begun, and then make that for its batch. The rest allows for batches before it, and for slower devices.
@@ -22,7 +22,6 @@ final class ViewTimeout {
 
     private final long timeoutMillis;
     private final long intervalMillis;
-    private final int f;
     private final Backlog backlog;
     private long uiMillis;
     private int doublings;
@@ -33,15 +32,15 @@ final class ViewTimeout {
 
     private int calmBatches;
 
-    ViewTimeout(Limits limits, int f, Backlog backlog) {
+    ViewTimeout(Limits limits, Backlog backlog) {
         this.backlog = backlog;
         this.timeoutMillis = limits.get(Limit.VIEW_TIMEOUT);
         this.intervalMillis = limits.get(Limit.STATUS_INTERVAL);
-        this.f = f;
     }
 
     Carryover.Timing carryover(Carryover.Tenure tenure) {
-        return new Carryover.Timing(doublings, uiMillis, Optional.of(tenure), calmTicks, backlog.carryover());
+        return new Carryover.Timing(
+                doublings, uiMillis, Optional.of(tenure), calmTicks, calmBatches, backlog.carryover());
     }
 
     /** Takes over the timeout of the last epoch. */
@@ -49,6 +48,7 @@ final class ViewTimeout {
         doublings = earlier.doublings();
         uiMillis = Math.max(uiMillis, earlier.uiMillis());
         calmTicks = earlier.calmTicks();
+        calmBatches = earlier.calmBatches();
         backlog.inherit(earlier.backlog());
     }
 
@@ -81,10 +81,10 @@ final class ViewTimeout {
     }
 
     /** A status interval has passed. */
-    void onTick() {
+    void onTick(long silentTicks) {
         ticksToNextDoubling--;
         calmTicks++;
-        if (4 * backlog.longestTicks() > Math.max(4, ticks())) {
+        if (backlog.hasStuckWork() || 4 * silentTicks > Math.max(4, ticks())) {
             calmTicks = 0;
             calmBatches = 0;
         }
@@ -100,7 +100,7 @@ final class ViewTimeout {
 
     /** A replica that catches up passes many views in a moment. So doublings are at least a timeout apart. */
     void onTenureEnded() {
-        if (backlog.onTenureEnded(ticks()) > f && ticksToNextDoubling <= 0) {
+        if (backlog.onTenureEnded(ticks()) && ticksToNextDoubling <= 0) {
             ticksToNextDoubling = ticks();
             doublings = Math.min(doublings + 1, MAX_DOUBLINGS);
         }

@@ -63,7 +63,7 @@ class ExecutionTest extends TestParts {
     @Test
     void aMarkerCountsAsOneBatchWhenTheViewTimeoutShrinks() {
         use(4, SMALL.with(Limit.WINDOW, 128).with(Limit.CHECKPOINT_INTERVAL, 64));
-        parts.synchronizer.inherit(new Carryover.Timing(3, 0, Optional.empty(), 1_000, List.of()));
+        parts.synchronizer.inherit(new Carryover.Timing(3, 0, Optional.empty(), 1_000, 0, List.of()));
 
         schedule(Batch.MARKER);
         LongStream.rangeClosed(1, 64).forEach(this::completes);

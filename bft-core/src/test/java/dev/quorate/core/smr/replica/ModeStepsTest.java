@@ -125,7 +125,7 @@ class ModeStepsTest extends TestParts {
     @Test
     void executedBatchesShortenTheTimeoutAgain() {
         use(4, Limits.defaults());
-        bare.inherit(new Carryover(new Carryover.Timing(1, 0, Optional.empty(), 1_000, List.of()), new TreeMap<>()));
+        bare.inherit(new Carryover(new Carryover.Timing(1, 0, Optional.empty(), 1_000, 0, List.of()), new TreeMap<>()));
 
         for (int at = 1; at <= 32; at++) {
             schedule(Batches.nullBatch());

@@ -114,4 +114,31 @@ class WaitsTest extends TestParts {
 
         assertThat(parts.synchronizer.timeoutTicks()).isEqualTo(timeout);
     }
+
+    @Test
+    void theOldestRejoinIsNext() {
+        use(7, SMALL);
+        parts.rejoins.onRejoin(sealed(new Rejoin(id(5), 1, 0, Unsigned.ROOT.toBytes(), Bytes.EMPTY)));
+        pass(1);
+        parts.pool.offer(request(0, 1, 1), 0);
+        pass(1);
+        parts.rejoins.onRejoin(sealed(new Rejoin(id(2), 1, 0, Unsigned.ROOT.toBytes(), Bytes.EMPTY)));
+
+        assertThat(parts.waits.isRejoinNext()).isTrue();
+        assertThat(parts.rejoins.next().orElseThrow().message().replica()).isEqualTo(id(5));
+    }
+
+    @Test
+    void theTimeoutGrowsAtAReplicaThatIsKeptBehindButNotBeyondItsWait() {
+        parts.pool.offer(request(0, 1, 1), 0);
+        for (int view = 1; view <= 10; view++) {
+            stable(16L * view);
+            pass(tenure);
+            parts.synchronizer.onPeerView(id(2), new View(view));
+            parts.synchronizer.onPeerView(id(3), new View(view));
+            parts.synchronizer.enter(new View(view));
+        }
+
+        assertThat(parts.synchronizer.timeoutTicks()).isBetween(20L, 10L * tenure);
+    }
 }

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Work;
 import java.time.Duration;
@@ -18,9 +20,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** How long to wait for a primary: ten status intervals at first. */
 class ViewTimeoutTest {
     private static final int BATCHES = 32;
+    private static final QuorumSystem QUORUMS = QuorumSystem.of(Protocol.MINBFT, 5);
 
-    private Backlog backlog = new Backlog();
-    private ViewTimeout timeout = new ViewTimeout(Limits.defaults(), 2, backlog);
+    private Backlog backlog = new Backlog(QUORUMS);
+    private ViewTimeout timeout = new ViewTimeout(Limits.defaults(), backlog);
 
     @ParameterizedTest
     @CsvSource({"1000, 100, 10", "1000, 300, 4", "150, 100, 2", "100, 100, 2", "50, 600000, 2"})
@@ -28,13 +31,13 @@ class ViewTimeoutTest {
     void intervalsAreRoundedUp(int timeoutMillis, int intervalMillis, int ticks) {
         Limits limits =
                 Limits.defaults().with(Limit.VIEW_TIMEOUT, timeoutMillis).with(Limit.STATUS_INTERVAL, intervalMillis);
-        assertThat(new ViewTimeout(limits, 2, backlog).ticks()).isEqualTo(ticks);
+        assertThat(new ViewTimeout(limits, backlog).ticks()).isEqualTo(ticks);
     }
 
     private void pass(long ticks, Work... waiting) {
         for (long tick = 0; tick < ticks; tick++) {
             backlog.onTick(List.of(waiting));
-            timeout.onTick();
+            timeout.onTick(0);
         }
     }
 
@@ -51,8 +54,8 @@ class ViewTimeoutTest {
 
     private void renew() {
         Carryover.Timing carried = timeout.carryover(new Carryover.Tenure(new ReplicaId(2), 0, false));
-        backlog = new Backlog();
-        timeout = new ViewTimeout(Limits.defaults(), 2, backlog);
+        backlog = new Backlog(QUORUMS);
+        timeout = new ViewTimeout(Limits.defaults(), backlog);
         timeout.inherit(carried);
     }
 
@@ -67,7 +70,7 @@ class ViewTimeoutTest {
     @Test
     void faultyPrimariesThatFailInEachOfTheirTurnsNeverDoubleIt() {
         for (int round = 0; round < 10; round++) {
-            outlive(2, new Work(Work.Kind.REQUEST, round));
+            outlive(2, new Work(Work.Kind.CHECKPOINT, round));
         }
 
         assertThat(timeout.ticks()).isEqualTo(10);
@@ -132,18 +135,19 @@ class ViewTimeoutTest {
     void itHalvesAfterACalmTenureAnd32Batches(int calmTicks, int batches, int ticks) {
         outlive(4, Work.TIMERS);
         pass(calmTicks);
+        execute(1);
         renew();
-        execute(batches);
+        execute(batches - 1);
 
         assertThat(timeout.ticks()).isEqualTo(ticks);
     }
 
     @ParameterizedTest
     @CsvSource({"10, 20", "11, 40"})
-    void itNeverHalvesWhileWorkHasWaitedForMoreThanAQuarterOfIt(int waited, int ticks) {
+    void itDoesNotHalveAfterASilenceOfMoreThanAQuarterOfIt(int silence, int ticks) {
         outlive(4, Work.TIMERS);
         pass(120);
-        pass(waited, Work.TIMERS);
+        timeout.onTick(silence);
         execute(BATCHES);
 
         assertThat(timeout.ticks()).isEqualTo(ticks);
@@ -163,5 +167,24 @@ class ViewTimeoutTest {
 
         assertThat(timeout.hasTimeForUis(23)).isTrue();
         assertThat(timeout.hasTimeForUis(24)).isFalse();
+    }
+
+    @Test
+    void itNeverHalvesWhileWorkIsStuck() {
+        outlive(3, Work.TIMERS);
+        pass(100, Work.TIMERS);
+        renew();
+        pass(100);
+        execute(BATCHES);
+
+        assertThat(timeout.ticks()).isEqualTo(20);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 10", "5, 20"})
+    void aRequestIsStuckOnlyAfterTheTenuresOfAllReplicas(int tenures, int ticks) {
+        outlive(tenures, new Work(Work.Kind.REQUEST, 1));
+
+        assertThat(timeout.ticks()).isEqualTo(ticks);
     }
 }
