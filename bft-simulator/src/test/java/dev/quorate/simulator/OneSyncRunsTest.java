@@ -4,7 +4,6 @@ import static dev.quorate.core.Protocol.PBFT;
 import static dev.quorate.simulator.Seeds.only;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.simulator.broken.BrokenCores;
@@ -82,9 +81,7 @@ final class OneSyncRunsTest {
 
     @Test
     void aSingleReplicaGetsOverItsDoubt() {
-        losingPower(only(PBFT).replicas(1), 0)
-                .where(plan -> plan.limits().get(Limit.CHECKPOINT_INTERVAL) == 32)
-                .reach(Situation.RECORD_LOST, Situation.PRIMARY_IN_DOUBT);
+        losingPower(only(PBFT).replicas(1), 0).reach(Situation.RECORD_LOST, Situation.PRIMARY_IN_DOUBT);
     }
 
     @Test

@@ -7,13 +7,17 @@ import dev.quorate.core.smr.Notice;
 import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.node.CoreFactory;
 import dev.quorate.simulator.stall.Rule.Move;
+import dev.quorate.simulator.stall.Rule.Role;
+import dev.quorate.simulator.stall.Rule.Trigger;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A search whose messages correct replicas ignore would find nothing. Here the first two primaries lie, and a timer waits. */
+/** Plays fixed strategies. If correct replicas ignored the liars' messages, the search would find nothing. */
 final class AttemptTest {
     @ParameterizedTest
     @EnumSource(Protocol.class)
@@ -35,6 +39,28 @@ final class AttemptTest {
         assertThat(outcome.tenures()).isLessThan(0.3);
     }
 
+    /** On these links, a view change outlasts the delay of a repeated REJOIN. Both liars ask to rejoin before the call arrives. */
+    @Test
+    @Tag("long")
+    void aCallIsNotOvertakenByOneLiarsRejoinsWhileThatOfAnotherWaits() {
+        Setup drawn = Setup.draw(Protocol.MINBFT, 2, new Seed(6));
+        Setup setup = new Setup(drawn.seed(), drawn.members(), drawn.n(), List.of(0, 4), false, List.of(2), 1300);
+        List<Rule> rules = List.of(
+                new Rule(Move.WISH_FOR_NEXT_VIEW, allBut(Role.OTHER_BACKUP), Trigger.IT_ARRIVES, 0.05),
+                new Rule(Move.VIEW_CHANGE_FOR_LIARS_VIEW, allBut(Role.PRIMARY), Trigger.IT_ARRIVES, 0),
+                new Rule(Move.REJOIN, List.of(Role.PRIMARY, Role.SUCCESSOR, Role.OTHER_BACKUP), Trigger.IT_ARRIVES, 0));
+
+        Attempt.Outcome outcome = new Attempt(setup, CoreFactory.PRODUCTION).play(new Strategy(rules, 700));
+
+        assertThat(outcome.failure()).isEmpty();
+        assertThat(outcome.behaviour()).containsKey(Notice.RejoinExecuted.class.getSimpleName());
+    }
+
+    private static List<Role> allBut(Role role) {
+        return List.copyOf(EnumSet.complementOf(EnumSet.of(role)));
+    }
+
+    /** The first two primaries lie, and a timer waits. */
     private static Attempt.Outcome play(Protocol protocol, Move... moves) {
         Setup drawn = Setup.draw(protocol, 2, new Seed(0));
         Setup setup = new Setup(drawn.seed(), drawn.members(), drawn.n(), List.of(0, 1), true, List.of(), 1);

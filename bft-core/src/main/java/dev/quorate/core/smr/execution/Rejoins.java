@@ -22,7 +22,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -62,7 +61,6 @@ public final class Rejoins {
     /** Replicas whose REJOIN was refused. A correct primary orders no other one of theirs in this epoch. */
     private final Set<ReplicaId> refused = new TreeSet<>();
 
-    /** The oldest first. */
     private final Map<ReplicaId, Pending> pending = new LinkedHashMap<>();
     /** The random number of this replica's REJOIN; empty if it has not lost its memory. */
     private Bytes ownNonce = Bytes.EMPTY;
@@ -168,15 +166,15 @@ public final class Rejoins {
         pending.put(received.message().replica(), now);
     }
 
-    /** What the primary may order next; empty if nothing waits for that. */
-    public Optional<Verified<Rejoin>> next() {
+    /** What this replica may order as the primary, in the order of arrival. */
+    public List<Verified<Rejoin>> orderable() {
         if (pending.isEmpty()) {
-            return Optional.empty(); // The usual case, on a hot path.
+            return List.of(); // The usual case, on a hot path.
         }
         return pending.values().stream()
                 .filter(waiting -> isOpen(waiting, delay.isOver()))
                 .map(waiting -> waiting.rejoin)
-                .findFirst();
+                .toList();
     }
 
     /** Whether every correct primary would order it. */

@@ -17,18 +17,7 @@ import java.util.List;
 /**
  * Decides when the primary heads for the next checkpoint without waiting for load. It <i>pads</i> the way: from level 3 on with one
  * {@linkplain Batch#MARKER marker}, and below with null batches. Whatever a single member can cause waits for the {@link CoolDown}.
- *
- * <pre>
- * reason                      comes from   waits for the cool-down       and for
- * a proof or a backup         CLIENT       while clients call            a rest
- * a replica stops             STOP         while clients call            an idle status interval
- * the map has shrunk          SHRUNK_MAP   always
- * the third view              VIEWS        always
- * MinBFT after a renewal      RENEWAL      always
- * a section has no bytes left holdsBack    while small clients call
- * a repeated REJOIN           target       three times, see Rejoins      five idle status intervals
- * a change, a first REJOIN    target       never
- * </pre>
+ * docs/pbft.md, "Checkpoints on demand", lists what each reason waits for.
  */
 final class CheckpointPolicy {
     /** Why a checkpoint is {@linkplain #request requested}. */

@@ -110,11 +110,10 @@ public final class Proposer {
     }
 
     private void proposeRejoin() {
-        Optional<Verified<Rejoin>> rejoin = parts.rejoins.next();
+        Optional<Verified<Rejoin>> rejoin = parts.waits.nextRejoin();
         if (rejoin.isPresent()
                 && !rejoin.equals(lastRejoin)
                 && parts.budget.permitsOrdering()
-                && parts.waits.isRejoinNext()
                 && reachCapacity(pipeline.depth())
                 && mayPropose(pipeline.depth())) {
             lastRejoin = rejoin;

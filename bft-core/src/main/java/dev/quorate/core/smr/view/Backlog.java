@@ -54,6 +54,10 @@ public final class Backlog {
         ticksInView = 0;
     }
 
+    public long ticks(Work work) {
+        return waiting.getOrDefault(work, NEW).ticks();
+    }
+
     /** The longest wait of this kind. */
     public long ticks(Work.Kind kind) {
         return waiting.entrySet().stream()

@@ -65,7 +65,7 @@ class RejoinsStepsTest extends TestParts {
                 2,
                 () -> assertThat(step(parts.rejoins::onTick).sent(Rejoin.class))
                         .containsExactly(rejoin(1, NONCE).message()));
-        assertThat(parts.rejoins.next()).contains(rejoin(1, NONCE));
+        assertThat(parts.rejoins.orderable()).contains(rejoin(1, NONCE));
     }
 
     @Test
@@ -111,7 +111,7 @@ class RejoinsStepsTest extends TestParts {
 
         parts.rejoins.onRejoin(rejoin(2, OTHER.toBytes()));
 
-        assertThat(parts.rejoins.next()).contains(rejoin(2, OTHER.toBytes()));
+        assertThat(parts.rejoins.orderable()).contains(rejoin(2, OTHER.toBytes()));
         bare.passInterval(false);
         assertThat(parts.synchronizer.backlog().ticksInView(Work.Kind.REJOIN)).isEqualTo(3);
         bare.enter();
@@ -126,7 +126,7 @@ class RejoinsStepsTest extends TestParts {
 
         parts.rejoins.onRejoin(((Validation.Accepted) replayed).message().as(Rejoin.class));
 
-        assertThat(parts.rejoins.next()).contains(rejoin(2, NONCE));
+        assertThat(parts.rejoins.orderable()).contains(rejoin(2, NONCE));
     }
 
     @Test
@@ -149,7 +149,7 @@ class RejoinsStepsTest extends TestParts {
 
         parts.rejoins.onRejoin(rejoin(2, OTHER.toBytes()));
         parts.rejoins.tick();
-        assertThat(parts.rejoins.next()).isEmpty();
+        assertThat(parts.rejoins.orderable()).isEmpty();
         assertThat(parts.rejoins.waiting()).isEmpty();
         assertThat(step(() -> schedule(Batches.of(rejoin(2, NONCE)))).notices(Notice.RejoinExecuted.class))
                 .isEmpty();
@@ -162,7 +162,7 @@ class RejoinsStepsTest extends TestParts {
 
         parts.rejoins.onRejoin(rejoin(2, OTHER.toBytes()));
 
-        assertThat(parts.rejoins.next()).isEmpty();
+        assertThat(parts.rejoins.orderable()).isEmpty();
         assertThat(parts.epochEnd.at()).isEqualTo(seq(0));
     }
 
@@ -203,11 +203,11 @@ class RejoinsStepsTest extends TestParts {
         parts.rejoins.onRejoin(rejoin(2, NONCE));
 
         repeat(14, parts.rejoins::tick);
-        assertThat(parts.rejoins.next()).isEmpty();
+        assertThat(parts.rejoins.orderable()).isEmpty();
         assertThat(parts.rejoins.waiting()).isEmpty();
 
         parts.rejoins.tick();
-        assertThat(parts.rejoins.next()).contains(rejoin(2, NONCE));
+        assertThat(parts.rejoins.orderable()).contains(rejoin(2, NONCE));
     }
 
     // --- the end that follows
@@ -262,7 +262,7 @@ class RejoinsStepsTest extends TestParts {
         parts.rejoins.onRejoin(rejoin(2, NONCE));
         parts.epochEnd.execute(rejoin(2, NONCE).message(), seq(2));
 
-        assertThat(parts.rejoins.next()).isEmpty();
+        assertThat(parts.rejoins.orderable()).isEmpty();
         assertThat(parts.epochEnd.nextAt(seq(4))).isPresent().isEqualTo(next);
     }
 
@@ -275,9 +275,9 @@ class RejoinsStepsTest extends TestParts {
         parts.rejoins.onRejoin(rejoin(2, NONCE));
 
         repeat(15 + 3 * 2 - 1, parts.rejoins::tick);
-        assertThat(parts.rejoins.next()).isEmpty();
+        assertThat(parts.rejoins.orderable()).isEmpty();
         parts.rejoins.tick();
-        assertThat(parts.rejoins.next()).contains(rejoin(2, NONCE));
+        assertThat(parts.rejoins.orderable()).contains(rejoin(2, NONCE));
 
         repeat(3 * (4 - 2) - 1, parts.rejoins::tick);
         assertThat(parts.rejoins.waiting()).isEmpty();

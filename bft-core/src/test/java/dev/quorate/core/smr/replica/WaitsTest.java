@@ -96,7 +96,7 @@ class WaitsTest extends TestParts {
         parts.rejoins.onRejoin(sealed(new Rejoin(id(2), 1, 0, Unsigned.ROOT.toBytes(), Bytes.EMPTY)));
         pass(2);
 
-        assertThat(parts.waits.isRejoinNext()).isNotEqualTo(isRequestOlder);
+        assertThat(parts.waits.nextRejoin().isPresent()).isNotEqualTo(isRequestOlder);
     }
 
     @ParameterizedTest
@@ -124,8 +124,7 @@ class WaitsTest extends TestParts {
         pass(1);
         parts.rejoins.onRejoin(sealed(new Rejoin(id(2), 1, 0, Unsigned.ROOT.toBytes(), Bytes.EMPTY)));
 
-        assertThat(parts.waits.isRejoinNext()).isTrue();
-        assertThat(parts.rejoins.next().orElseThrow().message().replica()).isEqualTo(id(5));
+        assertThat(parts.waits.nextRejoin().orElseThrow().message().replica()).isEqualTo(id(5));
     }
 
     @Test
