@@ -1,5 +1,6 @@
 package dev.quorate.simulator;
 
+import dev.quorate.simulator.check.TruncationChecker;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.simulator.check.Exemption;
@@ -15,14 +16,16 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 
-/** The phases in which replicas and watchers have to catch up. Each returns what went wrong, if anything. */
+/** The phases in which replicas, their disks and watchers have to catch up. Each returns what went wrong, if anything. */
 final class Convergence {
     private static final long CATCH_UP_NANOS = 20_000_000_000L;
+private static final long DISK_POLL_NANOS = 500_000_000;
 
     private final World world;
     private final SimCluster cluster;
     private final FaultModel model;
     private final Stepper time;
+private final TruncationChecker stores;
 
     /** The highest position at which a correct replica has ever executed a request. */
     private long farthestExecuted;
@@ -32,6 +35,8 @@ final class Convergence {
         this.cluster = model.cluster();
         this.model = model;
         this.time = time;
+this.stores = new TruncationChecker(world.coverage().judgements());
+world.observe(stores::observe);
         world.observe(observation -> {
             if (observation instanceof Observation.Executed batch
                     && !batch.requests().isEmpty()) {
@@ -118,7 +123,11 @@ final class Convergence {
         return require(areTold.getAsBoolean(), "watchers were not told in the end what the replicas have executed");
     }
 
-    /** If an epoch has just begun, or all have just restarted, no replica shows yet how far it had got. So this waits for one. */
+    Optional<Violation> awaitTruncation() {
+return cluster.correctReplicas().stream().flatMap(replica -> time.poll(world, DISK_POLL_NANOS, CATCH_UP_NANOS, () -> stores.judge(replica)).stream()).findFirst();
+}
+
+/** If an epoch has just begun, or all have just restarted, no replica shows yet how far it had got. So this waits for one. */
     void sampleStatuses() {
         time.runUntil(
                 world.now() + CATCH_UP_NANOS,

@@ -63,6 +63,7 @@ final class IncidentRun {
     private ClusterConfig newest;
 
     private Stepper time;
+private boolean probesHealth;
 
     IncidentRun(World world, Keyring keyring, RunPlan plan, Incident incident, FlawedCode code) {
         this.world = world;
@@ -90,6 +91,7 @@ final class IncidentRun {
     }
 
     void execute(boolean probesHealth) {
+this.probesHealth = probesHealth;
         world.check(history);
         world.observe(observation -> {
             if (observation instanceof Observation.Began began
@@ -244,7 +246,7 @@ final class IncidentRun {
         Run run = new Run(next, again, successor, Capability.present());
         Epoch first = restored.config().epoch();
         next.show(new Observation.CheckpointTaken(0, new ReplicaId(0), first.begin(), first.state()));
-        run.execute(false);
+        run.execute(probesHealth);
         world.coverage().judgements().include(next.coverage().judgements());
         next.violation().ifPresent(world::violated);
     }

@@ -97,15 +97,15 @@ final class Run {
         convergence.sampleStatuses();
         world.finish();
         tenures.stop();
-        model.exemption()
-                .ifPresentOrElse(
-                        world::exempt,
-                        () -> run(List.of(
+        model.exemption().ifPresentOrElse(world::exempt, () -> run(probesHealth ? operatingPhases(probes) : List.of()));
+}
+
+private List<Phase> operatingPhases(HealthProbes probes) { return List.of(
                                 new Phase(
-                                        "removal",
-                                        probesHealth,
+                                        "removal", true,
                                         () -> new RemovalPhase(world, plan, cluster).run(this::runUntil)),
-                                new Phase("outage", probesHealth, () -> probes.runOutage(this::runUntil)))));
+                                new Phase("health under load", probes.drawsLoad(), () -> probes.runUnderLoad(this::runUntil)),
+new Phase("outage", true, () -> probes.runOutage(this::runUntil)));
     }
 
     private List<Phase> progressPhases() {
@@ -124,7 +124,8 @@ final class Run {
                 new Phase("repairs", true, () -> convergence.awaitRepairs(plan, timeout())),
                 new Phase("watchers", true, () -> convergence.awaitWatchers(timeout())),
                 new Phase("backups", backups.isPresent(), this::takeBackups),
-                new Phase("idle cluster", endsIdle, this::leaveIdle),
+                new Phase("truncation", true, convergence::awaitTruncation),
+new Phase("idle cluster", endsIdle, this::leaveIdle),
                 new Phase("spent budgets", spendsBudgets, this::spendBudgets));
     }
 

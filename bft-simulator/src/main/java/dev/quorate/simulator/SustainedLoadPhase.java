@@ -138,9 +138,9 @@ final class SustainedLoadPhase {
     /** @param orderingNanos for how long batches have been ordered since there were enough */
     private Optional<Violation> overgrown(long orderingNanos) {
         for (SimReplica replica : cluster.correctReplicas()) {
-            if (records(replica) <= maxRecords()) {
+            if (withinBound.contains(replica.id()) || records(replica) <= maxRecords()) {
                 withinBound.add(replica.id());
-            } else if (!withinBound.contains(replica.id()) && orderingNanos > storeTimeoutNanos()) {
+            } else if (orderingNanos > storeTimeoutNanos()) {
                 return Optional.of(Invariant.BOUNDED_STORE.violated(
                         "for " + orderingNanos / 1_000_000 + " ms in which batches were ordered, " + replica.id()
                                 + " had more than " + maxRecords() + " records in its store, and now has "

@@ -1,5 +1,7 @@
 package dev.quorate.simulator.check;
 
+import dev.quorate.core.message.RequestId;
+import java.util.HashMap;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.Operation;
@@ -24,7 +26,7 @@ import java.util.TreeMap;
  */
 public final class ReceiptsChecker implements Checker {
     private record Execution(
-            SequenceNumber position, int index, Instant time, ClientId client, Bytes call, int serviceVersion) {}
+            SequenceNumber position, int index, Instant time, ClientId client, Optional<String> clientName, Bytes call, int serviceVersion) {}
 
     /** The service version of the epoch in which each replica is. */
     private final Map<ReplicaId, Integer> versions = new TreeMap<>();
@@ -32,14 +34,17 @@ public final class ReceiptsChecker implements Checker {
     /** Looked up only, never iterated over. */
     private final Set<Execution> executed = new HashSet<>();
 
-    /** A replica answers the first calls of a large batch before the whole batch is shown, so these are judged in the end. */
+    /** Looked up only, never iterated over. */
+private final Map<RequestId, Bytes> submitted = new HashMap<>();
+
+/** A replica answers the first calls of a large batch before the whole batch is shown, so these are judged in the end. */
     private final List<Execution> claimed = new ArrayList<>();
 
     @Override
     public Optional<Violation> observe(Observation observation) {
         if (observation instanceof Observation.Began began) {
             versions.put(began.replica(), began.config().versions().service());
-        } else if (observation instanceof Observation.Executed batch) {
+        } else if (observation instanceof Observation.Submitted call) { submitted.put(call.request(), call.operation()); } else if (observation instanceof Observation.Executed batch) {
             for (int i = 0; i < batch.given().size(); i++) {
                 Operation call = batch.given().get(i);
                 if (call.needsReceipt()) {
@@ -47,8 +52,7 @@ public final class ReceiptsChecker implements Checker {
                             batch.sequenceNumber(),
                             i,
                             call.time(),
-                            call.client(),
-                            call.bytes(),
+                            call.client(), call.clientName(), call.bytes(),
                             versions.getOrDefault(batch.replica(), 0)));
                 }
             }
@@ -58,12 +62,13 @@ public final class ReceiptsChecker implements Checker {
                     if (effect instanceof ClientEffect.Receipted done) {
                         ExecutedCall call =
                                 Receipt.decode(done.receipt().encode()).check(step.config());
-                        claimed.add(new Execution(
+                        if (!call.client().equals(step.client()) || !done.receipt().call().equals(submitted.get(done.request()))) {
+return Optional.of(Invariant.TRUE_RECEIPTS.violated(done.request() + " gets the receipt of another call: " + call)); }
+claimed.add(new Execution(
                                 call.position(),
                                 call.index(),
                                 call.time(),
-                                call.client(),
-                                done.receipt().call(),
+                                call.client(), call.clientName(), done.receipt().call(),
                                 call.serviceVersion()));
                     }
                 }

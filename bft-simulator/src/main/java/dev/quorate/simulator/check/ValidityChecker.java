@@ -13,9 +13,6 @@ import java.util.Set;
 
 /**
  * Every request that is executed in a correct client's name was sent by it, unaltered.
- *
- * <p>What faulty clients sent is unknown here, so the operations of a batch that holds one of their requests are not
- * compared; that they are the same everywhere is {@link AgreementChecker}'s.
  */
 public final class ValidityChecker implements Checker {
 
@@ -50,7 +47,8 @@ public final class ValidityChecker implements Checker {
 
     private Optional<Violation> executed(Observation.Executed executed) {
         List<Operation> expected = new ArrayList<>();
-        for (RequestId request : executed.requests()) {
+        for (int i = 0; i < executed.requests().size(); i++) {
+RequestId request = executed.requests().get(i);
             Bytes operation = submitted.get(request);
             if (operation != null) {
                 expected.add(new Operation(request.client(), executed.sequenceNumber(), operation));
@@ -62,7 +60,9 @@ public final class ValidityChecker implements Checker {
                                 + " which requests come in (directly, forwarded,"
                                 + " inside a proposal, fetched by digest, from the"
                                 + " store)."));
-            }
+} else if (executed.given().size() == executed.requests().size()) {
+expected.add(executed.given().get(i)); // A faulty client may have signed anything.
+}
         }
         if (expected.size() < executed.requests().size()
                 || OperationsDigest.of(expected).equals(executed.operations())) {

@@ -56,7 +56,7 @@ final class EpochRun implements Network {
 
     private final Places places;
     private final List<Peer> others;
-    private final StoredRecords records = new StoredRecords();
+    
     /** Empty for a faulty replica. */
     private final Optional<ReplicaWatch> watch;
 
@@ -94,9 +94,7 @@ final class EpochRun implements Network {
         return core.protocol().status();
     }
 
-    int storedRecords() {
-        return records.size();
-    }
+    
 
     ClusterConfig config() {
         return config;
@@ -236,11 +234,6 @@ final class EpochRun implements Network {
             world.situations().reached(Situation.LARGE_STATE_FETCHED);
         } else if (effect instanceof Effect.StartTimer start && start.timer().kind() == TimerId.Kind.VIEW) {
             replica.waitsForView(start.delay());
-        } else if (effect instanceof Effect.Persist record) {
-            records.add(record);
-        } else if (effect instanceof Effect.Discard discard) {
-            records.discard(discard);
-            replica.discarded(records.size());
         }
     }
 

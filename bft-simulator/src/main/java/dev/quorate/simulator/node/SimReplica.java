@@ -1,5 +1,8 @@
 package dev.quorate.simulator.node;
 
+import dev.quorate.core.storage.StoppedStore;
+import java.io.UncheckedIOException;
+import dev.quorate.core.storage.Recovered;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Limit;
@@ -89,7 +92,7 @@ public final class SimReplica implements SimNetwork.Node {
     /** How often it was paused or resumed: whether it still works on what had piled up. */
     private long pauses;
 
-    private int recordsAtDiscard;
+    
     private int inheritedRecords;
     private Duration viewTimeout = Duration.ZERO;
 
@@ -194,10 +197,13 @@ public final class SimReplica implements SimNetwork.Node {
         return Optional.ofNullable(process).map(running -> running.driver().recentStatus());
     }
 
-    /** How many records its store holds. Those from before a restart or an epoch count as at the last discard. */
-    public int storedRecords() {
-        return Math.max(recordsAtDiscard, epoch().map(EpochRun::storedRecords).orElse(0));
-    }
+    /** What a start would find on its disk now. */
+public Recovered storeContents() {
+try (StoppedStore store = StoppedStore.open(disk.unlockedView())) { return store.contents(); } catch (IOException e) { throw new UncheckedIOException(e); }
+}
+
+/** How many records its disk holds. */
+public int storedRecords() { return storeContents().records().size(); }
 
     /** With how many records its state machine began, after a restart or the end of an epoch. */
     public int inheritedRecords() {
@@ -213,9 +219,7 @@ public final class SimReplica implements SimNetwork.Node {
         viewTimeout = timeout;
     }
 
-    void discarded(int recordsLeft) {
-        recordsAtDiscard = recordsLeft;
-    }
+    
 
     MachineClock clock() {
         return clock;
