@@ -1,11 +1,11 @@
 package dev.quorate.simulator;
 
-import dev.quorate.simulator.check.TruncationChecker;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.simulator.check.Exemption;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.check.TruncationChecker;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.SimReplica;
@@ -19,13 +19,13 @@ import java.util.stream.LongStream;
 /** The phases in which replicas, their disks and watchers have to catch up. Each returns what went wrong, if anything. */
 final class Convergence {
     private static final long CATCH_UP_NANOS = 20_000_000_000L;
-private static final long DISK_POLL_NANOS = 500_000_000;
+    private static final long DISK_POLL_NANOS = 500_000_000;
 
     private final World world;
     private final SimCluster cluster;
     private final FaultModel model;
     private final Stepper time;
-private final TruncationChecker stores;
+    private final TruncationChecker stores;
 
     /** The highest position at which a correct replica has ever executed a request. */
     private long farthestExecuted;
@@ -35,8 +35,8 @@ private final TruncationChecker stores;
         this.cluster = model.cluster();
         this.model = model;
         this.time = time;
-this.stores = new TruncationChecker(world.coverage().judgements());
-world.observe(stores::observe);
+        this.stores = new TruncationChecker(world.coverage().judgements());
+        world.observe(stores::observe);
         world.observe(observation -> {
             if (observation instanceof Observation.Executed batch
                     && !batch.requests().isEmpty()) {
@@ -124,10 +124,13 @@ world.observe(stores::observe);
     }
 
     Optional<Violation> awaitTruncation() {
-return cluster.correctReplicas().stream().flatMap(replica -> time.poll(world, DISK_POLL_NANOS, CATCH_UP_NANOS, () -> stores.judge(replica)).stream()).findFirst();
-}
+        return cluster.correctReplicas().stream()
+                .flatMap(replica ->
+                        time.poll(world, DISK_POLL_NANOS, CATCH_UP_NANOS, () -> stores.judge(replica)).stream())
+                .findFirst();
+    }
 
-/** If an epoch has just begun, or all have just restarted, no replica shows yet how far it had got. So this waits for one. */
+    /** If an epoch has just begun, or all have just restarted, no replica shows yet how far it had got. So this waits for one. */
     void sampleStatuses() {
         time.runUntil(
                 world.now() + CATCH_UP_NANOS,

@@ -1,9 +1,5 @@
 package dev.quorate.simulator;
 
-import dev.quorate.simulator.network.LinkConditions;
-import dev.quorate.simulator.check.StallChecker;
-import dev.quorate.simulator.fault.Fault;
-import dev.quorate.simulator.node.client.SimClient;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Versions;
@@ -15,14 +11,18 @@ import dev.quorate.simulator.check.Exemption;
 import dev.quorate.simulator.check.HealthChecker;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.check.StallChecker;
 import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.FaultInjector;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.journal.SimEvent;
 import dev.quorate.simulator.kernel.Randomness;
+import dev.quorate.simulator.network.LinkConditions;
 import dev.quorate.simulator.node.Places;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
+import dev.quorate.simulator.node.client.SimClient;
 import dev.quorate.simulator.situation.Situation;
 import java.time.Duration;
 import java.util.List;
@@ -39,19 +39,19 @@ final class HealthProbes {
 
     private static final double SHARE_WITH_CUT_LINKS = 0.1;
     private static final double SHARE_WITH_WRONG_CLOCK = 0.1;
-private static final double SHARE_WITH_LOAD = 0.15;
+    private static final double SHARE_WITH_LOAD = 0.15;
 
-/** Slow enough that few calls keep a request waiting for most of a grace period. */
-private static final LinkConditions LOADED_LINKS = new LinkConditions(20_000_000, 5_000_000, 0, 1, 0, 0, 0);
+    /** Slow enough that few calls keep a request waiting for most of a grace period. */
+    private static final LinkConditions LOADED_LINKS = new LinkConditions(20_000_000, 5_000_000, 0, 1, 0, 0, 0);
 
-private static final int CALLS_IN_ROUND = 4;
+    private static final int CALLS_IN_ROUND = 4;
 
     private final World world;
     private final SimCluster cluster;
     private final FaultInjector injector;
     private final HealthChecker checker;
-private final StallChecker stalls;
-private final LinkConditions healed;
+    private final StallChecker stalls;
+    private final LinkConditions healed;
 
     /** The replicas that were rejoining at the last probe, and whose REJOINs no fault could hide. */
     private List<Peer> rejoining = List.of();
@@ -60,8 +60,8 @@ private final LinkConditions healed;
         this.world = world;
         this.cluster = cluster;
         this.injector = injector;
-this.healed = plan.healed();
-this.stalls = new StallChecker(plan.clockRates().stream().reduce(1.0, Math::min));
+        this.healed = plan.healed();
+        this.stalls = new StallChecker(plan.clockRates().stream().reduce(1.0, Math::min));
         this.checker = new HealthChecker(plan.clockRates().stream().reduce(1.0, Math::max));
     }
 
@@ -76,7 +76,7 @@ this.stalls = new StallChecker(plan.clockRates().stream().reduce(1.0, Math::min)
         // A replica that waits for its disk hears a message only when it gets to it.
         world.onHandled(this::heard);
         world.observe(stalls::observe);
-world.observe(observation -> {
+        world.observe(observation -> {
             if (observation instanceof Observation.Began began) {
                 Peer replica = new Peer.OfReplica(began.replica());
                 checker.entered(replica, began.config(), world.now());
@@ -111,11 +111,21 @@ world.observe(observation -> {
                 world.exempt(Exemption.PAUSED_REPLICA);
                 cluster.everybody().forEach(peer -> checker.heard(peer, replica.peer(), world.now()));
             } else {
-                report(replica).flatMap(it -> checker.tooGood(it, world.now()).or(() -> stalls.judge(replica.id(), it.status(), world.now(), checker.toleranceNanos()))).ifPresent(world::violated);
+                report(replica)
+                        .flatMap(it -> checker.tooGood(it, world.now())
+                                .or(() ->
+                                        stalls.judge(replica.id(), it.status(), world.now(), checker.toleranceNanos())))
+                        .ifPresent(world::violated);
             }
         }
-        rejoining.stream().flatMap(peer -> cluster.replica(peer).flatMap(HealthProbes::report).flatMap(it -> HealthChecker.tooGoodFor(it, "it has lost its store")).stream()).forEach(world::violated);
-world.scheduler().after(PERIOD_NANOS, this::probe);
+        rejoining.stream()
+                .flatMap(peer -> cluster
+                        .replica(peer)
+                        .flatMap(HealthProbes::report)
+                        .flatMap(it -> HealthChecker.tooGoodFor(it, "it has lost its store"))
+                        .stream())
+                .forEach(world::violated);
+        world.scheduler().after(PERIOD_NANOS, this::probe);
     }
 
     private static Optional<HealthChecker.Report> report(SimReplica replica) {
@@ -126,41 +136,56 @@ world.scheduler().after(PERIOD_NANOS, this::probe);
                         replica.reportedStatus().orElseThrow()));
     }
 
-    boolean drawsLoad() { return world.seed().stream("health under load").chance(SHARE_WITH_LOAD); }
+    boolean drawsLoad() {
+        return world.seed().stream("health under load").chance(SHARE_WITH_LOAD);
+    }
 
-/** While a client keeps calling, all correct replicas have to come to stay ready for more than a grace period. Then one service hangs. */
-Optional<Violation> runUnderLoad(Stepper stepper) {
-cluster.stopLiars();
-injector.mendLinks();
-world.network().setConditions(LOADED_LINKS);
-long deadline = world.now() + TIMEOUT_NANOS;
-long readySince = world.now();
-while (world.violation().isEmpty() && world.now() < readySince + checker.toleranceNanos()) {
-keepCalling();
-stepper.runUntil(world.now() + PERIOD_NANOS, () -> false);
-Optional<Violation> alarm = tooBad();
-if (alarm.isPresent() && world.now() > deadline) { return alarm; } else if (alarm.isPresent()) { readySince = world.now(); }
-}
-world.network().setConditions(healed);
-stepper.runUntil(world.now() + TIMEOUT_NANOS, () -> cluster.requestsLeft() == 0);
-return runWithHungService(stepper);
-}
+    /** While a client keeps calling, all correct replicas have to come to stay ready for more than a grace period. Then one service hangs. */
+    Optional<Violation> runUnderLoad(Stepper stepper) {
+        cluster.stopLiars();
+        injector.mendLinks();
+        world.network().setConditions(LOADED_LINKS);
+        long deadline = world.now() + TIMEOUT_NANOS;
+        long readySince = world.now();
+        while (world.violation().isEmpty() && world.now() < readySince + checker.toleranceNanos()) {
+            keepCalling();
+            stepper.runUntil(world.now() + PERIOD_NANOS, () -> false);
+            Optional<Violation> alarm = tooBad();
+            if (alarm.isPresent() && world.now() > deadline) {
+                return alarm;
+            } else if (alarm.isPresent()) {
+                readySince = world.now();
+            }
+        }
+        world.network().setConditions(healed);
+        stepper.runUntil(world.now() + TIMEOUT_NANOS, () -> cluster.requestsLeft() == 0);
+        return runWithHungService(stepper);
+    }
 
-private void keepCalling() { cluster.activeClients().stream().limit(1).filter(SimClient::isDone).forEach(client -> client.startLastRound(CALLS_IN_ROUND)); }
+    private void keepCalling() {
+        cluster.activeClients().stream()
+                .limit(1)
+                .filter(SimClient::isDone)
+                .forEach(client -> client.startLastRound(CALLS_IN_ROUND));
+    }
 
-private Optional<Violation> runWithHungService(Stepper stepper) {
-SimReplica hung = world.seed().stream("hung service").pick(cluster.correctReplicas());
-injector.strike(new Fault(-1, Fault.Kind.HUNG_SERVICE, world.now(), 3 * checker.toleranceNanos(), List.of(hung.peer()), 0));
-long end = world.now() + 3 * checker.toleranceNanos();
-keepCalling();
-boolean isBehind = stepper.runUntil(world.now() + checker.toleranceNanos(), () -> cluster.correctReplicas().stream().anyMatch(peer -> peer.executed() > hung.executed()));
-stepper.runUntil(end - 1, () -> false);
-Optional<Violation> unnoticed = report(hung).filter(it -> isBehind).flatMap(it -> HealthChecker.tooGoodFor(it, "its service hangs"));
-return unnoticed.or(() -> settle(stepper));
-}
+    private Optional<Violation> runWithHungService(Stepper stepper) {
+        SimReplica hung = world.seed().stream("hung service").pick(cluster.correctReplicas());
+        injector.strike(new Fault(
+                -1, Fault.Kind.HUNG_SERVICE, world.now(), 3 * checker.toleranceNanos(), List.of(hung.peer()), 0));
+        long end = world.now() + 3 * checker.toleranceNanos();
+        keepCalling();
+        boolean isBehind = stepper.runUntil(
+                world.now() + checker.toleranceNanos(),
+                () -> cluster.correctReplicas().stream().anyMatch(peer -> peer.executed() > hung.executed()));
+        stepper.runUntil(end - 1, () -> false);
+        Optional<Violation> unnoticed =
+                report(hung).filter(it -> isBehind).flatMap(it -> HealthChecker.tooGoodFor(it, "its service hangs"));
+        return unnoticed.or(() -> settle(stepper));
+    }
 
-/**
- * The last phase of some runs: the replicas have to become ready, and then some of them crash for good.
+    /**
+     * The last phase of some runs: the replicas have to become ready, and then some of them crash for good.
      *
      * @return what went wrong, if anything
      */

@@ -63,7 +63,7 @@ final class IncidentRun {
     private ClusterConfig newest;
 
     private Stepper time;
-private boolean probesHealth;
+    private boolean probesHealth;
 
     IncidentRun(World world, Keyring keyring, RunPlan plan, Incident incident, FlawedCode code) {
         this.world = world;
@@ -91,7 +91,7 @@ private boolean probesHealth;
     }
 
     void execute(boolean probesHealth) {
-this.probesHealth = probesHealth;
+        this.probesHealth = probesHealth;
         world.check(history);
         world.observe(observation -> {
             if (observation instanceof Observation.Began began

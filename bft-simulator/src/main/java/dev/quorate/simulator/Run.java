@@ -98,14 +98,13 @@ final class Run {
         world.finish();
         tenures.stop();
         model.exemption().ifPresentOrElse(world::exempt, () -> run(probesHealth ? operatingPhases(probes) : List.of()));
-}
+    }
 
-private List<Phase> operatingPhases(HealthProbes probes) { return List.of(
-                                new Phase(
-                                        "removal", true,
-                                        () -> new RemovalPhase(world, plan, cluster).run(this::runUntil)),
-                                new Phase("health under load", probes.drawsLoad(), () -> probes.runUnderLoad(this::runUntil)),
-new Phase("outage", true, () -> probes.runOutage(this::runUntil)));
+    private List<Phase> operatingPhases(HealthProbes probes) {
+        return List.of(
+                new Phase("removal", true, () -> new RemovalPhase(world, plan, cluster).run(this::runUntil)),
+                new Phase("health under load", probes.drawsLoad(), () -> probes.runUnderLoad(this::runUntil)),
+                new Phase("outage", true, () -> probes.runOutage(this::runUntil)));
     }
 
     private List<Phase> progressPhases() {
@@ -125,7 +124,7 @@ new Phase("outage", true, () -> probes.runOutage(this::runUntil)));
                 new Phase("watchers", true, () -> convergence.awaitWatchers(timeout())),
                 new Phase("backups", backups.isPresent(), this::takeBackups),
                 new Phase("truncation", true, convergence::awaitTruncation),
-new Phase("idle cluster", endsIdle, this::leaveIdle),
+                new Phase("idle cluster", endsIdle, this::leaveIdle),
                 new Phase("spent budgets", spendsBudgets, this::spendBudgets));
     }
 

@@ -36,6 +36,7 @@ import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.ReqCheckpoint;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.message.Results;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StatePart;
 import dev.quorate.core.message.Status;
@@ -122,6 +123,8 @@ final class Mutations {
             return new MinPast(sender, p.said());
         } else if (message instanceof MinStatus s) {
             return new MinStatus(sender, s.view(), s.waiting(), s.stable(), s.executed(), s.handled());
+        } else if (message instanceof Results r) {
+            return new Results(sender, r.sequenceNumber(), r.digest());
         } else if (message instanceof FetchLog f) {
             return new FetchLog(sender, f.of(), f.from());
         } else if (message instanceof CrossCheck c) {

@@ -130,11 +130,13 @@ public final class HealthChecker {
     }
 
     /** A violation if a replica is ready although something on its own machine keeps it from doing its part. */
-public static Optional<Violation> tooGoodFor(Report report, String obstacle) {
-return report.status().health().isReady() ? Optional.of(report.violated("is ready, but " + obstacle)) : Optional.empty();
-}
+    public static Optional<Violation> tooGoodFor(Report report, String obstacle) {
+        return report.status().health().isReady()
+                ? Optional.of(report.violated("is ready, but " + obstacle))
+                : Optional.empty();
+    }
 
-/** A violation if a replica may stop although no quorum of its peers has heard each other for longer than the grace period. */
+    /** A violation if a replica may stop although no quorum of its peers has heard each other for longer than the grace period. */
     public static Optional<Violation> tooGoodForHub(Report report) {
         return ClusterHealth.mayStop(report.config(), report.status())
                 ? Optional.of(report.violated("may stop, but no quorum of its peers hears each other"))

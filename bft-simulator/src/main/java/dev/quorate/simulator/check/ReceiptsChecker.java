@@ -1,18 +1,18 @@
 package dev.quorate.simulator.check;
 
-import dev.quorate.core.message.RequestId;
-import java.util.HashMap;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.client.ClientEffect;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,13 @@ import java.util.TreeMap;
  */
 public final class ReceiptsChecker implements Checker {
     private record Execution(
-            SequenceNumber position, int index, Instant time, ClientId client, Optional<String> clientName, Bytes call, int serviceVersion) {}
+            SequenceNumber position,
+            int index,
+            Instant time,
+            ClientId client,
+            Optional<String> clientName,
+            Bytes call,
+            int serviceVersion) {}
 
     /** The service version of the epoch in which each replica is. */
     private final Map<ReplicaId, Integer> versions = new TreeMap<>();
@@ -35,16 +41,18 @@ public final class ReceiptsChecker implements Checker {
     private final Set<Execution> executed = new HashSet<>();
 
     /** Looked up only, never iterated over. */
-private final Map<RequestId, Bytes> submitted = new HashMap<>();
+    private final Map<RequestId, Bytes> submitted = new HashMap<>();
 
-/** A replica answers the first calls of a large batch before the whole batch is shown, so these are judged in the end. */
+    /** A replica answers the first calls of a large batch before the whole batch is shown, so these are judged in the end. */
     private final List<Execution> claimed = new ArrayList<>();
 
     @Override
     public Optional<Violation> observe(Observation observation) {
         if (observation instanceof Observation.Began began) {
             versions.put(began.replica(), began.config().versions().service());
-        } else if (observation instanceof Observation.Submitted call) { submitted.put(call.request(), call.operation()); } else if (observation instanceof Observation.Executed batch) {
+        } else if (observation instanceof Observation.Submitted call) {
+            submitted.put(call.request(), call.operation());
+        } else if (observation instanceof Observation.Executed batch) {
             for (int i = 0; i < batch.given().size(); i++) {
                 Operation call = batch.given().get(i);
                 if (call.needsReceipt()) {
@@ -52,7 +60,9 @@ private final Map<RequestId, Bytes> submitted = new HashMap<>();
                             batch.sequenceNumber(),
                             i,
                             call.time(),
-                            call.client(), call.clientName(), call.bytes(),
+                            call.client(),
+                            call.clientName(),
+                            call.bytes(),
                             versions.getOrDefault(batch.replica(), 0)));
                 }
             }
@@ -62,13 +72,18 @@ private final Map<RequestId, Bytes> submitted = new HashMap<>();
                     if (effect instanceof ClientEffect.Receipted done) {
                         ExecutedCall call =
                                 Receipt.decode(done.receipt().encode()).check(step.config());
-                        if (!call.client().equals(step.client()) || !done.receipt().call().equals(submitted.get(done.request()))) {
-return Optional.of(Invariant.TRUE_RECEIPTS.violated(done.request() + " gets the receipt of another call: " + call)); }
-claimed.add(new Execution(
+                        if (!call.client().equals(step.client())
+                                || !done.receipt().call().equals(submitted.get(done.request()))) {
+                            return Optional.of(Invariant.TRUE_RECEIPTS.violated(
+                                    done.request() + " gets the receipt of another call: " + call));
+                        }
+                        claimed.add(new Execution(
                                 call.position(),
                                 call.index(),
                                 call.time(),
-                                call.client(), call.clientName(), done.receipt().call(),
+                                call.client(),
+                                call.clientName(),
+                                done.receipt().call(),
                                 call.serviceVersion()));
                     }
                 }

@@ -48,7 +48,7 @@ public final class ValidityChecker implements Checker {
     private Optional<Violation> executed(Observation.Executed executed) {
         List<Operation> expected = new ArrayList<>();
         for (int i = 0; i < executed.requests().size(); i++) {
-RequestId request = executed.requests().get(i);
+            RequestId request = executed.requests().get(i);
             Bytes operation = submitted.get(request);
             if (operation != null) {
                 expected.add(new Operation(request.client(), executed.sequenceNumber(), operation));
@@ -60,9 +60,9 @@ RequestId request = executed.requests().get(i);
                                 + " which requests come in (directly, forwarded,"
                                 + " inside a proposal, fetched by digest, from the"
                                 + " store)."));
-} else if (executed.given().size() == executed.requests().size()) {
-expected.add(executed.given().get(i)); // A faulty client may have signed anything.
-}
+            } else if (executed.given().size() == executed.requests().size()) {
+                expected.add(executed.given().get(i)); // A faulty client may have signed anything.
+            }
         }
         if (expected.size() < executed.requests().size()
                 || OperationsDigest.of(expected).equals(executed.operations())) {

@@ -1,22 +1,21 @@
 package dev.quorate.simulator.check;
 
-import dev.quorate.core.ReplicaId;
-import dev.quorate.core.message.WatchReply;
-import java.util.LinkedHashMap;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limits;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.MapChanges.Change;
 import dev.quorate.core.MapService;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
+import dev.quorate.core.message.WatchReply;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -35,19 +34,19 @@ public final class WatchesChecker implements Checker {
     private record Told(ClientId client, KeyRange range, SequenceNumber after, MapChanges changes) {}
 
     /** A gap that the replicas' faults do not explain, told when the cluster was at {@code newest}. */
-private record Gap(Told told, SequenceNumber newest) {}
+    private record Gap(Told told, SequenceNumber newest) {}
 
-/** @param executed what each replica's latest report in this epoch claims */
-private record Open(ClientEvent.Watch wish, Map<ReplicaId, SequenceNumber> executed) {}
+    /** @param executed what each replica's latest report in this epoch claims */
+    private record Open(ClientEvent.Watch wish, Map<ReplicaId, SequenceNumber> executed) {}
 
-private final Supplier<MapService> services;
+    private final Supplier<MapService> services;
     private final Limits limits;
     private final Migrations migrations = new Migrations();
     private final NavigableMap<SequenceNumber, Effect.Execute> batches = new TreeMap<>();
 
     private final Map<Call, Open> open = new LinkedHashMap<>();
-private final GapCauses causes = new GapCauses();
-private final List<Gap> gaps = new ArrayList<>();
+    private final GapCauses causes = new GapCauses();
+    private final List<Gap> gaps = new ArrayList<>();
 
     private final List<Told> answers = new ArrayList<>();
 
@@ -61,7 +60,7 @@ private final List<Gap> gaps = new ArrayList<>();
     @Override
     public Optional<Violation> observe(Observation observation) {
         migrations.observe(observation);
-causes.observe(observation);
+        causes.observe(observation);
         if (observation instanceof Observation.Executed batch) {
             batches.putIfAbsent(batch.sequenceNumber(), batch.work());
         } else if (observation instanceof Observation.ClientHandled step) {
@@ -74,33 +73,42 @@ causes.observe(observation);
     }
 
     private void onEvent(Observation.ClientHandled step) {
-if (step.event() instanceof ClientEvent.Watch watch) {
-open.put(new Call(step.client(), step.session(), watch.ticket()), new Open(watch, new TreeMap<>()));
-} else if (step.event() instanceof ClientEvent.EpochBegan) {
-open.values().forEach(watch -> watch.executed().clear());
-} else if (step.event() instanceof ClientEvent.WatchReplyReceived received) {
-WatchReply reply = received.reply().message();
-Open watch = open.get(new Call(step.client(), step.session(), reply.watch().number()));
-if (watch != null && reply.watch().session() == step.session() && reply.content() instanceof WatchReply.Report report) { watch.executed().put(reply.replica(), report.executed()); }
-}
-}
+        if (step.event() instanceof ClientEvent.Watch watch) {
+            open.put(new Call(step.client(), step.session(), watch.ticket()), new Open(watch, new TreeMap<>()));
+        } else if (step.event() instanceof ClientEvent.EpochBegan) {
+            open.values().forEach(watch -> watch.executed().clear());
+        } else if (step.event() instanceof ClientEvent.WatchReplyReceived received) {
+            WatchReply reply = received.reply().message();
+            Open watch = open.get(
+                    new Call(step.client(), step.session(), reply.watch().number()));
+            if (watch != null
+                    && reply.watch().session() == step.session()
+                    && reply.content() instanceof WatchReply.Report report) {
+                watch.executed().put(reply.replica(), report.executed());
+            }
+        }
+    }
 
-private Optional<Violation> judge(Observation.ClientHandled step, ClientEffect effect) {
+    private Optional<Violation> judge(Observation.ClientHandled step, ClientEffect effect) {
         if (effect instanceof ClientEffect.Complete done
                 && open.containsKey(new Call(step.client(), step.session(), done.ticket()))) {
             return Optional.of(Invariant.TRUE_WATCHES.violated(step.client() + " believes that a watch is refused."));
         } else if (effect instanceof ClientEffect.Watched watched) {
             Open watch = open.remove(new Call(step.client(), step.session(), watched.ticket()));
             SequenceNumber position = watched.changes().position();
-            Told told = new Told(step.client(), watch.wish().range(), watch.wish().after().orElse(position), watched.changes());
+            Told told = new Told(
+                    step.client(), watch.wish().range(), watch.wish().after().orElse(position), watched.changes());
             if (position.isAfter(batches.lastKey()) || told.after().isAfter(position)) {
                 return Optional.of(
                         violation(told, "the position " + position + ", while the cluster is at " + batches.lastKey()));
             } else if (!watched.changes().hasGap()) {
-                answers.add(told); } else {
-watch.executed().values().removeIf(position::isAfter);
-if (!causes.lacksWitnesses(step.config(), watch.executed().keySet(), told.after())) { gaps.add(new Gap(told, batches.lastKey())); }
-}
+                answers.add(told);
+            } else {
+                watch.executed().values().removeIf(position::isAfter);
+                if (!causes.lacksWitnesses(step.config(), watch.executed().keySet(), told.after())) {
+                    gaps.add(new Gap(told, batches.lastKey()));
+                }
+            }
         }
         return Optional.empty();
     }
@@ -114,20 +122,27 @@ if (!causes.lacksWitnesses(step.config(), watch.executed().keySet(), told.after(
         for (Map.Entry<SequenceNumber, Effect.Execute> batch : batches.entrySet()) {
             SequenceNumber at = batch.getKey();
             Effect.Execute work = migrations.execute(batch.getValue());
-List<Bytes> written = runner.execute(work, first -> {}).changed().keys();
+            List<Bytes> written = runner.execute(work, first -> {}).changed().keys();
             Map<Bytes, Bytes> now = new TreeMap<>();
             service.state().range(Bytes.EMPTY, Optional.empty()).forEach(entry -> now.put(entry.key(), entry.value()));
             causes.onReplayed(work, written, now);
-List<Change> differences = differences(at, before, now);
+            List<Change> differences = differences(at, before, now);
             for (Told told : answers) {
                 Optional<String> flaw = flawOf(told, at, differences, now);
                 if (flaw.isPresent()) {
                     return Optional.of(violation(told, flaw.get()));
                 }
             }
-            before = now; }
-return gaps.stream().filter(gap -> !causes.exceedsHistory(gap.told().range(), gap.told().after(), gap.newest())).findFirst()
-.map(gap -> violation(gap.told(), "of a gap up to " + gap.told().changes().position() + ", although enough replicas have to remember the changes"));
+            before = now;
+        }
+        return gaps.stream()
+                .filter(gap ->
+                        !causes.exceedsHistory(gap.told().range(), gap.told().after(), gap.newest()))
+                .findFirst()
+                .map(gap -> violation(
+                        gap.told(),
+                        "of a gap up to " + gap.told().changes().position()
+                                + ", although enough replicas have to remember the changes"));
     }
 
     private static List<Change> differences(SequenceNumber at, Map<Bytes, Bytes> before, Map<Bytes, Bytes> now) {

@@ -146,14 +146,14 @@ public final class SimulatedDisk implements Disk {
     }
 
     /** The present files without their lock, so that a checker can read the store of a running replica. It must not be written. */
-public Disk unlockedView() {
-SimulatedDisk view = new SimulatedDisk(0);
-view.boots = boots;
-view.names.seen().putAll(names.seen());
-return view;
-}
+    public Disk unlockedView() {
+        SimulatedDisk view = new SimulatedDisk(0);
+        view.boots = boots;
+        view.names.seen().putAll(names.seen());
+        return view;
+    }
 
-/** The bytes of a file as they are seen. A copy. */
+    /** The bytes of a file as they are seen. A copy. */
     public byte[] read(String name) {
         return content(name).toArray();
     }

@@ -56,7 +56,7 @@ final class EpochRun implements Network {
 
     private final Places places;
     private final List<Peer> others;
-    
+
     /** Empty for a faulty replica. */
     private final Optional<ReplicaWatch> watch;
 
@@ -93,8 +93,6 @@ final class EpochRun implements Network {
     ProtocolStatus status() {
         return core.protocol().status();
     }
-
-    
 
     ClusterConfig config() {
         return config;

@@ -1,8 +1,5 @@
 package dev.quorate.simulator.node;
 
-import dev.quorate.core.storage.StoppedStore;
-import java.io.UncheckedIOException;
-import dev.quorate.core.storage.Recovered;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Limit;
@@ -18,6 +15,8 @@ import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.storage.FileStoreSettings;
+import dev.quorate.core.storage.Recovered;
+import dev.quorate.core.storage.StoppedStore;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.core.wire.Peer;
@@ -32,6 +31,7 @@ import dev.quorate.simulator.network.SimNetwork;
 import dev.quorate.simulator.situation.Situation;
 import dev.quorate.usig.UsigDurability;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -92,7 +92,6 @@ public final class SimReplica implements SimNetwork.Node {
     /** How often it was paused or resumed: whether it still works on what had piled up. */
     private long pauses;
 
-    
     private int inheritedRecords;
     private Duration viewTimeout = Duration.ZERO;
 
@@ -198,12 +197,18 @@ public final class SimReplica implements SimNetwork.Node {
     }
 
     /** What a start would find on its disk now. */
-public Recovered storeContents() {
-try (StoppedStore store = StoppedStore.open(disk.unlockedView())) { return store.contents(); } catch (IOException e) { throw new UncheckedIOException(e); }
-}
+    public Recovered storeContents() {
+        try (StoppedStore store = StoppedStore.open(disk.unlockedView())) {
+            return store.contents();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
-/** How many records its disk holds. */
-public int storedRecords() { return storeContents().records().size(); }
+    /** How many records its disk holds. */
+    public int storedRecords() {
+        return storeContents().records().size();
+    }
 
     /** With how many records its state machine began, after a restart or the end of an epoch. */
     public int inheritedRecords() {
@@ -218,8 +223,6 @@ public int storedRecords() { return storeContents().records().size(); }
     void waitsForView(Duration timeout) {
         viewTimeout = timeout;
     }
-
-    
 
     MachineClock clock() {
         return clock;

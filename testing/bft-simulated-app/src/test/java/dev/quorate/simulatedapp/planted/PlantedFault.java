@@ -1,11 +1,17 @@
 package dev.quorate.simulatedapp.planted;
 
-import java.util.stream.Stream;
-import java.util.List;
 import dev.quorate.simulator.check.Invariant;
+import java.util.List;
+import java.util.stream.Stream;
+
 /** A mistake in production code, and the runs that have to find it under an invariant. */
 record PlantedFault(Invariant invariant, String mistake, Edit edit, Runs runs) {
-static List<PlantedFault> all() { return Stream.concat(LocalFaults.ALL.stream(), OutcomeFaults.ALL.stream()).toList(); }
+    static List<PlantedFault> all() {
+        return Stream.concat(LocalFaults.ALL.stream(), OutcomeFaults.ALL.stream())
+                .toList();
+    }
 
-String name() { return invariant.label() + ": " + mistake; }
+    String name() {
+        return invariant.label() + ": " + mistake;
+    }
 }

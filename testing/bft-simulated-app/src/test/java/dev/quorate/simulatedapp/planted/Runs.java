@@ -1,40 +1,63 @@
 package dev.quorate.simulatedapp.planted;
 
-import dev.quorate.simulator.fault.Feature;
-import dev.quorate.simulator.byzantine.ByzantineKind;
-import java.util.List;
-import java.util.EnumSet;
-import dev.quorate.simulator.fault.RunPlan;
-import dev.quorate.simulator.check.Invariant;
-import dev.quorate.simulator.Simulation;
 import dev.quorate.core.Protocol;
-import java.util.Optional;
 import dev.quorate.simulatedapp.Shop;
+import dev.quorate.simulator.Simulation;
+import dev.quorate.simulator.byzantine.ByzantineKind;
+import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.fault.Feature;
+import dev.quorate.simulator.fault.RunPlan;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+
 /**
  * Runs of the smallest cluster that have only the features which a fault needs, so that they are cheap.
  *
  * @param liar a kind of lie that some replica has to tell
  * @param isAlone whether other invariants are ignored, because they would find the fault first
  */
-record Runs(Protocol protocol, boolean hasApplication, List<Feature> features, Optional<ByzantineKind> liar, boolean isAlone) {
-static Runs pbft(Feature... features) { return new Runs(Protocol.PBFT, false, List.of(features), Optional.empty(), false); }
+record Runs(
+        Protocol protocol,
+        boolean hasApplication,
+        List<Feature> features,
+        Optional<ByzantineKind> liar,
+        boolean isAlone) {
+    static Runs pbft(Feature... features) {
+        return new Runs(Protocol.PBFT, false, List.of(features), Optional.empty(), false);
+    }
 
-static Runs minbft(Feature... features) { return new Runs(Protocol.MINBFT, false, List.of(features), Optional.empty(), false); }
+    static Runs minbft(Feature... features) {
+        return new Runs(Protocol.MINBFT, false, List.of(features), Optional.empty(), false);
+    }
 
-static Runs application(Feature... features) { return new Runs(Protocol.MINBFT, true, List.of(features), Optional.empty(), false); }
+    static Runs application(Feature... features) {
+        return new Runs(Protocol.MINBFT, true, List.of(features), Optional.empty(), false);
+    }
 
-Runs withLiar(ByzantineKind kind) { return new Runs(protocol, hasApplication, features, Optional.of(kind), isAlone); }
+    Runs withLiar(ByzantineKind kind) {
+        return new Runs(protocol, hasApplication, features, Optional.of(kind), isAlone);
+    }
 
-Runs alone() { return new Runs(protocol, hasApplication, features, liar, true); }
+    Runs alone() {
+        return new Runs(protocol, hasApplication, features, liar, true);
+    }
 
-Simulation simulation(Invariant wanted) {
-Simulation simulation = (hasApplication ? Simulation.ofApplication(new Shop()) : Simulation.ofRegisters())
-.protocol(protocol).replicas(protocol == Protocol.PBFT ? 4 : 3).without(Feature.values()).with(features.toArray(Feature[]::new));
-liar.ifPresent(kind -> simulation.with(Feature.FAULTY_REPLICAS));
-// These still end a run that the fault has stalled.
-EnumSet<Invariant> judged = EnumSet.of(wanted, Invariant.LIVENESS, Invariant.REPLACES_PRIMARY, Invariant.BOUNDED_WORK);
-return isAlone ? simulation.watchedBy(world -> world.ignore(EnumSet.complementOf(judged))) : simulation;
-}
+    Simulation simulation(Invariant wanted) {
+        Simulation simulation = (hasApplication ? Simulation.ofApplication(new Shop()) : Simulation.ofRegisters())
+                .protocol(protocol)
+                .replicas(protocol == Protocol.PBFT ? 4 : 3)
+                .without(Feature.values())
+                .with(features.toArray(Feature[]::new));
+        liar.ifPresent(kind -> simulation.with(Feature.FAULTY_REPLICAS));
+        // These still end a run that the fault has stalled.
+        EnumSet<Invariant> judged =
+                EnumSet.of(wanted, Invariant.LIVENESS, Invariant.REPLACES_PRIMARY, Invariant.BOUNDED_WORK);
+        return isAlone ? simulation.watchedBy(world -> world.ignore(EnumSet.complementOf(judged))) : simulation;
+    }
 
-boolean includes(RunPlan plan) { return liar.isEmpty() || plan.faulty().stream().anyMatch(replica -> replica.kinds().contains(liar.get())); }
+    boolean includes(RunPlan plan) {
+        return liar.isEmpty()
+                || plan.faulty().stream().anyMatch(replica -> replica.kinds().contains(liar.get()));
+    }
 }
