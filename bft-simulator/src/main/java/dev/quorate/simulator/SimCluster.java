@@ -224,11 +224,11 @@ final class SimCluster implements Operator.Machines {
         clients.forEach(SimClient::stopWatching);
     }
 
-    /** Stops waiting for each client that knows no correct member any more. Returns whether there was one. */
+    /** Stops waiting for each client that knows no correct member any more, or only stranded ones. Returns whether there was one. */
     boolean dismissStrandedClients() {
         List<SimClient> stranded = activeClients.stream()
                 .filter(client -> client.config()
-                        .filter(known -> leadsNowhere(known, client.peer()))
+                        .filter(known -> leadsNowhere(known, guide -> !isStranded(guide)))
                         .isPresent())
                 .toList();
         stranded.forEach(client ->
@@ -255,18 +255,17 @@ final class SimCluster implements Operator.Machines {
 
     private boolean isStranded(SimReplica replica) {
         return replica.config()
-                .filter(known -> leadsNowhere(known, replica.peer()))
+                .filter(known -> leadsNowhere(known, guide -> !guide.equals(replica)))
                 .isPresent();
     }
 
-    /** Whether a configuration is out of date, and names no other correct replica that is still a member. */
-    private boolean leadsNowhere(ClusterConfig known, Peer self) {
+    /** Whether a configuration is out of date, and names no correct replica that is still a member and can lead to the current one. */
+    private boolean leadsNowhere(ClusterConfig known, Predicate<SimReplica> canGuide) {
         List<Peer> members = new Places(known).all();
         return !hasLostState()
                 && known.epoch().number() < config().epoch().number()
                 && correctReplicas().stream()
-                        .map(SimReplica::peer)
-                        .noneMatch(other -> !other.equals(self) && members.contains(other));
+                        .noneMatch(other -> members.contains(other.peer()) && canGuide.test(other));
     }
 
     private static boolean isAdmitted(ClusterConfig config, ClientId id) {

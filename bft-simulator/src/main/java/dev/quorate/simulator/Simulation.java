@@ -31,6 +31,7 @@ import dev.quorate.simulator.incident.FlawedCode;
 import dev.quorate.simulator.incident.Incident;
 import dev.quorate.simulator.journal.Journal;
 import dev.quorate.simulator.kernel.Seed;
+import dev.quorate.simulator.node.ArbitraryHeuristics;
 import dev.quorate.simulator.node.CoreFactory;
 import dev.quorate.simulator.node.Members;
 import dev.quorate.simulator.node.World;
@@ -259,7 +260,7 @@ public final class Simulation {
     /** Replaces the state machines of production: for tests of the checkers. */
     public Simulation cores(CoreFactory cores) {
         this.cores = cores;
-        return this;
+        return without(Feature.ARBITRARY_HEURISTICS); // Those would replace the state machines again.
     }
 
     /** What the replicas can do, as far as a run may demand it. */
@@ -304,9 +305,10 @@ public final class Simulation {
     }
 
     private SimulationResult simulate(long seed, RunPlan plan) {
-        Keyring keyring = new Keyring(cores, new Seed(seed), SignatureScheme.named(signatureScheme));
+        CoreFactory machines = plan.has(Feature.ARBITRARY_HEURISTICS) ? new ArbitraryHeuristics(new Seed(seed)) : cores;
+        Keyring keyring = new Keyring(machines, new Seed(seed), SignatureScheme.named(signatureScheme));
         if (plan.has(Feature.OPERATORS)) {
-            Incident incident = Incident.draw(new Seed(seed), plan.versions());
+            Incident incident = Incident.draw(new Seed(seed), plan);
             FlawedCode code = new FlawedCode(incident, plan.service().hasTimersAndReceipts());
             World world = world(new Seed(seed), plan, keyring, code::deployed);
             observer.accept(world);

@@ -108,4 +108,14 @@ final class DriverRunsTest {
         assertThat(seeds.withFaults().firstCounting("invocation completes: OK").virtualSeconds())
                 .isLessThan(limited);
     }
+
+    @Test
+    @Tag("long")
+    void aLiarMayBothImproviseAndForge() {
+        assertThat(Seeds.of(only(PBFT))
+                        .withLiar(1, ByzantineKind.IMPROVISES, ByzantineKind.FORGES)
+                        .atMost(5)
+                        .runs())
+                .allMatch(SimulationResult::holds);
+    }
 }

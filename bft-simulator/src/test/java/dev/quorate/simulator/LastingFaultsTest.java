@@ -2,6 +2,7 @@ package dev.quorate.simulator;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.fault.Feature;
+import dev.quorate.simulator.situation.Situation;
 import dev.quorate.testing.FirstCasesInGate;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -55,6 +56,8 @@ final class LastingFaultsTest {
     @DisplayName("C8 a replica stands still while others write, and handles what has piled up")
     @Tag("long")
     void c8LongPause(Protocol protocol) {
-        happens(protocol, Feature.LONG_PAUSES, "replica resumes when much has piled up");
+        Seeds.of(Seeds.only(protocol, Feature.LONG_PAUSES).reduced(Reduction.NONE))
+                .where(plan -> plan.clients().size() == 4)
+                .reach(Situation.LONG_BACKLOG);
     }
 }

@@ -50,6 +50,8 @@ public enum Exemption {
             LIVENESS),
     BACKUP_TIMES_OUT("A faulty primary can outlast a short client timeout, so a backup may try again", LIVENESS),
     DIFFERENT_EPOCHS("No view change helps while a client and the replicas are in different epochs", REPLACES_PRIMARY),
+    ARBITRARY_HEURISTICS(
+            "Arbitrary heuristics may ignore complaints, so a slow primary may stay for longer", REPLACES_PRIMARY),
     DISTURBED_VIEW("A view may end early after a fault or a rejoin, or if its timeout is too short", KEEPS_TENURE),
     UNSETTLED_IDLE_CLUSTER("An idle cluster may not have noticed yet that its primary is gone", USIG_BUDGET),
 

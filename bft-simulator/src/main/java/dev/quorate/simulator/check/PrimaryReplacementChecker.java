@@ -13,6 +13,7 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.ProtocolStatus;
+import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.NodeTiming;
 import dev.quorate.simulator.node.World;
@@ -116,6 +117,9 @@ public final class PrimaryReplacementChecker {
         long first = sent.computeIfAbsent(request.id(), id -> world.now());
         long waited = world.now() - Math.max(first, Math.max(sinceNanos, cluster.calmSinceNanos()));
         if (waited <= 0) {
+            return;
+        } else if (plan.has(Feature.ARBITRARY_HEURISTICS)) {
+            world.exempt(Exemption.ARBITRARY_HEURISTICS);
             return;
         } else if (!areAllIn(known)) {
             world.exempt(Exemption.DIFFERENT_EPOCHS);

@@ -96,6 +96,11 @@ public final class Main implements Callable<Integer> {
     private boolean slowMachines;
 
     @Option(
+            names = "--arbitrary-heuristics",
+            description = "Have the replicas' heuristics give arbitrary answers in every run.")
+    private boolean arbitraryHeuristics;
+
+    @Option(
             names = "--with",
             paramLabel = "FEATURE",
             split = ",",
@@ -228,6 +233,9 @@ public final class Main implements Callable<Integer> {
         }
         if (slowMachines) {
             simulation.with(Feature.SLOW_MACHINES);
+        }
+        if (arbitraryHeuristics) {
+            simulation.with(Feature.ARBITRARY_HEURISTICS);
         }
         with.forEach(label -> simulation.with(Feature.labelled(label)));
         without.forEach(label -> simulation.without(Feature.labelled(label)));

@@ -3,6 +3,7 @@ package dev.quorate.simulator.fault;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.simulator.byzantine.ByzantineKind;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -36,7 +37,10 @@ public record FaultyReplica(ReplicaId id, Nature nature, List<ByzantineKind> kin
     }
 
     public FaultyReplica {
-        kinds = List.copyOf(kinds);
+        // The other kinds expect only the types of messages that a correct replica sends.
+        kinds = kinds.stream()
+                .sorted(Comparator.comparing(kind -> kind == ByzantineKind.IMPROVISES))
+                .toList();
     }
 
     /** This replica with one more kind of lie, if its nature is to lie. */

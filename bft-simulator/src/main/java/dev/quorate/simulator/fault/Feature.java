@@ -75,6 +75,7 @@ public enum Feature {
             .fault()
             .excludes("the simulated parties are the first members", OPERATORS)),
     RARE_LIMITS(percent(85)),
+    ARBITRARY_HEURISTICS(percent(10).builtIn()),
 
     THIN_LINKS(onlyIfForced("a cluster can still collapse under more load than its links carry")),
     SLOW_MACHINES(onlyIfForced("a cluster can still collapse under more load than its machines handle"));

@@ -7,6 +7,7 @@ import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.fault.Fault.Kind;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.network.LinkConditions;
+import dev.quorate.simulator.node.NodeTiming;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -91,6 +92,11 @@ final class LastingFaults {
         for (int times = random.between(1, 2); times > 0; times--) {
             long at = random.between(0, phase / 4);
             plan.add(Kind.PAUSE, at, random.between(phase / 3, phase), group, (int) random.skewed(5, 200));
+        }
+        if (random.chance(0.5)) { // Much piles up only if the others order many batches meanwhile.
+            plan.timing = NodeTiming.usual();
+            plan.conditions = LinkConditions.timely();
+            plan.limit(Limit.MAX_BATCH_REQUESTS, 1);
         }
     }
 

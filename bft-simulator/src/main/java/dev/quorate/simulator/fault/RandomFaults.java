@@ -36,7 +36,10 @@ final class RandomFaults {
     private RandomFaults() {}
 
     static void faultyReplicas(PlanBuilder plan, Randomness random) {
-        for (ReplicaId id : choose(plan, random.chance(0.7) ? plan.f : random.between(1, plan.f), 0.25, random)) {
+        // Only a primary can overfill a window with the large requests of faulty clients.
+        double chanceOfPrimary = plan.has(Feature.LARGE_REQUESTS) && plan.has(Feature.FAULTY_CLIENTS) ? 0.8 : 0.25;
+        for (ReplicaId id :
+                choose(plan, random.chance(0.7) ? plan.f : random.between(1, plan.f), chanceOfPrimary, random)) {
             Nature nature = nature(plan, random);
             List<ByzantineKind> kinds = nature == Nature.BYZANTINE ? lies(plan.protocol, random) : List.of();
             plan.faulty.add(new FaultyReplica(id, nature, kinds));

@@ -82,8 +82,16 @@ public final class Swarm {
             case CALL_BUDGETS -> LimitDraws::callBudgets;
             case RARE_LIMITS -> LimitDraws::rare;
             // Other parts, or the run itself, ask whether the plan has these.
-            case OLD_LEVEL, MAP, FAST_READS, ATTACKERS, UNDISTURBED, PLAYING_FOR_TIME, PROOFS, WATCHES, BACKUPS ->
-                (plan, random) -> {};
+            case OLD_LEVEL,
+                    MAP,
+                    FAST_READS,
+                    ATTACKERS,
+                    UNDISTURBED,
+                    PLAYING_FOR_TIME,
+                    PROOFS,
+                    WATCHES,
+                    BACKUPS,
+                    ARBITRARY_HEURISTICS -> (plan, random) -> {};
         };
     }
 

@@ -8,6 +8,7 @@ import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MinAccept;
 import dev.quorate.core.message.MinBegin;
 import dev.quorate.core.message.MinNewView;
+import dev.quorate.core.message.Signed;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Verified;
@@ -23,9 +24,17 @@ final class BeginningInvariants extends LocalInvariant {
     /** The beginnings whose BEGIN is in its store. It stores them in its own name. */
     private final Map<View, Beginning> begun = new HashMap<>();
 
+    private boolean isRecovering;
+
     @Override
     void began(Event.Recovered memory) {
         begun.clear();
+        isRecovering = true;
+    }
+
+    @Override
+    void handles(Event event) {
+        isRecovering = false;
     }
 
     @Override
@@ -36,7 +45,11 @@ final class BeginningInvariants extends LocalInvariant {
                 begun.put(beginning.view(), beginning);
             }
             run.epoch.begun.putIfAbsent(beginning.view(), beginning);
-            if (!run.epoch.beginnings.getOrDefault(beginning.view(), List.of()).contains(beginning)) {
+            if (isRecovering && !isAccepted(beginning)) {
+                // A crash may come after the BEGIN is written, and before the replica's own ACCEPT in it is sent.
+                begin.accepts().stream().map(Signed::message).filter(run::isOwn).forEach(this::judge);
+            }
+            if (!isAccepted(beginning)) {
                 run.breaks(
                         Invariant.ONE_BEGINNING,
                         "has a BEGIN with " + beginning + ", which no correct replica accepts");
@@ -59,12 +72,20 @@ final class BeginningInvariants extends LocalInvariant {
         if (own.message() instanceof MinNewView newView && isNew) {
             announces(newView);
         } else if (own.message() instanceof MinAccept accept && isNew) {
-            run.stream(run.quorums.primary(accept.view()))
-                    .newView(accept.view())
-                    .ifPresentOrElse(
-                            first -> accepts(accept, (MinNewView) first.message(), first.place()),
-                            () -> run.breaks(Invariant.ONE_BEGINNING, "sends " + accept + " without a NEW-VIEW"));
+            judge(accept);
         }
+    }
+
+    private boolean isAccepted(Beginning beginning) {
+        return run.epoch.beginnings.getOrDefault(beginning.view(), List.of()).contains(beginning);
+    }
+
+    private void judge(MinAccept accept) {
+        run.stream(run.quorums.primary(accept.view()))
+                .newView(accept.view())
+                .ifPresentOrElse(
+                        first -> accepts(accept, (MinNewView) first.message(), first.place()),
+                        () -> run.breaks(Invariant.ONE_BEGINNING, "sends " + accept + " without a NEW-VIEW"));
     }
 
     /** A new primary names only replicas whose votes it could propose again. */

@@ -222,6 +222,18 @@ final class MinBftInvariantsTest {
     }
 
     @Test
+    void l7AnAcceptThatWasStoredButNeverSentIsJudgedAtTheRestart() {
+        replica.leavesFor(2).handles(minViewChange(0, 2));
+        replica.handles(minViewChange(2, 2));
+        long newView = replica.handles(minNewView(2, 0, 0, 2)).ui().place();
+        replica.restarts(2, 0, replica.seal(begin(beginning(newView), 1, 2)));
+        replica.breaks(
+                ONE_BEGINNING,
+                "leads to",
+                () -> replica.restarts(2, 0, replica.seal(begin(beginning(newView, b), 1, 2))));
+    }
+
+    @Test
     void l7ABeginHasTheAcceptOfACorrectReplica() {
         replica.breaks(ONE_BEGINNING, "no correct replica", () -> replica.receives(begin(beginning(2), 0, 2)));
     }
