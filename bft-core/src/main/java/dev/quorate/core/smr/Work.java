@@ -25,5 +25,9 @@ public record Work(Kind kind, Object id) {
     }
 
     /** For how many status intervals some work has waited, and how many tenures have ended since it was overdue. */
-    public record Age(long ticks, int tenures) {}
+    public record Age(long ticks, int tenures) {
+        public Age afterTenure() {
+            return new Age(ticks, tenures + 1);
+        }
+    }
 }

@@ -71,10 +71,10 @@ public final class Backlog {
         return Math.min(ticks(kind), ticksInView);
     }
 
-    /** A tenure has ended. Work has outlived it if it has waited for {@code overdueTicks}. Returns whether any is stuck. */
-    boolean onTenureEnded(long overdueTicks) {
-        waiting.replaceAll((work, age) -> age.ticks() < overdueTicks ? age : new Age(age.ticks(), age.tenures() + 1));
-        return waiting.entrySet().stream().anyMatch(this::isStuck);
+    /** A tenure has ended. Work has outlived it if it has waited for {@code overdueTicks}. */
+    void onTenureEnded(long overdueTicks) {
+        all().filter(work -> work.getValue().ticks() >= overdueTicks)
+                .forEach(work -> work.setValue(work.getValue().afterTenure()));
     }
 
     boolean hasStuckWork() {

@@ -100,7 +100,8 @@ final class ViewTimeout {
 
     /** A replica that catches up passes many views in a moment. So doublings are at least a timeout apart. */
     void onTenureEnded() {
-        if (backlog.onTenureEnded(ticks()) && ticksToNextDoubling <= 0) {
+        backlog.onTenureEnded(ticks());
+        if (backlog.hasStuckWork() && ticksToNextDoubling <= 0) {
             ticksToNextDoubling = ticks();
             doublings = Math.min(doublings + 1, MAX_DOUBLINGS);
         }

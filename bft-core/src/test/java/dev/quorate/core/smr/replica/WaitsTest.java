@@ -7,9 +7,14 @@ import dev.quorate.core.Unsigned;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Rejoin;
+import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.TestParts;
+import dev.quorate.core.smr.Work;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.usig.UsigBudget;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -139,5 +144,16 @@ class WaitsTest extends TestParts {
         }
 
         assertThat(parts.synchronizer.timeoutTicks()).isBetween(20L, 10L * tenure);
+    }
+
+    @Test
+    void aReplicaWithoutTheFirstStateOfItsEpochRemembersTheAgeOfTimers() {
+        use(keys.renewedAt(seq(4)), new CommonParts());
+        Map.Entry<Work, Work.Age> timers = Map.entry(Work.TIMERS, new Work.Age(99, 1));
+        parts.synchronizer.inherit(new Carryover.Timing(0, 0, Optional.empty(), 0, 0, List.of(timers)));
+
+        pass(100);
+
+        assertThat(parts.synchronizer.timing().backlog()).contains(timers);
     }
 }

@@ -15,6 +15,7 @@ import dev.quorate.core.smr.Work;
 import dev.quorate.core.smr.replica.CommonParts;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -387,5 +388,23 @@ class SynchronizerStepsTest extends TestParts {
         synchronizer.recall(id(3), new View(1));
 
         assertThat(suspects().of(Effect.StartTimer.class)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "2, false"})
+    void withStuckWorkTheFirstPrimaryAfterARenewalHasATenure(int outlived, boolean asks) {
+        use(keys.renewedAt(seq(4)), new CommonParts());
+        synchronizer = parts.synchronizer;
+        synchronizer.inherit(new Carryover.Timing(
+                0,
+                0,
+                Optional.of(new Carryover.Tenure(id(3), 5, false)),
+                0,
+                0,
+                List.of(Map.entry(Work.TIMERS, new Work.Age(99, outlived)))));
+        synchronizer.onStarted();
+        synchronizer.enter(new View(1));
+
+        assertThat(wishes(complains()).isEmpty()).isNotEqualTo(asks);
     }
 }

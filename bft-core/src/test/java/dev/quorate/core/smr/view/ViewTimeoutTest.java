@@ -119,8 +119,7 @@ class ViewTimeoutTest {
         outlive(2, Work.TIMERS);
         renew();
         renew();
-        outlive(3);
-        assertThat(timeout.ticks()).as("dormant work does not count").isEqualTo(10);
+
         if (isForgotten) {
             backlog.forgetEarlierEpochs();
         }
@@ -186,5 +185,14 @@ class ViewTimeoutTest {
         outlive(tenures, new Work(Work.Kind.REQUEST, 1));
 
         assertThat(timeout.ticks()).isEqualTo(ticks);
+    }
+
+    @Test
+    void dormantWorkOutlivesTenuresToo() {
+        outlive(2, Work.TIMERS);
+        renew();
+        timeout.onTenureEnded();
+
+        assertThat(timeout.ticks()).isEqualTo(20);
     }
 }
