@@ -198,7 +198,7 @@ final class LocalFaults {
                     Invariant.HOLDS_THE_BATCH,
                     "a new primary does not fetch its batches",
                     new Edit("pbft/ViewChangeHandler", "[[batches.collect(v.message())]]", "true"),
-                    pbft(RANDOM_FAULTS, FAULTY_REPLICAS)),
+                    pbft().withLiar(EQUIVOCATES)),
             new PlantedFault(
                     Invariant.ACCEPTABLE_VALUES,
                     "a refused prediction gets a vote",
