@@ -3,6 +3,7 @@ package dev.quorate.simulator.fault;
 import static dev.quorate.simulator.fault.PlanBuilder.MILLI;
 import static dev.quorate.simulator.fault.PlanBuilder.SECOND;
 
+import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.wire.Peer;
@@ -36,10 +37,12 @@ final class RandomFaults {
     private RandomFaults() {}
 
     static void faultyReplicas(PlanBuilder plan, Randomness random) {
-        // Only a primary can overfill a window with the large requests of faulty clients.
-        double chanceOfPrimary = plan.has(Feature.LARGE_REQUESTS) && plan.has(Feature.FAULTY_CLIENTS) ? 0.8 : 0.25;
-        for (ReplicaId id :
-                choose(plan, random.chance(0.7) ? plan.f : random.between(1, plan.f), chanceOfPrimary, random)) {
+        boolean hasLargeRequests = plan.has(Feature.LARGE_REQUESTS) && plan.has(Feature.FAULTY_CLIENTS);
+        if (hasLargeRequests && plan.protocol == Protocol.PBFT && random.chance(0.4)) {
+            overfillingPrimary(plan);
+            return;
+        }
+        for (ReplicaId id : choose(plan, random.chance(0.7) ? plan.f : random.between(1, plan.f), 0.25, random)) {
             Nature nature = nature(plan, random);
             List<ByzantineKind> kinds = nature == Nature.BYZANTINE ? lies(plan.protocol, random) : List.of();
             plan.faulty.add(new FaultyReplica(id, nature, kinds));
@@ -54,6 +57,16 @@ final class RandomFaults {
                 }
             }
         }
+    }
+
+    /** Every liar proposes the large requests that it sees. To overfill a window, it needs time, and no other lie that costs it its view. */
+    private static void overfillingPrimary(PlanBuilder plan) {
+        plan.faulty.add(new FaultyReplica(new ReplicaId(0), Nature.BYZANTINE, List.of()));
+        plan.maxStartNanos = 0;
+        plan.limit(Limit.MAX_BATCH_REQUESTS, 32);
+        plan.limit(Limit.PIPELINE_DEPTH, 64);
+        plan.limit(Limit.CHECKPOINT_INTERVAL, 32);
+        plan.limit(Limit.WINDOW, 128);
     }
 
     /** Chooses faulty replicas, with an extra chance for the first primary, which can do the most harm. */
