@@ -17,7 +17,6 @@ import dev.quorate.core.message.NewView;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Prepare;
 import dev.quorate.core.message.ReplicaMessage;
-import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Status;
 import dev.quorate.core.message.ViewChange;
 import dev.quorate.core.quorum.VoteCollector;
@@ -27,7 +26,6 @@ import dev.quorate.core.smr.execution.PositionLog;
 import dev.quorate.core.smr.replica.BaseReplica;
 import dev.quorate.core.smr.replica.ProposedBytes;
 import dev.quorate.core.smr.replica.Proposer;
-import dev.quorate.core.smr.replica.RequestHandler;
 import dev.quorate.core.smr.replica.Retransmission;
 import dev.quorate.core.smr.replica.ValuesCheck;
 import dev.quorate.core.wire.Sealer;
@@ -37,7 +35,6 @@ import java.util.Optional;
 /** A replica of PBFT: puts the parts together, and gives each event to the one that handles it. */
 public final class PbftReplica extends BaseReplica {
     private final PbftState state;
-    private final RequestHandler requests;
     private final NormalCase normalCase;
     private final Abstention abstention;
     private final Epoch epoch;
@@ -66,7 +63,6 @@ public final class PbftReplica extends BaseReplica {
         prepared = new PreparedBatches(state);
         viewChanges = new ViewChangeHandler(state, normalCase, proposer, replaced.outcomes(), prepared);
         statuses = new StatusHandler(state, viewChanges);
-        requests = new RequestHandler(parts, retransmission()::announce, config.fastReads());
     }
 
     @Override
@@ -163,7 +159,6 @@ public final class PbftReplica extends BaseReplica {
     @Override
     protected void receive(Verified<? extends Message> received) {
         switch (received.message().type()) {
-            case REQUEST -> requests.onRequest(received.as(Request.class));
             case PRE_PREPARE -> normalCase.onPrePrepare(received.as(PrePrepare.class));
             case PREPARE -> normalCase.onPrepare(received.as(Prepare.class));
             case COMMIT -> normalCase.onCommit(received.as(Commit.class));

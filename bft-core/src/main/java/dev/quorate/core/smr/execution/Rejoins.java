@@ -18,6 +18,7 @@ import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -166,7 +167,7 @@ public final class Rejoins {
         pending.put(received.message().replica(), now);
     }
 
-    /** What this replica may order as the primary, in the order of arrival. */
+    /** What this replica may order as the primary. The replica that has rejoined last comes last. */
     public List<Verified<Rejoin>> orderable() {
         if (pending.isEmpty()) {
             return List.of(); // The usual case, on a hot path.
@@ -174,6 +175,8 @@ public final class Rejoins {
         return pending.values().stream()
                 .filter(waiting -> isOpen(waiting, delay.isOver()))
                 .map(waiting -> waiting.rejoin)
+                .sorted(Comparator.comparing(rejoin -> executed.getOrDefault(
+                        config.replica(rejoin.message().replica()).number(), SequenceNumber.ZERO)))
                 .toList();
     }
 

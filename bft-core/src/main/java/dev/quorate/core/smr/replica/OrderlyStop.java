@@ -31,7 +31,8 @@ final class OrderlyStop {
         ask();
     }
 
-    private void ask() {
+    /** Repeated in each status interval: the request may have been lost or put off, or the primary replaced. */
+    void ask() {
         if (last == null || !last.isAfter(parts.window.low())) {
             return;
         }
@@ -59,12 +60,6 @@ final class OrderlyStop {
     private boolean isCovered() {
         return !last.isAfter(parts.window.low())
                 && !last.isAfter(parts.checkpoints.states().stored());
-    }
-
-    /** A status interval has passed: the request may have been lost or put off, or the primary replaced. */
-    void onTick() {
-
-        ask();
     }
 
     // --- the primary

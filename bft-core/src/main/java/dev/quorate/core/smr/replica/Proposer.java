@@ -12,9 +12,13 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Mode;
+import dev.quorate.core.smr.Work;
+import dev.quorate.core.smr.Work.Kind;
+import dev.quorate.core.smr.view.Backlog;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,6 +50,7 @@ public final class Proposer {
     private record Asked(View view, SequenceNumber sequenceNumber, List<Verified<Request>> requests) {}
 
     private final ReplicaParts parts;
+    private final Backlog backlog;
     private final Ordering ordering;
     private final ProposedBytes proposed;
     private final boolean predicts;
@@ -71,6 +76,7 @@ public final class Proposer {
      */
     public Proposer(ReplicaParts parts, boolean predicts, ProposedBytes proposed, Ordering ordering) {
         this.parts = parts;
+        this.backlog = parts.synchronizer.backlog();
         this.ordering = ordering;
         this.proposed = proposed;
         this.predicts = predicts;
@@ -110,7 +116,7 @@ public final class Proposer {
     }
 
     private void proposeRejoin() {
-        Optional<Verified<Rejoin>> rejoin = parts.waits.nextRejoin();
+        Optional<Verified<Rejoin>> rejoin = nextRejoin();
         if (rejoin.isPresent()
                 && !rejoin.equals(lastRejoin)
                 && parts.budget.permitsOrdering()
@@ -119,6 +125,17 @@ public final class Proposer {
             lastRejoin = rejoin;
             propose(Batches.of(rejoin.get()));
         }
+    }
+
+    /** A REJOIN ends the epoch, so it must not overtake older work: a faulty replica could rejoin again and again. */
+    Optional<Verified<Rejoin>> nextRejoin() {
+        return parts.rejoins.orderable().stream()
+                .max(Comparator.comparingLong(this::age))
+                .filter(oldest -> age(oldest) >= Math.max(backlog.ticks(Kind.REQUEST), backlog.ticks(Kind.TIMER)));
+    }
+
+    private long age(Verified<Rejoin> rejoin) {
+        return backlog.ticks(new Work(Kind.REJOIN, rejoin.message().replica()));
     }
 
     /** On the way to a checkpoint, requests take the positions of null batches. A marker goes first: it gets there in one step. */
@@ -132,11 +149,8 @@ public final class Proposer {
             List<Verified<Request>> requests = parts.pool.nextBatch(maxRequests, maxBytes, this::holdsBack);
             if (requests.isEmpty()) {
                 return;
-            } else if (predicts) {
-                ask(requests);
-            } else {
-                propose(requests, Bytes.EMPTY);
             }
+            ask(requests);
         }
     }
 
@@ -195,11 +209,11 @@ public final class Proposer {
                 && ordering.isReady();
     }
 
-    /** Proposes the requests once the service has predicted something for them. */
+    /** Proposes the requests once the service has predicted something for them, or at once if it need not. */
     private void ask(List<Verified<Request>> requests) {
         SequenceNumber at = lastProposed.next();
         List<Operation> operations =
-                ValuesCheck.forService(at, requests.stream().map(Verified::message));
+                predicts ? ValuesCheck.forService(at, requests.stream().map(Verified::message)) : List.of();
         if (operations.isEmpty()) {
             propose(requests, Bytes.EMPTY);
             return;

@@ -9,8 +9,10 @@ import dev.quorate.core.wire.Verified;
 import java.util.Optional;
 
 /** Requests, from clients or passed on by backups (Castro and Liskov 1999, sections 4.1 and 4.4). */
-public final class RequestHandler {
+final class RequestHandler {
     private final ReplicaParts parts;
+    private final Waits waits;
+    private final Forwarding forwarding;
     private final Runnable announce;
     private final boolean fastReads;
 
@@ -18,8 +20,10 @@ public final class RequestHandler {
      * @param announce tells the others where this replica is
      * @param fastReads whether clients wait for a certificate quorum of replies
      */
-    public RequestHandler(ReplicaParts parts, Runnable announce, boolean fastReads) {
+    RequestHandler(ReplicaParts parts, Waits waits, Forwarding forwarding, Runnable announce, boolean fastReads) {
         this.parts = parts;
+        this.waits = waits;
+        this.forwarding = forwarding;
         this.announce = announce;
         this.fastReads = fastReads;
     }
@@ -33,7 +37,7 @@ public final class RequestHandler {
     }
 
     /** Answers a request, or has it ordered. */
-    public void onRequest(Verified<Request> request) {
+    void onRequest(Verified<Request> request) {
         RequestId id = request.message().id();
         if (id.isQuestion()) {
             answerQuestion(id);
@@ -44,7 +48,7 @@ public final class RequestHandler {
         parts.budget.onRequest(request.message());
         // A faulty replica can replay any request. And clients send each one to the primary first.
         if (!request.isForwarded() && !(isNew && parts.isPrimary())) {
-            parts.waits.onRepeated(request.message(), hasResult);
+            waits.onRepeated(request.message(), hasResult);
             parts.replies.onNeeded();
         }
     }
@@ -78,7 +82,7 @@ public final class RequestHandler {
         if (offer == RequestPool.Offer.REFUSED) {
             parts.effects.reject(RejectionReason.QUOTA_EXCEEDED, request);
         } else if (offer == RequestPool.Offer.ADDED) {
-            parts.forwarding.onAdded(request);
+            forwarding.onAdded(request);
         }
         return offer == RequestPool.Offer.ADDED;
     }

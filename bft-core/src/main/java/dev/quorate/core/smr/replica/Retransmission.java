@@ -14,7 +14,6 @@ import dev.quorate.core.smr.BackOff;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.TimerId;
 import dev.quorate.core.wire.Verified;
-import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -56,7 +55,6 @@ public final class Retransmission {
 
     private final ReplicaParts parts;
     private final Progress progress;
-    private final Duration interval;
     private final long idleTicks;
 
     /** The peers that were sent the votes, and those that were sent the proof, in this interval. */
@@ -73,7 +71,6 @@ public final class Retransmission {
     public Retransmission(ReplicaParts parts, Progress progress) {
         this.parts = parts;
         this.progress = progress;
-        this.interval = parts.limits.period(Limit.STATUS_INTERVAL);
         this.idleTicks = idleTicks(parts.limits);
         this.backOff = new BackOff(idleTicks);
     }
@@ -84,7 +81,7 @@ public final class Retransmission {
     }
 
     public void start() {
-        parts.effects.add(new Effect.StartTimer(TIMER, interval));
+        parts.effects.add(new Effect.StartTimer(TIMER, parts.limits.period(Limit.STATUS_INTERVAL)));
     }
 
     /** A new channel: whatever was under way to and from this peer may be lost. */
@@ -117,7 +114,7 @@ public final class Retransmission {
                 parts.catchUp.ask();
             }
         }
-        parts.effects.add(new Effect.StartTimer(TIMER, interval));
+        start();
     }
 
     /** Broadcasts the status now, but only once in an interval. */

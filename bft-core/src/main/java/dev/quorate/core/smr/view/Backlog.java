@@ -43,6 +43,7 @@ public final class Backlog {
     /** For work that may be present again at the next tick. */
     public void onDone(Work work) {
         waiting.remove(work);
+        dormant.remove(work);
     }
 
     /** Clients have had time to follow into this epoch. */
@@ -73,8 +74,13 @@ public final class Backlog {
 
     /** A tenure has ended. Work has outlived it if it has waited for {@code overdueTicks}. */
     void onTenureEnded(long overdueTicks) {
-        all().filter(work -> work.getValue().ticks() >= overdueTicks)
+        all().filter(work -> work.getValue().ticks() >= overdueTicks && mayStillWait(work.getKey()))
                 .forEach(work -> work.setValue(work.getValue().afterTenure()));
+    }
+
+    /** Other dormant work has probably ended with its epoch. If not, it is soon present again. */
+    private boolean mayStillWait(Work work) {
+        return waiting.containsKey(work) || work.kind() == Work.Kind.REQUEST || work.kind() == Work.Kind.TIMER;
     }
 
     boolean hasStuckWork() {

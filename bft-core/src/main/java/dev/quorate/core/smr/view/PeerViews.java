@@ -59,17 +59,13 @@ final class PeerViews {
 
     /** The highest view that {@code count} replicas have reached, or ask for. */
     View wantedBy(int count) {
-        return wanted().values().stream()
+        Map<ReplicaId, View> highest = new TreeMap<>(reached);
+        wishes.forEach((replica, wish) -> highest.merge(replica, wish.view, PeerViews::later));
+        return highest.values().stream()
                 .sorted(Comparator.reverseOrder())
                 .skip(count - 1L)
                 .findFirst()
                 .orElse(View.ZERO);
-    }
-
-    private Map<ReplicaId, View> wanted() {
-        Map<ReplicaId, View> highest = new TreeMap<>(reached);
-        wishes.forEach((replica, wish) -> highest.merge(replica, wish.view, PeerViews::later));
-        return highest;
     }
 
     /** The lowest view in which {@code count} replicas at or above {@code view} can meet; empty if there are fewer. */

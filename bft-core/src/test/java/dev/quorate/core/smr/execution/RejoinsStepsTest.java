@@ -65,7 +65,7 @@ class RejoinsStepsTest extends TestParts {
                 2,
                 () -> assertThat(step(parts.rejoins::onTick).sent(Rejoin.class))
                         .containsExactly(rejoin(1, NONCE).message()));
-        assertThat(parts.rejoins.orderable()).contains(rejoin(1, NONCE));
+        assertThat(parts.rejoins.orderable()).containsExactly(rejoin(1, NONCE));
     }
 
     @Test
@@ -111,7 +111,7 @@ class RejoinsStepsTest extends TestParts {
 
         parts.rejoins.onRejoin(rejoin(2, OTHER.toBytes()));
 
-        assertThat(parts.rejoins.orderable()).contains(rejoin(2, OTHER.toBytes()));
+        assertThat(parts.rejoins.orderable()).containsExactly(rejoin(2, OTHER.toBytes()));
         bare.passInterval(false);
         assertThat(parts.synchronizer.backlog().ticksInView(Work.Kind.REJOIN)).isEqualTo(3);
         bare.enter();
@@ -126,7 +126,7 @@ class RejoinsStepsTest extends TestParts {
 
         parts.rejoins.onRejoin(((Validation.Accepted) replayed).message().as(Rejoin.class));
 
-        assertThat(parts.rejoins.orderable()).contains(rejoin(2, NONCE));
+        assertThat(parts.rejoins.orderable()).containsExactly(rejoin(2, NONCE));
     }
 
     @Test
@@ -207,7 +207,7 @@ class RejoinsStepsTest extends TestParts {
         assertThat(parts.rejoins.waiting()).isEmpty();
 
         parts.rejoins.tick();
-        assertThat(parts.rejoins.orderable()).contains(rejoin(2, NONCE));
+        assertThat(parts.rejoins.orderable()).containsExactly(rejoin(2, NONCE));
     }
 
     // --- the end that follows
@@ -277,11 +277,22 @@ class RejoinsStepsTest extends TestParts {
         repeat(15 + 3 * 2 - 1, parts.rejoins::tick);
         assertThat(parts.rejoins.orderable()).isEmpty();
         parts.rejoins.tick();
-        assertThat(parts.rejoins.orderable()).contains(rejoin(2, NONCE));
+        assertThat(parts.rejoins.orderable()).containsExactly(rejoin(2, NONCE));
 
         repeat(3 * (4 - 2) - 1, parts.rejoins::tick);
         assertThat(parts.rejoins.waiting()).isEmpty();
         parts.rejoins.tick();
         assertThat(parts.rejoins.waiting()).containsExactly(id(2));
+    }
+
+    @Test
+    void ofTwoRepeatedRejoinsThatOfTheReplicaThatRejoinedLastComesLast() {
+        use(7, SMALL);
+        parts.rejoins.restore(new TreeMap<>(Map.of(2, seq(8), 3, seq(4))));
+        parts.rejoins.onRejoin(rejoin(2, NONCE));
+        parts.rejoins.onRejoin(rejoin(3, NONCE));
+        repeat(100, parts.rejoins::tick);
+
+        assertThat(parts.rejoins.orderable()).containsExactly(rejoin(3, NONCE), rejoin(2, NONCE));
     }
 }

@@ -25,7 +25,7 @@ class ForwardingTest extends TestParts {
 
     ForwardingTest() {
         use(4, Limits.defaults());
-        requests = new RequestHandler(parts, () -> {}, false);
+        requests = new RequestHandler(parts, bare.waits, bare.forwarding, () -> {}, false);
     }
 
     /** The sessions of the requests that go out when one request of each of so many sessions arrives. */
@@ -50,7 +50,7 @@ class ForwardingTest extends TestParts {
                 count,
                 () -> sessions.addAll(sessionsIn(step(() -> {
                     parts.pool.tick();
-                    parts.forwarding.onTick(false);
+                    bare.forwarding.onTick(false);
                 }))));
         return sessions;
     }
@@ -71,7 +71,7 @@ class ForwardingTest extends TestParts {
     @Test
     void manyClientsShareFourSessionsWorth() {
         use(TestCluster.of(Protocol.PBFT, 4, 6, Limits.defaults()), new CommonParts());
-        requests = new RequestHandler(parts, () -> {}, false);
+        requests = new RequestHandler(parts, bare.waits, bare.forwarding, () -> {}, false);
 
         assertThat(IntStream.range(0, 6).map(this::flood).sum()).isEqualTo(4 * 64);
     }
@@ -129,7 +129,7 @@ class ForwardingTest extends TestParts {
         assertThat(arrive(1, 10)).hasSize(1);
         List<Integer> shownAt = new ArrayList<>();
         for (int tick = 0; tick <= 60; tick++) {
-            if (!step(() -> parts.forwarding.onTick(false))
+            if (!step(() -> bare.forwarding.onTick(false))
                     .of(Effect.Broadcast.class)
                     .isEmpty()) {
                 shownAt.add(tick);

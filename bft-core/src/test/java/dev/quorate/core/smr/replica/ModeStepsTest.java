@@ -138,7 +138,8 @@ class ModeStepsTest extends TestParts {
     @Test
     void l1ARepeatedRequestIsAnsweredOnceInAnIntervalAndShowsPeersWhereTheReplicaIs() {
         List<String> announced = new ArrayList<>();
-        RequestHandler requests = new RequestHandler(parts, () -> announced.add("status"), true);
+        RequestHandler requests =
+                new RequestHandler(parts, bare.waits, bare.forwarding, () -> announced.add("status"), true);
         Verified<Request> request = request(0, 1, 1);
         requests.onRequest(request);
         requests.onRequest(request(0, 1, RequestId.QUESTION));

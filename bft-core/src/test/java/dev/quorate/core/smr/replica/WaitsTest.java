@@ -10,6 +10,7 @@ import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.core.smr.Work;
+import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.usig.UsigBudget;
 import java.util.List;
@@ -42,7 +43,7 @@ class WaitsTest extends TestParts {
         budget(isLow);
         pass(tenure);
 
-        parts.waits.onComplaint(new Complaint(new ClientId(0), 10_000, 0));
+        bare.waits.onComplaint(new Complaint(new ClientId(0), 10_000, 0));
 
         assertThat(suspects()).isEqualTo(!isLow);
     }
@@ -51,10 +52,10 @@ class WaitsTest extends TestParts {
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
     void aRepeatedRequestCountsUnlessTheBudgetIsLow(boolean isLow, boolean hasResult) {
         budget(isLow);
-        parts.waits.onRepeated(request(0, 1, 1).message(), hasResult);
+        bare.waits.onRepeated(request(0, 1, 1).message(), hasResult);
         pass(tenure);
 
-        parts.waits.onRepeated(request(0, 1, 1).message(), hasResult);
+        bare.waits.onRepeated(request(0, 1, 1).message(), hasResult);
 
         assertThat(suspects()).isEqualTo(!isLow);
     }
@@ -63,10 +64,10 @@ class WaitsTest extends TestParts {
     @ValueSource(booleans = {false, true})
     void aWaitingRequestCountsUnlessTheBudgetIsLow(boolean isLow) {
         budget(isLow);
-        assertThat(parts.waits.hasUnexplainedWait()).isFalse();
+        assertThat(bare.waits.hasUnexplainedWait()).isFalse();
 
         parts.pool.offer(request(0, 1, 1), 0);
-        assertThat(parts.waits.hasUnexplainedWait()).isEqualTo(!isLow);
+        assertThat(bare.waits.hasUnexplainedWait()).isEqualTo(!isLow);
 
         pass(tenure);
         assertThat(suspects()).isEqualTo(!isLow);
@@ -101,7 +102,7 @@ class WaitsTest extends TestParts {
         parts.rejoins.onRejoin(sealed(new Rejoin(id(2), 1, 0, Unsigned.ROOT.toBytes(), Bytes.EMPTY)));
         pass(2);
 
-        assertThat(parts.waits.nextRejoin().isPresent()).isNotEqualTo(isRequestOlder);
+        assertThat(nextRejoin().isPresent()).isNotEqualTo(isRequestOlder);
     }
 
     @ParameterizedTest
@@ -129,7 +130,7 @@ class WaitsTest extends TestParts {
         pass(1);
         parts.rejoins.onRejoin(sealed(new Rejoin(id(2), 1, 0, Unsigned.ROOT.toBytes(), Bytes.EMPTY)));
 
-        assertThat(parts.waits.nextRejoin().orElseThrow().message().replica()).isEqualTo(id(5));
+        assertThat(nextRejoin().orElseThrow().message().replica()).isEqualTo(id(5));
     }
 
     @Test
@@ -155,5 +156,9 @@ class WaitsTest extends TestParts {
         pass(100);
 
         assertThat(parts.synchronizer.timing().backlog()).contains(timers);
+    }
+
+    private Optional<Verified<Rejoin>> nextRejoin() {
+        return new Proposer(parts, false, new ProposedBytes(parts.limits), (at, batch) -> {}).nextRejoin();
     }
 }

@@ -407,4 +407,14 @@ class SynchronizerStepsTest extends TestParts {
 
         assertThat(wishes(complains()).isEmpty()).isNotEqualTo(asks);
     }
+
+    @ParameterizedTest
+    @CsvSource({"10, 20", "11, 40"})
+    void aLongSilenceKeepsTheTimeoutFromHalving(int silence, int ticks) {
+        synchronizer.inherit(new Carryover.Timing(2, 0, Optional.empty(), 1_000, 0, List.of()));
+        tick(silence);
+        repeat(32, synchronizer::onProgress);
+
+        assertThat(synchronizer.timeoutTicks()).isEqualTo(ticks);
+    }
 }

@@ -195,4 +195,24 @@ class ViewTimeoutTest {
 
         assertThat(timeout.ticks()).isEqualTo(20);
     }
+
+    @ParameterizedTest
+    @CsvSource({"CHECKPOINT", "REJOIN"})
+    void workThatHasEndedAnEpochDoesNotGetStuckInTheNext(Work.Kind kind) {
+        pass(10, new Work(kind, 1));
+        renew();
+        outlive(5);
+
+        assertThat(timeout.ticks()).isEqualTo(10);
+    }
+
+    @Test
+    void aTimerThatFiresBeforeTheFirstTickOfAnEpochIsDone() {
+        outlive(2, Work.TIMERS);
+        renew();
+        backlog.onDone(Work.TIMERS);
+        outlive(1);
+
+        assertThat(timeout.ticks()).isEqualTo(10);
+    }
 }
