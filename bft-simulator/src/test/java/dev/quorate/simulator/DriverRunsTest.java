@@ -61,10 +61,11 @@ final class DriverRunsTest {
     }
 
     @Test
+    @Tag("long")
     void theOnlyReplicaThatHearsAllMayNotStop() {
         Seeds.of(only(PBFT).reduced(Reduction.NONE.withClients(1).withOperations(0)))
                 .timely(0)
-                .atMost(200)
+                .maxRuns(200)
                 .reach(Situation.ONLY_ONE_HEARS_ALL);
     }
 
@@ -114,7 +115,7 @@ final class DriverRunsTest {
     void aLiarMayBothImproviseAndForge() {
         assertThat(Seeds.of(only(PBFT))
                         .withLiar(1, ByzantineKind.IMPROVISES, ByzantineKind.FORGES)
-                        .atMost(5)
+                        .maxRuns(5)
                         .runs())
                 .allMatch(SimulationResult::holds);
     }

@@ -132,7 +132,7 @@ final class OneSyncRunsTest {
         requireBroken(
                 Seeds.of(only(PBFT, Feature.MAP, Feature.MAP_TRANSFERS, Feature.RANDOM_FAULTS)
                                 .cores(BrokenStores.notWaitingFor(MessageType.STABLE)))
-                        .atMost(150),
+                        .maxRuns(150),
                 "durable-first",
                 "before it has synced");
     }

@@ -26,7 +26,7 @@ final class OperatorRunsTest {
         Simulation simulation =
                 Simulation.ofRegisters().protocol(protocol).withOperators().atNewestLevel();
         Seeds.of(simulation)
-                .atMost(100)
+                .maxRuns(100)
                 .reach(EnumSet.range(Situation.CALL_HALTS, Situation.CLUSTER_RESTORED)
                         .toArray(Situation[]::new));
         for (long seed = 0; seed < 5; seed++) {

@@ -91,7 +91,7 @@ final class RegressionRunsTest {
                 .edited(draft -> draft.faults =
                         List.of(new Fault(0, Fault.Kind.CRASH, draft.faultPhaseNanos - 1, 1, Seeds.replicas(2), 0)))
                 .where(plan -> plan.maxStartNanos() == 0 && plan.timing().maxSnapshotNanos() > 5 * MILLI)
-                .atMost(100)
+                .maxRuns(100)
                 .first(run -> onlyOneHasItsState());
     }
 
@@ -165,7 +165,7 @@ final class RegressionRunsTest {
                     draft.healed = new LinkConditions(100 * MILLI, 0, 0, 1, 0, 0, 0);
                     draft.changes = List.of(change(asked.addAndGet(-50 * MILLI), PlannedChange.Kind.ADD, 0));
                 })
-                .atMost(100)
+                .maxRuns(100)
                 .first(run -> all(Began.class)
                         .filter(began -> began.replica().value() == 3)
                         .map(began -> lastResultNanos() + 20 * SECOND - began.atNanos())
@@ -257,7 +257,7 @@ final class RegressionRunsTest {
                 .withChanges(IntStream.range(1, 8)
                         .mapToObj(i -> change(i * SECOND / 2, PlannedChange.Kind.REPLICA_KEYS, 7))
                         .toArray(PlannedChange[]::new))
-                .atMost(100)
+                .maxRuns(100)
                 .firstCounting("backup outlasts its epoch", "next configuration cannot prove a backup");
     }
 
@@ -276,6 +276,6 @@ final class RegressionRunsTest {
                 .withChanges(IntStream.range(0, count)
                         .mapToObj(id -> change((id + 1) * SECOND, PlannedChange.Kind.REPLACE, id))
                         .toArray(PlannedChange[]::new))
-                .atMost(10);
+                .maxRuns(10);
     }
 }

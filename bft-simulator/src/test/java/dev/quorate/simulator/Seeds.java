@@ -94,7 +94,7 @@ public final class Seeds {
         return edited(draft -> draft.changes = List.of(changes));
     }
 
-    public Seeds atMost(int runs) {
+    public Seeds maxRuns(int runs) {
         maxRuns = runs;
         return this;
     }

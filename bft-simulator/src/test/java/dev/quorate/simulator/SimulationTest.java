@@ -104,7 +104,7 @@ final class SimulationTest {
             if (all.of(what) == 0) {
                 Seeds.of(Simulation.ofRegisters().protocol(protocol))
                         .where(fits)
-                        .atMost(3)
+                        .maxRuns(3)
                         .runs()
                         .forEach(run -> all.add(run.requireHolds().coverage()));
             }

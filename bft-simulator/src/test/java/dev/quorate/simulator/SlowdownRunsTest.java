@@ -31,7 +31,7 @@ final class SlowdownRunsTest {
         Seeds broken = Seeds.of(on(MINBFT).cores(BrokenCores.ignoringMessages(ReqViewChange.class)))
                 .withLiar(0, ByzantineKind.ORDERS_NULL_BATCHES);
 
-        assertThat(broken.atMost(1).firstViolation().invariant()).isEqualTo("replaces-primary");
+        assertThat(broken.maxRuns(1).firstViolation().invariant()).isEqualTo("replaces-primary");
     }
 
     @ParameterizedTest
@@ -41,7 +41,7 @@ final class SlowdownRunsTest {
         for (Protocol protocol : Protocol.values()) {
             Seeds.of(on(protocol))
                     .withLiar(0, kind)
-                    .atMost(3)
+                    .maxRuns(3)
                     .firstCounting("notice: ClientComplains", "notice: ViewEntered");
         }
     }
@@ -53,7 +53,7 @@ final class SlowdownRunsTest {
         Seeds deaf =
                 Seeds.of(on(PBFT).cores(BrokenCores.deafToWaitingClients())).withLiar(0, ByzantineKind.FAVOURS_SOME);
 
-        assertThat(deaf.atMost(100).firstViolation().invariant()).isEqualTo("replaces-primary");
+        assertThat(deaf.maxRuns(100).firstViolation().invariant()).isEqualTo("replaces-primary");
     }
 
     @Test
@@ -62,7 +62,7 @@ final class SlowdownRunsTest {
         Seeds lenient = Seeds.of(on(MINBFT).cores(BrokenCores.lenientWithHandovers()))
                 .withLiar(0, ByzantineKind.REJOINS, ByzantineKind.SPOILS_CERTIFICATES);
 
-        assertThat(lenient.atMost(30).firstViolation().invariant()).isEqualTo("makes-valid");
+        assertThat(lenient.maxRuns(30).firstViolation().invariant()).isEqualTo("makes-valid");
     }
 
     @ParameterizedTest(name = "{3}")
@@ -101,7 +101,7 @@ final class SlowdownRunsTest {
     void aFaultyPrimaryAttacksARuleInVain(Protocol protocol, String kinds, int runs, String rule) {
         assertThat(Seeds.of(on(protocol))
                         .withLiar(0, kinds(kinds))
-                        .atMost(runs)
+                        .maxRuns(runs)
                         .runs()
                         .flatMap(run -> run.violation().stream()))
                 .as(rule)
@@ -114,7 +114,7 @@ final class SlowdownRunsTest {
         Seeds stalling = Seeds.of(on(MINBFT).without(Feature.UNDISTURBED))
                 .where(plan -> !plan.faults().isEmpty());
 
-        assertThat(stalling.atMost(10)
+        assertThat(stalling.maxRuns(10)
                         .runs()
                         .map(run -> run.requireHolds().coverage().of("fault: stalled USIG")))
                 .hasSize(10)

@@ -68,7 +68,7 @@ final class ReplicaStepsTest extends Solo {
     void onlyAProposalOfThePresentViewCountsAsOrderedInIt() {
         start(2, 5);
         on(prepare(0, 1, batch(1)), commit(1, prepare(0, 2, batch(2))));
-        assertThat(replica.orderedInView()).isEqualTo(seq(1));
+        assertThat(replica.orderedInView()).as("a COMMIT proves its PREPARE").isEqualTo(seq(2));
 
         wish(1, 0, 1, 3);
 

@@ -12,7 +12,6 @@ import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.Versions;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
@@ -48,7 +47,9 @@ final class RevisedHistoryTest {
                         new Seed(0), Protocol.PBFT, SimulatedSignatures.NAME, 4, 1, Limits.defaults())
                 .config();
         RevisedHistory history = new RevisedHistory(
-                new FlawedCode(Incident.draw(new Seed(0), Versions.FIRST), false), config, Set.of(CLIENT));
+                new FlawedCode(new Incident(false, Incident.Remedy.RECOVER, false, false, 0), false),
+                config,
+                Set.of(CLIENT));
         for (Observation step : List.of(
                 new Observation.Invoked(0, CLIENT, 1, 1, CALL),
                 new Observation.Submitted(0, REQUEST, CALL),

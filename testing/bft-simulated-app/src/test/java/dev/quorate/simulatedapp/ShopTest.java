@@ -7,6 +7,8 @@ import dev.quorate.simulator.Reduction;
 import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.SimulationResult;
 import dev.quorate.simulator.node.client.Application;
+import java.util.Comparator;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,11 +26,18 @@ class ShopTest {
                 .replicas(3)
                 .mild()
                 .reduced(Reduction.NONE.withClients(1).withByzantineClients(0).withOperations(1));
-        SimulationResult first = simulation.run(1);
+        // On fast links, the processes make so many calls that the run takes long.
+        long seed = LongStream.range(0, 50)
+                .boxed()
+                .max(Comparator.comparingLong(
+                        each -> simulation.plan(each).conditions().minDelayNanos()))
+                .orElseThrow();
+
+        SimulationResult first = simulation.run(seed);
 
         first.requireHolds();
         assertThat(first.coverage().of("invocation completes: OK")).isGreaterThan(20);
-        assertThat(simulation.run(1).digest()).isEqualTo(first.digest());
+        assertThat(simulation.run(seed).digest()).isEqualTo(first.digest());
     }
 
     @ParameterizedTest
