@@ -46,13 +46,18 @@ final class Convergence {
         });
     }
 
-    Optional<Violation> awaitReplicas() {
-        boolean caughtUp = replicasCatchUp();
-        if (!caughtUp && cluster.restartStranded()) {
+    /** The first catch-up, in which an operator helps replicas that know no correct peer. */
+    Optional<Violation> awaitOrRestartReplicas() {
+        Optional<Violation> failure = awaitReplicas();
+        if (failure.isPresent() && cluster.restartStranded()) {
             world.exempt(Exemption.STRANDED_REPLICA);
-            caughtUp = replicasCatchUp();
+            return awaitReplicas();
         }
-        return require(caughtUp, "not all correct replicas have executed what the clients asked for");
+        return failure;
+    }
+
+    Optional<Violation> awaitReplicas() {
+        return require(replicasCatchUp(), "not all correct replicas have executed what the clients asked for");
     }
 
     /** The time starts again if the operator has made another change meanwhile: a replica may have joined just now. */
@@ -119,8 +124,9 @@ final class Convergence {
         if (!time.runUntil(world.now() + timeoutNanos, areTold) && cluster.dismissStrandedClients()) {
             world.exempt(Exemption.STRANDED_CLIENT);
         }
+        boolean wereTold = areTold.getAsBoolean();
         cluster.stopWatchers();
-        return require(areTold.getAsBoolean(), "watchers were not told in the end what the replicas have executed");
+        return require(wereTold, "watchers were not told in the end what the replicas have executed");
     }
 
     Optional<Violation> awaitTruncation() {

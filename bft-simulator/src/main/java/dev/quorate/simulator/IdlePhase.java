@@ -4,6 +4,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
+import dev.quorate.simulator.check.Exemption;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.journal.SimEvent;
@@ -65,9 +66,11 @@ final class IdlePhase {
         long began = world.now();
         int firedBefore = timers.batches();
         lastNanos = world.now();
-        while (world.violation().isEmpty()
-                && world.now() < lastNanos + silence
-                && (timersEnd || timers.batches() < firedBefore + BUSY_BATCHES)) {
+        while (world.violation().isEmpty() && world.now() < lastNanos + silence) {
+            if (!timersEnd && timers.batches() >= firedBefore + BUSY_BATCHES) {
+                world.exempt(Exemption.REPEATING_TIMERS);
+                break;
+            }
             if (lastNanos > Math.max(began, timers.firedNanos()) + TIMEOUT_NANOS) {
                 return Optional.of(Invariant.QUIET.violated(
                         "after " + TIMEOUT_NANOS / SECOND + " s without calls or faulty members, correct replicas"

@@ -119,7 +119,7 @@ final class Run {
                 new Phase("sustained load", plan.hasStrategies() && !plan.hasSlowdowns(), this::sustainLoad),
                 new Phase("liars stop", plan.hasStrategies(), this::serveWithoutLiars),
                 new Phase("timers", true, this::fireTimers),
-                new Phase("catch-up", true, convergence::awaitReplicas),
+                new Phase("catch-up", true, convergence::awaitOrRestartReplicas),
                 new Phase("repairs", true, () -> convergence.awaitRepairs(plan, timeout())),
                 new Phase("watchers", true, () -> convergence.awaitWatchers(timeout())),
                 new Phase("backups", backups.isPresent(), this::takeBackups),

@@ -53,6 +53,7 @@ public enum Exemption {
     ARBITRARY_HEURISTICS(
             "Arbitrary heuristics may ignore complaints, so a slow primary may stay for longer", REPLACES_PRIMARY),
     DISTURBED_VIEW("A view may end early after a fault or a rejoin, or if its timeout is too short", KEEPS_TENURE),
+    REPEATING_TIMERS("A user's service whose timers keep firing is not idle", QUIET),
     UNSETTLED_IDLE_CLUSTER("An idle cluster may not have noticed yet that its primary is gone", USIG_BUDGET),
 
     // A replica that a fault has hit

@@ -28,7 +28,7 @@ final class ChangeDraws {
                     .limit(random.chance(0.6) ? 1 : random.between(2, 4))
                     .toList();
             plan.changes.add(new PlannedChange(
-                    random.between(0, plan.phaseNanos),
+                    anyTime(plan, random),
                     kinds,
                     random.below(1_000),
                     plan.has(Feature.RARE_LIMITS) && random.chance(0.6)));
@@ -39,7 +39,7 @@ final class ChangeDraws {
     static void upgrades(PlanBuilder plan, Randomness random) {
         plan.changes.replaceAll(change -> random.chance(0.4) ? change.with(Kind.VERSION) : change);
         for (int count = random.between(2, 3); count > 0; count--) {
-            plan.changes.add(new PlannedChange(random.between(0, plan.phaseNanos), List.of(Kind.VERSION), 0));
+            plan.changes.add(new PlannedChange(anyTime(plan, random), List.of(Kind.VERSION), 0));
         }
     }
 
@@ -61,5 +61,10 @@ final class ChangeDraws {
         if (random.chance(0.4)) {
             plan.add(Fault.Kind.CRASH, plan.phaseNanos - 1, 1, plan.replicas, 0);
         }
+    }
+
+    /** An undisturbed run has no fault phase. */
+    private static long anyTime(PlanBuilder plan, Randomness random) {
+        return random.between(0, plan.has(Feature.UNDISTURBED) ? SECOND : plan.phaseNanos);
     }
 }

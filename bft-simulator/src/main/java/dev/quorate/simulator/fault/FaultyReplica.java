@@ -46,7 +46,7 @@ public record FaultyReplica(ReplicaId id, Nature nature, List<ByzantineKind> kin
     /** This replica with one more kind of lie, if its nature is to lie. */
     FaultyReplica alsoLying(ByzantineKind kind) {
         List<ByzantineKind> more = new ArrayList<>(kinds);
-        more.add(kind);
+        more.add(kind == ByzantineKind.LIES_ABOUT_NODES ? 0 : more.size(), kind); // Other lies would hide it.
         return nature == Nature.BYZANTINE && !kinds.contains(kind) ? new FaultyReplica(id, nature, more) : this;
     }
 

@@ -91,6 +91,9 @@ public record FeatureDraw(
                 && service.compareTo(feature.row().service) >= 0
                 && feature.row().protocols.contains(protocol)
                 && features.containsAll(feature.row().needs)
+                && (feature != Feature.ATTACKERS
+                        || !omitted.contains(Feature.STRATEGIES)
+                        || forced.contains(Feature.SLOWDOWNS))
                 && Collections.disjoint(features, EXCLUDED.get(feature))
                 && (replicas.isEmpty() || fitsSize(feature, replicas.getAsInt()));
     }

@@ -172,7 +172,6 @@ public final class ObjectSimulation {
             return service;
         };
         return Simulation.of(simulated, counted)
-                .atNewestLevel()
                 .reads(operation -> isRead(objects, operation))
                 .describedBy(new Calls(objects, drawn, succeeded, warnings));
     }

@@ -57,10 +57,11 @@ final class Holders {
         boolean leads = process.random.chance(0.5);
         Permits permits = leads ? process.tools.lock(LEADER) : process.tools.group(GROUP);
         Duration duration = Duration.ofSeconds(process.random.between(2, 6));
+        long fencingBefore = highestFencing(LEADER);
         Optional<Lease> lease = tryAcquire(process, permits, duration);
         if (lease.isPresent()) {
             if (leads) {
-                requireOnlyHolder(process, LEADER, lease.get());
+                requireOnlyHolder(process, LEADER, lease.get(), fencingBefore);
             }
             observe(process, lease.get().keep(), duration);
             release(process, permits, lease.get());
@@ -71,8 +72,9 @@ final class Holders {
     void crowd(AppProcess process) {
         Permits lock = process.tools.lock(process.name);
         process.inParallel(Collections.nCopies(process.random.between(2, 5), () -> {
+            long fencingBefore = highestFencing(process.name);
             try (Lease lease = lock.acquire(LONG)) {
-                requireOnlyHolder(process, process.name, lease);
+                requireOnlyHolder(process, process.name, lease, fencingBefore);
                 process.goesOnAfter(Duration.ofMillis(300));
             }
         }));
@@ -102,11 +104,19 @@ final class Holders {
         return process.attempt(() -> permits.tryAcquire(lease, wait)).flatMap(Function.identity());
     }
 
-    private void requireOnlyHolder(AppProcess process, String lock, Lease lease) {
+    private long highestFencing(String lock) {
+        return ofLocks.getOrDefault(lock, List.of()).stream()
+                .mapToLong(Lease::fencing)
+                .reduce(Long.MIN_VALUE, Math::max);
+    }
+
+    /** Whatever the agreed time does, a lease has a higher number than all that were held before it was asked for. */
+    private void requireOnlyHolder(AppProcess process, String lock, Lease lease, long fencingBefore) {
         process.world.judged(Invariant.ONE_HOLDER);
         List<Lease> earlier = ofLocks.computeIfAbsent(lock, any -> new ArrayList<>());
         for (Lease other : earlier) {
             if (other.fencing() == lease.fencing()
+                    || (other.fencing() == fencingBefore && lease.fencing() < fencingBefore)
                     || (isTimeBounded && lease.isHeld() && (other.isHeld() || other.fencing() > lease.fencing()))) {
                 process.violated(Invariant.ONE_HOLDER, "gets the " + lease + " after another thread got the " + other);
             }

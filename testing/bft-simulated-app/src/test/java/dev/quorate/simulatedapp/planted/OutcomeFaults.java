@@ -91,6 +91,14 @@ final class OutcomeFaults {
                     new Edit("service/ServiceStates", "[[!isInService(effect, executed)]]", "true"),
                     pbft(MAP, WATCHES, CHANGES)),
             new PlantedFault(
+                    Invariant.LIVENESS,
+                    "watches get no answer",
+                    new Edit(
+                            "smr/query/Queries",
+                            "[[received.message().type()]]",
+                            "received.message() instanceof Watch ? dev.quorate.core.message.MessageType.REPLY : received.message().type()"),
+                    pbft(MAP, WATCHES)),
+            new PlantedFault(
                     Invariant.TRUE_BACKUPS,
                     "a backup is of the checkpoint before",
                     new Edit("smr/execution/CheckpointRequests", "[[lastOperation.isAfter(last)]]", "false"),
