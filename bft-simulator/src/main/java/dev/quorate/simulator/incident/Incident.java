@@ -59,7 +59,13 @@ public record Incident(boolean splits, Remedy remedy, boolean hasKeys, boolean i
                 ByzantineKind.IMPROVISES,
                 ByzantineKind.MUTATES,
                 ByzantineKind.LIES_ABOUT_STREAMS,
-                ByzantineKind.PINS_STREAMS);
+                ByzantineKind.PINS_STREAMS,
+                ByzantineKind.INVENTS_EPOCHS,
+                ByzantineKind.KEEPS_ALL_STARTS,
+                ByzantineKind.KEEPS_ANOTHER_START,
+                ByzantineKind.KEEPS_OWN_START,
+                ByzantineKind.ORDERS_NULL_BATCHES,
+                ByzantineKind.HURRIES_IN_EVERY_TURN);
         long liars = plan.faulty().stream()
                 .filter(liar -> !Collections.disjoint(liar.kinds(), signingAnyRoot))
                 .count();
