@@ -93,6 +93,7 @@ final class IncidentRun {
     void execute(boolean probesHealth) {
         this.probesHealth = probesHealth;
         world.check(history);
+        world.expectSplit(at -> code.hasSplit(at) && !history.isRemedied());
         world.observe(observation -> {
             if (observation instanceof Observation.Began began
                     && Epoch.isBefore(

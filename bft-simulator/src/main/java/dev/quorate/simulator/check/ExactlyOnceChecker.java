@@ -18,7 +18,7 @@ import java.util.Set;
  * 1. The replicas see to that for faulty clients' requests too.
  *
  * <p>A replica starts over when it restarts, so what counts is the position: no request has two, and no replica
- * executes a position again unless it restarted or has repaired its map.
+ * executes a position again unless it restarted or has repaired its state.
  */
 public final class ExactlyOnceChecker implements Checker {
 
@@ -28,7 +28,7 @@ public final class ExactlyOnceChecker implements Checker {
     private final Map<Session, RequestId> lastOfSession = new HashMap<>();
     private final Map<ReplicaId, SequenceNumber> lastExecuted = new HashMap<>();
 
-    /** The replicas that have found their map damaged, and have not installed a state since. */
+    /** The replicas that have diverged or found their map damaged, and have not installed a state since. */
     private final Set<ReplicaId> damaged = new HashSet<>();
 
     /** The requests of correct clients that the replicas answer themselves, so that no service executes them. */
@@ -46,7 +46,7 @@ public final class ExactlyOnceChecker implements Checker {
             notForService.add(request.request());
         } else if (observation instanceof Observation.Applied applied
                 && applied.effect() instanceof Effect.Report report
-                && report.notice() instanceof Notice.StateDamaged) {
+                && (report.notice() instanceof Notice.StateDamaged || report.notice() instanceof Notice.Diverged)) {
             damaged.add(applied.replica());
         } else if (observation instanceof Observation.Handled handled
                 && handled.event() instanceof Event.StateInstalled

@@ -86,7 +86,11 @@ public enum Exemption {
     CAUGHT_PEER("A peer that was caught with a wrong state does not count as working for an hour", TRUE_HEALTH),
 
     // Runs with operators
-    BAD_CALL("Until the remedy, the run's bad call halts or splits the replicas on purpose", NO_HALT, CHECKPOINT_ROOTS),
+    BAD_CALL(
+            "Until the remedy, the run's bad call halts or splits the replicas on purpose",
+            NO_HALT,
+            CHECKPOINT_ROOTS,
+            DIVERGED),
     REVISED_RESULTS(
             "A recovery or restore may change the results that it lists, unsynced results that it names, and earlier fast reads",
             LINEARIZABILITY,

@@ -68,7 +68,7 @@ public final class FlawedCode {
         return firstStrike < Long.MAX_VALUE;
     }
 
-    boolean hasSplit(SequenceNumber at) {
+    public boolean hasSplit(SequenceNumber at) {
         return splits && at.value() >= firstStrike;
     }
 

@@ -106,6 +106,10 @@ public final class RevisedHistory implements Checker {
         return judgeVouching(observation, breaches).or(() -> showHistory(observation));
     }
 
+    public boolean isRemedied() {
+        return isRemedied;
+    }
+
     private boolean showsTheFlaw(Observation observation) {
         return (observation instanceof Observation.ReplicaHalted halted
                         && halted.reason().contains(FlawedCode.HALT))

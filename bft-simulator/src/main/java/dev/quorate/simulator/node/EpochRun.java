@@ -3,6 +3,7 @@ package dev.quorate.simulator.node;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.driver.Inbox;
 import dev.quorate.core.driver.Network;
 import dev.quorate.core.driver.Rounds;
@@ -335,6 +336,11 @@ final class EpochRun implements Network {
         @Override
         public void violated(Violation violation) {
             replica.health().violated(violation);
+        }
+
+        @Override
+        public boolean isSplit(SequenceNumber at) {
+            return world.isSplit(at);
         }
 
         @Override

@@ -2,6 +2,7 @@ package dev.quorate.simulator.node;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Message;
@@ -56,6 +57,11 @@ public final class ReplicaWatch {
 
         /** Whether this request of a correct client changes the configuration, so that no service sees it. */
         boolean isChange(RequestId request);
+
+        /** Whether the run has split the replicas on purpose at this position. */
+        default boolean isSplit(SequenceNumber at) {
+            return false;
+        }
     }
 
     private final ReplicaId machine;
@@ -218,10 +224,13 @@ public final class ReplicaWatch {
     }
 
     private void diverged(Notice.Diverged diverged) {
-        driver.violated(Invariant.DIVERGED.violated(
-                machine + " is correct, and says that its state at " + diverged.sequenceNumber() + " is "
-                        + diverged.own() + ", while a quorum vouches for " + diverged.stable()
-                        + ". Either the service is not deterministic, or a certificate was formed that must not"
-                        + " exist."));
+        if (driver.isSplit(diverged.sequenceNumber())) {
+            return;
+        }
+        driver.violated(Invariant.DIVERGED.violated(machine + " is correct, and says that its state at "
+                + diverged.sequenceNumber() + " is "
+                + diverged.own() + ", while a quorum or its own earlier CHECKPOINT vouches for " + diverged.stable()
+                + ". Either the service is not deterministic, or a certificate was formed that must not"
+                + " exist."));
     }
 }

@@ -2,6 +2,7 @@ package dev.quorate.simulator.node;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Peer;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** What all nodes of one run share: time, network, journal, and who watches. Not thread-safe. */
@@ -52,6 +54,7 @@ public final class World {
 
     private final Set<Invariant> ignored = EnumSet.noneOf(Invariant.class);
     private Violation violation;
+    private Predicate<SequenceNumber> isSplit = at -> false;
 
     public World(
             Seed seed,
@@ -214,6 +217,15 @@ public final class World {
             violation = found;
             note("violation", found.invariant(), "is violated: " + found.explanation());
         }
+    }
+
+    /** At these positions, the service is nondeterministic on purpose. */
+    public void expectSplit(Predicate<SequenceNumber> positions) {
+        isSplit = positions;
+    }
+
+    boolean isSplit(SequenceNumber at) {
+        return isSplit.test(at);
     }
 
     /** The first violation, if there was one. */

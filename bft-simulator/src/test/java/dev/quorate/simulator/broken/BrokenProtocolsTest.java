@@ -45,6 +45,13 @@ final class BrokenProtocolsTest {
         return !plan.changes().isEmpty();
     }
 
+    /** The first primary is faulty, and its successor may see a vote without the proposal. */
+    private static boolean mayLoseProposals(RunPlan plan) {
+        return plan.replicas() >= 5
+                && plan.conditions().loss() >= 0.05
+                && plan.faulty().stream().anyMatch(replica -> replica.id().value() == 0);
+    }
+
     /** Some mistakes show only in how a replica treats a lie. */
     private static Predicate<RunPlan> liar(ByzantineKind kind) {
         return plan ->
@@ -99,7 +106,7 @@ final class BrokenProtocolsTest {
                 minbft("one ACCEPT begins a view", ANY, BrokenMinParts.OneAccepts::new),
                 minbft(
                         "a new primary names what it cannot propose",
-                        liar(BREAKS_ORDER),
+                        BrokenProtocolsTest::mayLoseProposals,
                         BrokenMinParts.NamesWithoutBatches::new),
                 onMinBft("a counter may be given twice", liar(MUTATES), BrokenCores.unverifiedUis()),
                 onMinBft("votes at once after it has forgotten", ANY, BrokenCores.votingAtOnce()),
