@@ -8,7 +8,6 @@ import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.smr.BackOff;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Mode;
-import dev.quorate.core.smr.Suspicion;
 import dev.quorate.core.smr.replica.ReplicaParts;
 import dev.quorate.core.smr.replica.Retransmission;
 import dev.quorate.core.wire.Batches;

@@ -10,7 +10,6 @@ import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.Notice;
-import dev.quorate.core.smr.Suspicion;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
