@@ -1,6 +1,7 @@
 package dev.quorate.core.smr;
 
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.util.Collections;
@@ -16,7 +17,7 @@ import java.util.TreeMap;
  *
  * @param chunks what an unfinished state transfer has fetched, by digest
  */
-public record Carryover(Timing timing, Judging judging, CoolDown coolDown, SortedMap<Digest, Bytes> chunks) {
+public record Carryover(Timing timing, Judging judging, CoolDown coolDown, Ends ends, SortedMap<Digest, Bytes> chunks) {
     public static final Carryover NONE = new Carryover(new Timing(0, 0, Optional.empty()), new TreeMap<>());
 
     /**
@@ -45,15 +46,16 @@ public record Carryover(Timing timing, Judging judging, CoolDown coolDown, Sorte
     public record Judging(long lagTicks, List<Long> trialAges) {}
 
     /** What is left of the cool-down after the last checkpoint: here, and at most at any correct replica. */
-    public record CoolDown(long ticks, long mostTicks, boolean followsFailedMigration) {
-        public CoolDown(long ticks, long mostTicks) {
-            this(ticks, mostTicks, false);
-        }
+    public record CoolDown(long ticks, long mostTicks) {}
+
+    /** Where the last epochs ended, the oldest first, and whether a failed migration ended the latest. */
+    public record Ends(List<SequenceNumber> positions, boolean hasMigrationFailed) {
+        public static final Ends NONE = new Ends(List.of(), false);
     }
 
     /** That of a replica whose service is quick, and which has tried no primary. */
     public Carryover(Timing timing, SortedMap<Digest, Bytes> chunks) {
-        this(timing, new Judging(0, List.of()), new CoolDown(0, 0), chunks);
+        this(timing, new Judging(0, List.of()), new CoolDown(0, 0), Ends.NONE, chunks);
     }
 
     /** A replica's tenure as the primary, how many status intervals of it have passed, and whether the epoch had complaints. */

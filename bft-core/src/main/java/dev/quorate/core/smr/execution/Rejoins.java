@@ -147,8 +147,15 @@ public final class Rejoins {
 
     /** Whether a request would retry a failed migration too soon. It stays out of the pool, and its client repeats it. */
     public boolean defers(Request request, boolean isPrimary) {
-        return delay.defers(
-                request, isPrimary, end.at().isAfter(SequenceNumber.ZERO) || !refused.containsAll(pending.keySet()));
+        return delay.followsFailedMigration()
+                && request.kind() == Request.Kind.CHANGE
+                && (isUnderWay() || !(isPrimary ? delay.isOver() : delay.isOverEverywhere()))
+                && ChangeKind.of(request, config) == ChangeKind.MIGRATION;
+    }
+
+    /** A change would take the place of this renewal. */
+    private boolean isUnderWay() {
+        return end.at().isAfter(SequenceNumber.ZERO) || !refused.containsAll(pending.keySet());
     }
 
     public RenewalDelay delay() {
@@ -187,8 +194,8 @@ public final class Rejoins {
 
     private boolean isOpen(Pending waiting, boolean mayRepeat) {
         ReplicaId replica = waiting.rejoin.message().replica();
-        boolean isEarly =
-                !mayRepeat && executed.containsKey(config.replica(replica).number());
+        SequenceNumber last = executed.get(config.replica(replica).number());
+        boolean isEarly = !mayRepeat && last != null && delay.isRecent(last);
         return !isEarly && !end.isSettledFor(replica) && !refused.contains(replica);
     }
 

@@ -2,13 +2,17 @@ package dev.quorate.core.smr.execution;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
-import dev.quorate.core.message.Request;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.Handover;
 import dev.quorate.core.smr.Carryover;
+import java.util.stream.Stream;
 
 /**
  * Keeps a member from ending one epoch after another. A replica can do that by rejoining, and a client by replaying a signed change whose
  * migration fails. So a repetition of either waits for {@value #IDLE_INTERVALS} idle status intervals and {@value #COOL_DOWNS} cool-downs:
  * a renewal can cost a second snapshot, which has its own.
+ *
+ * <p>A faulty primary can end each epoch before that delay is over. So a REJOIN is a repetition only within {@code n} epochs of the last.
  */
 public final class RenewalDelay {
     private static final int IDLE_INTERVALS = 5;
@@ -22,7 +26,7 @@ public final class RenewalDelay {
     private long mostTicks;
 
     /** A restart forgets this, so corrected code can migrate at once. */
-    private boolean followsFailedMigration;
+    private Carryover.Ends ends = Carryover.Ends.NONE;
 
     RenewalDelay(ClusterConfig config) {
         this.config = config;
@@ -32,11 +36,25 @@ public final class RenewalDelay {
         this.mostTicks = ticks;
     }
 
-    /** The last epoch has ended with this cool-down. */
-    public void inherit(Carryover.CoolDown coolDown) {
-        ticks += COOL_DOWNS * coolDown.ticks();
-        mostTicks += COOL_DOWNS * coolDown.mostTicks();
-        followsFailedMigration = coolDown.followsFailedMigration();
+    public void inherit(Carryover last) {
+        ticks += COOL_DOWNS * last.coolDown().ticks();
+        mostTicks += COOL_DOWNS * last.coolDown().mostTicks();
+        ends = last.ends();
+    }
+
+    public Carryover.Ends carryover(Handover end) {
+        return new Carryover.Ends(
+                Stream.concat(
+                                ends.positions().stream(),
+                                Stream.of(end.certificate().sequenceNumber()))
+                        .skip(Math.max(0, ends.positions().size() + 1 - config.n()))
+                        .toList(),
+                end.isOfFailedMigration());
+    }
+
+    /** Whether one of the last {@code n} epochs may have ended at this position. */
+    boolean isRecent(SequenceNumber end) {
+        return ends.positions().size() < config.n() || !ends.positions().get(0).isAfter(end);
     }
 
     void onTick() {
@@ -54,11 +72,7 @@ public final class RenewalDelay {
         return mostTicks <= 0;
     }
 
-    /** A change takes the place of a renewal, so a retry also waits for a rejoin that is under way. */
-    boolean defers(Request request, boolean isPrimary, boolean isRejoinUnderWay) {
-        return followsFailedMigration
-                && request.kind() == Request.Kind.CHANGE
-                && (isRejoinUnderWay || !(isPrimary ? isOver() : isOverEverywhere()))
-                && ChangeKind.of(request, config) == ChangeKind.MIGRATION;
+    boolean followsFailedMigration() {
+        return ends.hasMigrationFailed();
     }
 }

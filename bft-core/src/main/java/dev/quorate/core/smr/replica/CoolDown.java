@@ -46,15 +46,14 @@ final class CoolDown {
 
     /** A checkpoint has become stable. */
     void onStable() {
-        inherit(carryover(false));
+        inherit(carryover());
         unstableTicks = 0;
     }
 
     /** The cool-down that follows if the present checkpoint is over now. */
-    Carryover.CoolDown carryover(boolean hasMigrationFailed) {
+    Carryover.CoolDown carryover() {
         long most = 2 * Math.min(unstableTicks, longestTicks);
-        return new Carryover.CoolDown(
-                Math.max(ticks, Math.min(2 * lagTicks, most)), Math.max(mostTicks, most), hasMigrationFailed);
+        return new Carryover.CoolDown(Math.max(ticks, Math.min(2 * lagTicks, most)), Math.max(mostTicks, most));
     }
 
     void inherit(Carryover.CoolDown left) {

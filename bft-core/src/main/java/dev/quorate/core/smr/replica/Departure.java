@@ -143,7 +143,8 @@ public final class Departure {
                                 next.usig().isPresent() ? timing.uiMillis() : 0,
                                 Optional.empty()),
                 parts.judge.carryover(),
-                parts.coolDown.carryover(end.message().isOfFailedMigration()),
+                parts.coolDown.carryover(),
+                parts.rejoins.delay().carryover(end.message()),
                 parts.stateTransfer.fetched());
     }
 
@@ -152,7 +153,7 @@ public final class Departure {
         parts.synchronizer.inherit(carryover.timing());
         parts.judge.inherit(carryover.judging());
         parts.coolDown.inherit(carryover.coolDown());
-        parts.rejoins.delay().inherit(carryover.coolDown());
+        parts.rejoins.delay().inherit(carryover);
         parts.stateTransfer.inherit(carryover);
     }
 

@@ -129,9 +129,13 @@ public final class Proposer {
 
     /** A REJOIN ends the epoch, so it must not overtake older work: a faulty replica could rejoin again and again. */
     Optional<Verified<Rejoin>> nextRejoin() {
-        return parts.rejoins.orderable().stream()
-                .max(Comparator.comparingLong(this::age))
-                .filter(oldest -> age(oldest) >= Math.max(backlog.ticks(Kind.REQUEST), backlog.ticks(Kind.TIMER)));
+        List<Verified<Rejoin>> orderable = parts.rejoins.orderable();
+        return orderable.isEmpty()
+                ? Optional.empty()
+                : orderable.stream()
+                        .max(Comparator.comparingLong(this::age))
+                        .filter(oldest ->
+                                age(oldest) >= Math.max(backlog.ticks(Kind.REQUEST), backlog.ticks(Kind.TIMER)));
     }
 
     private long age(Verified<Rejoin> rejoin) {

@@ -40,7 +40,7 @@ public final class Backlog {
         }
     }
 
-    /** For work that may be present again at the next tick. */
+    /** Ends the wait, even if the next tick lists the same work again. */
     public void onDone(Work work) {
         waiting.remove(work);
         dormant.remove(work);
@@ -78,7 +78,7 @@ public final class Backlog {
                 .forEach(work -> work.setValue(work.getValue().afterTenure()));
     }
 
-    /** Other dormant work has probably ended with its epoch. If not, it is soon present again. */
+    /** Dormant work ages only if it can outlast its epoch unseen, as requests and timers can. */
     private boolean mayStillWait(Work work) {
         return waiting.containsKey(work) || work.kind() == Work.Kind.REQUEST || work.kind() == Work.Kind.TIMER;
     }
@@ -87,7 +87,7 @@ public final class Backlog {
         return all().anyMatch(this::isStuck);
     }
 
-    /** Whether a correct primary has failed at it. A faulty client may have made all other replicas refuse its request. */
+    /** Whether the work has outlived a correct primary. A request has to outlive them all, because a faulty client can make some refuse it. */
     private boolean isStuck(Map.Entry<Work, Age> work) {
         return work.getValue().tenures() >= (work.getKey().kind() == Work.Kind.REQUEST ? quorums.n() : quorums.weak());
     }

@@ -15,6 +15,7 @@ import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.Unsigned;
 import dev.quorate.core.Versions;
+import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.pbft.PbftRules;
@@ -270,7 +271,8 @@ class RejoinsStepsTest extends TestParts {
     void x4ARepeatedRejoinIsProposedAfterThreeCoolDownsAndOverdueAfterThreeOfTheLongest() {
         use(4, SMALL.with(Limit.STATUS_INTERVAL, 100).with(Limit.IDLE_STATUS_INTERVAL, 300));
         Carryover none = Carryover.NONE;
-        bare.inherit(new Carryover(none.timing(), none.judging(), new Carryover.CoolDown(2, 4), none.chunks()));
+        bare.inherit(
+                new Carryover(none.timing(), none.judging(), new Carryover.CoolDown(2, 4), none.ends(), none.chunks()));
         parts.rejoins.restore(new TreeMap<>(Map.of(2, seq(4))));
         parts.rejoins.onRejoin(rejoin(2, NONCE));
 
@@ -294,5 +296,24 @@ class RejoinsStepsTest extends TestParts {
         repeat(100, parts.rejoins::tick);
 
         assertThat(parts.rejoins.orderable()).containsExactly(rejoin(3, NONCE), rejoin(2, NONCE));
+    }
+
+    @Test
+    void aFaultyPrimaryThatEndsEachEpochEarlyDelaysARepeatedRejoinForOnlyNEpochs() {
+        Carryover none = Carryover.NONE;
+        Carryover.Ends ends = new Carryover.Ends(List.of(seq(4)), false);
+        for (int epoch = 1; epoch <= 9; epoch++) {
+            use(7, SMALL);
+            bare.inherit(new Carryover(none.timing(), none.judging(), none.coolDown(), ends, none.chunks()));
+            parts.rejoins.restore(new TreeMap<>(Map.of(2, seq(4), 3, seq(4L * epoch))));
+            parts.rejoins.onRejoin(rejoin(2, NONCE));
+            parts.rejoins.onRejoin(rejoin(3, NONCE));
+
+            assertThat(parts.rejoins.waiting()).isEqualTo(epoch > 7 ? List.of(id(2)) : List.of());
+
+            ends = parts.rejoins
+                    .delay()
+                    .carryover(new Handover(SELF, certificate(4L * epoch + 4, OTHER), renewalFor(3, NONCE)));
+        }
     }
 }

@@ -52,9 +52,10 @@ class CoolDownTest extends TestParts {
                 Carryover.NONE.timing(),
                 new Carryover.Judging(3, List.of(7L)),
                 new Carryover.CoolDown(6, 20),
+                Carryover.Ends.NONE,
                 new TreeMap<>());
         bare.inherit(last);
-        assertThat(parts.coolDown.carryover(false)).isEqualTo(last.coolDown());
+        assertThat(parts.coolDown.carryover()).isEqualTo(last.coolDown());
         assertThat(parts.judge.carryover()).isEqualTo(last.judging());
     }
 

@@ -86,6 +86,9 @@ class DepartureStepsTest extends TestParts {
                         Map.of(),
                         new Carryover(
                                 new Carryover.Timing(2, 0, Optional.of(new Carryover.Tenure(id(2), 8, false))),
+                                learned.judging(),
+                                learned.coolDown(),
+                                new Carryover.Ends(List.of(seq(4)), false),
                                 learned.chunks())));
         assertThat(memory.at()).isEqualTo(seq(0));
         assertThat(departure.isDone()).isTrue();
@@ -101,7 +104,7 @@ class DepartureStepsTest extends TestParts {
 
         departure.onHandover(handover(Bytes.wrap(next.getBytes(StandardCharsets.UTF_8))));
 
-        assertThat(ends().get(0).memory().carryover()).isEqualTo(Carryover.NONE);
+        assertThat(ends().get(0).memory().carryover().timing()).isEqualTo(Carryover.NONE.timing());
     }
 
     @Test
