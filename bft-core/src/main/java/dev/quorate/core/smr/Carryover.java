@@ -1,7 +1,6 @@
 package dev.quorate.core.smr;
 
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.SequenceNumber;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.util.Collections;
@@ -48,8 +47,8 @@ public record Carryover(Timing timing, Judging judging, CoolDown coolDown, Ends 
     /** What is left of the cool-down after the last checkpoint: here, and at most at any correct replica. */
     public record CoolDown(long ticks, long mostTicks) {}
 
-    /** Where the last epochs ended, the oldest first, and whether a failed migration ended the latest. */
-    public record Ends(List<SequenceNumber> positions, boolean hasMigrationFailed) {
+    /** Who rejoined at the end of each of the last epochs, by permanent number and the oldest first, and whether a failed migration ended the latest. */
+    public record Ends(List<List<Integer>> rejoined, boolean hasMigrationFailed) {
         public static final Ends NONE = new Ends(List.of(), false);
     }
 

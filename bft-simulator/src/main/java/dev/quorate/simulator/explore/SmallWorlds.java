@@ -199,14 +199,14 @@ public final class SmallWorlds {
         return script.exchange(script.replicas(), REJOIN).propose().request(2);
     }
 
-    /** A replica loses its store after it has voted. Its REJOIN meets a change of the configuration. */
+    /** A replica loses its store after it has voted. Its REJOIN meets a change of the configuration, which must not look older to the primary. */
     private Script rejoin(int withoutStore) {
         Script script = new Script(protocol, false).openForChange(2).withCrash();
         return script.request(2)
                 .propose()
                 .loseStore(withoutStore)
-                .tick()
-                .tick()
+                .tick(withoutStore)
+                .tick(withoutStore)
                 .exchange(script.replicas(), REJOIN)
                 .vote()
                 .at(2)

@@ -26,6 +26,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Lets a replica that has lost its memory take part again. It might contradict its earlier messages, so it only listens and
@@ -180,7 +181,7 @@ public final class Rejoins {
             return List.of(); // The usual case, on a hot path.
         }
         return pending.values().stream()
-                .filter(waiting -> isOpen(waiting, delay.isOver()))
+                .filter(waiting -> isOpen(waiting, delay::permits))
                 .map(waiting -> waiting.rejoin)
                 .sorted(Comparator.comparing(rejoin -> executed.getOrDefault(
                         config.replica(rejoin.message().replica()).number(), SequenceNumber.ZERO)))
@@ -189,13 +190,12 @@ public final class Rejoins {
 
     /** Whether every correct primary would order it. */
     private boolean isOpen(Pending waiting) {
-        return isOpen(waiting, delay.isOverEverywhere());
+        return isOpen(waiting, delay::permitsEverywhere);
     }
 
-    private boolean isOpen(Pending waiting, boolean mayRepeat) {
+    private boolean isOpen(Pending waiting, Predicate<ReplicaId> mayRepeat) {
         ReplicaId replica = waiting.rejoin.message().replica();
-        SequenceNumber last = executed.get(config.replica(replica).number());
-        boolean isEarly = !mayRepeat && last != null && delay.isRecent(last);
+        boolean isEarly = executed.containsKey(config.replica(replica).number()) && !mayRepeat.test(replica);
         return !isEarly && !end.isSettledFor(replica) && !refused.contains(replica);
     }
 

@@ -2,17 +2,20 @@ package dev.quorate.core.smr.execution;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
-import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Renewal;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.smr.Carryover;
-import java.util.stream.Stream;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Keeps a member from ending one epoch after another. A replica can do that by rejoining, and a client by replaying a signed change whose
  * migration fails. So a repetition of either waits for {@value #IDLE_INTERVALS} idle status intervals and {@value #COOL_DOWNS} cool-downs:
  * a renewal can cost a second snapshot, which has its own.
  *
- * <p>A faulty primary can end each epoch before that delay is over. So a REJOIN is a repetition only within {@code n} epochs of the last.
+ * <p>A faulty primary can end each epoch before that delay is over. So a REJOIN is a repetition only within n² epochs of the last.
+ * That leaves a whole rotation of first primaries in which no liar skips the delay.
  */
 public final class RenewalDelay {
     private static final int IDLE_INTERVALS = 5;
@@ -43,18 +46,33 @@ public final class RenewalDelay {
     }
 
     public Carryover.Ends carryover(Handover end) {
+        List<List<Integer>> rejoined = new ArrayList<>(ends.rejoined());
+        rejoined.add(Renewal.decode(end.configuration()).stream()
+                .flatMap(renewal -> renewal.nonces().keySet().stream())
+                .map(replica -> config.replica(replica).number())
+                .toList());
         return new Carryover.Ends(
-                Stream.concat(
-                                ends.positions().stream(),
-                                Stream.of(end.certificate().sequenceNumber()))
-                        .skip(Math.max(0, ends.positions().size() + 1 - config.n()))
-                        .toList(),
+                List.copyOf(rejoined.subList(Math.max(0, rejoined.size() - epochs()), rejoined.size())),
                 end.isOfFailedMigration());
     }
 
-    /** Whether one of the last {@code n} epochs may have ended at this position. */
-    boolean isRecent(SequenceNumber end) {
-        return ends.positions().size() < config.n() || !ends.positions().get(0).isAfter(end);
+    private int epochs() {
+        return config.n() * config.n();
+    }
+
+    /** Whether this replica would order another REJOIN of {@code replica} now. */
+    boolean permits(ReplicaId replica) {
+        return isOver() || !hasRejoined(replica);
+    }
+
+    /** Whether every correct primary would, also one that remembers more epochs. */
+    boolean permitsEverywhere(ReplicaId replica) {
+        return isOverEverywhere() || (ends.rejoined().size() >= epochs() && !hasRejoined(replica));
+    }
+
+    private boolean hasRejoined(ReplicaId replica) {
+        int number = config.replica(replica).number();
+        return ends.rejoined().stream().anyMatch(numbers -> numbers.contains(number));
     }
 
     void onTick() {

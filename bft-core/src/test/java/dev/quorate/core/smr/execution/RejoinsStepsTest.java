@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The REJOINs that wait at replica 1, and its own. */
 class RejoinsStepsTest extends TestParts {
+    private static final Carryover.Ends AFTER_REJOIN_OF_2 = new Carryover.Ends(List.of(List.of(2)), false);
     private static final Bytes NONCE = ROOT.toBytes();
 
     private Verified<Rejoin> rejoin(int replica, Bytes nonce) {
@@ -203,6 +204,7 @@ class RejoinsStepsTest extends TestParts {
         parts.rejoins.restore(new TreeMap<>(Map.of(2, seq(4))));
         parts.rejoins.onRejoin(rejoin(2, NONCE));
 
+        inherit(AFTER_REJOIN_OF_2);
         repeat(14, parts.rejoins::tick);
         assertThat(parts.rejoins.orderable()).isEmpty();
         assertThat(parts.rejoins.waiting()).isEmpty();
@@ -271,8 +273,8 @@ class RejoinsStepsTest extends TestParts {
     void x4ARepeatedRejoinIsProposedAfterThreeCoolDownsAndOverdueAfterThreeOfTheLongest() {
         use(4, SMALL.with(Limit.STATUS_INTERVAL, 100).with(Limit.IDLE_STATUS_INTERVAL, 300));
         Carryover none = Carryover.NONE;
-        bare.inherit(
-                new Carryover(none.timing(), none.judging(), new Carryover.CoolDown(2, 4), none.ends(), none.chunks()));
+        bare.inherit(new Carryover(
+                none.timing(), none.judging(), new Carryover.CoolDown(2, 4), AFTER_REJOIN_OF_2, none.chunks()));
         parts.rejoins.restore(new TreeMap<>(Map.of(2, seq(4))));
         parts.rejoins.onRejoin(rejoin(2, NONCE));
 
@@ -299,21 +301,35 @@ class RejoinsStepsTest extends TestParts {
     }
 
     @Test
-    void aFaultyPrimaryThatEndsEachEpochEarlyDelaysARepeatedRejoinForOnlyNEpochs() {
-        Carryover none = Carryover.NONE;
-        Carryover.Ends ends = new Carryover.Ends(List.of(seq(4)), false);
-        for (int epoch = 1; epoch <= 9; epoch++) {
-            use(7, SMALL);
-            bare.inherit(new Carryover(none.timing(), none.judging(), none.coolDown(), ends, none.chunks()));
-            parts.rejoins.restore(new TreeMap<>(Map.of(2, seq(4), 3, seq(4L * epoch))));
+    void aFaultyPrimaryThatEndsEachEpochEarlyDelaysARepeatedRejoinForOnlyNSquaredEpochs() {
+        Carryover.Ends ends = AFTER_REJOIN_OF_2;
+        for (int epoch = 1; epoch <= 18; epoch++) {
+            use(keys, new CommonParts());
+            inherit(ends);
+            // A change may displace the renewal after the REJOIN was executed.
+            parts.rejoins.restore(new TreeMap<>(Map.of(2, seq(4L * epoch), 3, seq(4L * epoch))));
             parts.rejoins.onRejoin(rejoin(2, NONCE));
             parts.rejoins.onRejoin(rejoin(3, NONCE));
 
-            assertThat(parts.rejoins.waiting()).isEqualTo(epoch > 7 ? List.of(id(2)) : List.of());
+            assertThat(parts.rejoins.waiting()).isEqualTo(epoch > 16 ? List.of(id(2)) : List.of());
 
             ends = parts.rejoins
                     .delay()
                     .carryover(new Handover(SELF, certificate(4L * epoch + 4, OTHER), renewalFor(3, NONCE)));
         }
+    }
+
+    @Test
+    void aRestartedReplicaOrdersARepeatedRejoinAtOnceButDoesNotInsistOnIt() {
+        parts.rejoins.restore(new TreeMap<>(Map.of(2, seq(4))));
+        parts.rejoins.onRejoin(rejoin(2, NONCE));
+
+        assertThat(parts.rejoins.orderable()).containsExactly(rejoin(2, NONCE));
+        assertThat(parts.rejoins.waiting()).isEmpty();
+    }
+
+    private void inherit(Carryover.Ends ends) {
+        Carryover none = Carryover.NONE;
+        bare.inherit(new Carryover(none.timing(), none.judging(), none.coolDown(), ends, none.chunks()));
     }
 }

@@ -88,7 +88,7 @@ class DepartureStepsTest extends TestParts {
                                 new Carryover.Timing(2, 0, Optional.of(new Carryover.Tenure(id(2), 8, false))),
                                 learned.judging(),
                                 learned.coolDown(),
-                                new Carryover.Ends(List.of(seq(4)), false),
+                                new Carryover.Ends(List.of(List.of(2)), false),
                                 learned.chunks())));
         assertThat(memory.at()).isEqualTo(seq(0));
         assertThat(departure.isDone()).isTrue();
