@@ -285,12 +285,6 @@ final class Script {
         return this;
     }
 
-    /** Time passes for one replica only. */
-    Script tick(int replica) {
-        act(1 << replica, new Input.Tick(++ticks));
-        return this;
-    }
-
     /** Messages of these types are due for some replicas, and the liar offers its own. */
     Script exchange(int receivers, MessageType... types) {
         withLies(deliver(receivers, types), types);

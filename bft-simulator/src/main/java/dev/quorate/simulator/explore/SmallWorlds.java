@@ -51,7 +51,8 @@ public final class SmallWorlds {
         add("every-type", everyType(), 0, last);
         add("epoch", epoch(), 1, last);
         add("epoch-transfer", epochAndTransfer(last), 1);
-        add("rejoin", rejoin(last));
+        add("rejoin", rejoin(last, false));
+        add("rejoin-after-vote", rejoin(last, true));
         add("power-after-proposal", powerFailure(Script::propose), 0, last);
         add("power-after-votes", powerFailure(Script::order), 0, last);
         add("checkpoint", checkpoint(), everybody);
@@ -199,15 +200,15 @@ public final class SmallWorlds {
         return script.exchange(script.replicas(), REJOIN).propose().request(2);
     }
 
-    /** A replica loses its store after it has voted. Its REJOIN meets a change of the configuration, which must not look older to the primary. */
-    private Script rejoin(int withoutStore) {
+    /** A replica loses its store. Its REJOIN meets a change of the configuration, and is not ordered if that is older. */
+    private Script rejoin(int withoutStore, boolean hasVoted) {
         Script script = new Script(protocol, false).openForChange(2).withCrash();
-        return script.request(2)
-                .propose()
-                .loseStore(withoutStore)
-                .tick(withoutStore)
-                .tick(withoutStore)
-                .exchange(script.replicas(), REJOIN)
+        if (hasVoted) {
+            script.request(2).propose().loseStore(withoutStore).tick().tick();
+        } else {
+            script.loseStore(withoutStore).tick().tick().request(2).propose();
+        }
+        return script.exchange(script.replicas(), REJOIN)
                 .vote()
                 .at(2)
                 .order()

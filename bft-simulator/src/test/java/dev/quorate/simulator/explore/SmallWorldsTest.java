@@ -87,6 +87,8 @@ final class SmallWorldsTest {
             case "epoch" -> List.of("RejoinExecuted", "RequestExecuted\\[request=client 2", "ViewEntered");
             case "epoch-transfer" -> List.of("RejoinExecuted", "StateTransferStarted", "ViewEntered");
             case "rejoin" -> List.of("batch \\w+ with a REJOIN", "RequestExecuted\\[request=client 2", "ViewEntered");
+            case "rejoin-after-vote" ->
+                List.of("REJOIN of replica", "RequestExecuted\\[request=client 2", "ViewEntered");
             case "client" -> List.of("client 0 receives .*: Reply.*#1,", "client 0 receives .*: ReadReply");
             default -> throw new AssertionError("say what the world " + kind + " is about");
         };
