@@ -218,14 +218,23 @@ final class RegressionRunsTest {
                         0,
                         Optional.of(new Trigger(Trigger.Moment.SENDS_HANDOVER, 1, 0, false))))
                 .withChanges(change(10 * MILLI, PlannedChange.Kind.PROTOCOL, 0))
-                .first(run -> all(ClientHandled.class)
-                        .filter(step -> step.client().equals(operator) && step.event() instanceof ClientEvent.Invoke)
-                        .filter(step -> step.config().protocol() == PBFT)
-                        .anyMatch(step -> all(Began.class)
-                                .anyMatch(began -> began.config().protocol() == MINBFT
-                                        && began.config().epoch().number()
-                                                > step.config().epoch().number()
-                                        && began.atNanos() < step.atNanos())));
+                .first(run -> {
+                    assertThat(run.coverage().of("configuration changes: PROTOCOL"))
+                            .as("changes that the operator has seen in force")
+                            .isOne();
+                    return asksAfterTheChange(operator);
+                });
+    }
+
+    private boolean asksAfterTheChange(ClientId operator) {
+        return all(ClientHandled.class)
+                .filter(step -> step.client().equals(operator) && step.event() instanceof ClientEvent.Invoke)
+                .filter(step -> step.config().protocol() == PBFT)
+                .anyMatch(step -> all(Began.class)
+                        .anyMatch(began -> began.config().protocol() == MINBFT
+                                && began.config().epoch().number()
+                                        > step.config().epoch().number()
+                                && began.atNanos() < step.atNanos()));
     }
 
     @Test
@@ -234,17 +243,21 @@ final class RegressionRunsTest {
         replacing(3, client(0)).firstCounting("client needs the current configuration");
     }
 
-    /** Two of five have wrong clocks, and two others are removed. The two vote for a time that is years away. */
+    /** Two of five have wrong clocks, and two others are removed. The two vote for a time that is years away, and no later primary can propose those batches again. */
     @Test
     @Tag("long")
     void aSmallerClusterToleratesFewerWrongClocks() {
 
         watched(only(MINBFT).replicas(5))
-                .timely(3 * SECOND)
-                .edited(draft -> draft.clients = List.of(new ClientPlan(30, 30, 1, 1, 200 * MILLI, 0, false, false)))
+                .timely(6 * SECOND)
+                .edited(draft -> draft.limits = Limits.defaults())
+                .edited(draft -> draft.clients = List.of(new ClientPlan(60, 60, 1, 1, 200 * MILLI, 0, false, false)))
                 .withChanges(change(0, PlannedChange.Kind.REMOVE, 4), change(0, PlannedChange.Kind.REMOVE, 3))
-                .withFaults(new Fault(0, Fault.Kind.WRONG_CLOCK, SECOND, 2 * SECOND, Seeds.replicas(0, 1), 50_000))
-                .first(run -> run.coverage().judgements().runsWith(Exemption.TOO_MANY_WRONG_CLOCKS) > 0);
+                .withFaults(
+                        new Fault(0, Fault.Kind.WRONG_CLOCK, SECOND, 2 * SECOND, Seeds.replicas(0, 1), 50_000),
+                        new Fault(1, Fault.Kind.PARTITION, 3 * SECOND, 3 * SECOND, Seeds.replicas(0), 0))
+                .first(run -> run.coverage().judgements().runsWith(Exemption.TOO_MANY_WRONG_CLOCKS) > 0
+                        && run.coverage().of("catch-up") == 0);
     }
 
     /** The next configuration has other keys, so it cannot prove the backup. */

@@ -66,10 +66,31 @@ class ModeStepsTest extends TestParts {
     void aReplicaThatStaysBehindSupportsAClientThatComplains() {
         stable(4);
         ticks(29);
-        parts.judge.onComplaint(new Complaint(new ClientId(0), 1000, 0));
+        bare.waits.onComplaint(new Complaint(new ClientId(0), 1000, 0));
         assertThat(step().sent(ReqViewChange.class)).isEmpty();
 
         assertThat(ticks(1).sent(ReqViewChange.class)).hasSize(1);
+    }
+
+    @Test
+    void aReplicaThatStaysBehindSupportsAClientThatRepeatsARequest() {
+        stable(4);
+
+        assertThatARepetitionAfterATenureCounts(1);
+    }
+
+    @Test
+    void aReplicaThatLacksAnEarlierRequestSupportsAClientThatRepeatsALaterOne() {
+        assertThatARepetitionAfterATenureCounts(2);
+    }
+
+    private void assertThatARepetitionAfterATenureCounts(int number) {
+        RequestHandler requests = new RequestHandler(parts, bare.waits, bare.forwarding, () -> {}, false);
+        Runnable send = () -> requests.onRequest(request(0, 1, number));
+        send.run();
+        assertThat(ticks(30).sent(ReqViewChange.class)).isEmpty();
+
+        assertThat(step(send).sent(ReqViewChange.class)).hasSize(1);
     }
 
     @Test
