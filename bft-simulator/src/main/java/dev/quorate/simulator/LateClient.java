@@ -73,14 +73,4 @@ final class LateClient implements SimNetwork.Node {
             world.network().lose(packet, peer, "the receiver is no client");
         }
     }
-
-    @Override
-    public void reconnected(Peer other) {
-        // Its timers ask again.
-    }
-
-    @Override
-    public void disconnected(Peer other) {
-        // As above.
-    }
 }

@@ -255,14 +255,4 @@ final class Operator implements SimNetwork.Node {
             }
         }
     }
-
-    @Override
-    public void reconnected(Peer other) {
-        // It asks again anyway.
-    }
-
-    @Override
-    public void disconnected(Peer other) {
-        // Nor does it care.
-    }
 }

@@ -9,7 +9,6 @@ import dev.quorate.simulator.check.PrimaryReplacementChecker;
 import dev.quorate.simulator.check.TenureChecker;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.FaultInjector;
-import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.node.client.SimClient;
@@ -108,14 +107,14 @@ final class Run {
     }
 
     private List<Phase> progressPhases() {
-        boolean playsForTime = plan.hasSlowdowns() && plan.has(Feature.PLAYING_FOR_TIME);
+
         boolean spendsBudgets = UsigBudgetPhase.isIn(plan);
         boolean endsIdle = plan.hasStrategies()
                 || spendsBudgets
                 || world.seed().stream("idle cluster").chance(SHARE_LEFT_IDLE);
         return List.of(
                 new Phase("last calls", true, this::serveClients),
-                new Phase("all tenures", playsForTime, this::outlastAllTenures),
+                new Phase("all tenures", plan.playsForTime(), this::outlastAllTenures),
                 new Phase("sustained load", plan.hasStrategies() && !plan.hasSlowdowns(), this::sustainLoad),
                 new Phase("liars stop", plan.hasStrategies(), this::serveWithoutLiars),
                 new Phase("timers", true, this::fireTimers),

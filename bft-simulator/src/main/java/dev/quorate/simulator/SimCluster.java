@@ -24,7 +24,6 @@ import dev.quorate.simulator.byzantine.Twins;
 import dev.quorate.simulator.byzantine.WatchLies;
 import dev.quorate.simulator.crypto.SimulatedUsigs;
 import dev.quorate.simulator.fault.FaultyReplica;
-import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.fault.MapPlan;
 import dev.quorate.simulator.fault.PlannedChange;
 import dev.quorate.simulator.fault.RunPlan;
@@ -55,9 +54,9 @@ final class SimCluster implements Operator.Machines {
     private final OperationGenerator generator;
     private final OperationGenerator faultyGenerator;
     private final Loot loot = new Loot();
-    /** All replicas that run once; not those that run as twins. */
     private final Predicate<Bytes> reads;
 
+    /** All replicas that run once; not those that run as twins. */
     private final Map<ReplicaId, SimReplica> replicas = new TreeMap<>();
 
     private final List<Twins> twins = new ArrayList<>();
@@ -334,7 +333,7 @@ final class SimCluster implements Operator.Machines {
             world.coverage().count("byzantine replica: " + kind);
             Randomness own = world.seed().stream("byzantine: " + kind, id.value());
             Behaviour behaviour = kind.create(own);
-            behaviours.add(playsForTime() ? Spells.draw(own, plan.limits()).of(behaviour) : behaviour);
+            behaviours.add(plan.playsForTime() ? Spells.draw(own, plan.limits()).of(behaviour) : behaviour);
         }
         if (plan.fastReads()) {
 
@@ -356,10 +355,6 @@ final class SimCluster implements Operator.Machines {
                 config -> new Adversary(config, id, keyring.in(config, identity), world.usigs(), loot, random),
                 behaviours,
                 !plan.hasStrategies());
-    }
-
-    private boolean playsForTime() {
-        return plan.hasSlowdowns() && plan.has(Feature.PLAYING_FOR_TIME);
     }
 
     private void addTwins(ReplicaId id) {
@@ -404,7 +399,7 @@ final class SimCluster implements Operator.Machines {
                 loot,
                 victim,
                 LyingOutboxes.IDLE_NANOS);
-        if (playsForTime()) {
+        if (plan.playsForTime()) {
             client.playForTime();
         } else if (plan.hasSlowdowns()) {
             client.adopt(ClientStrategy.COMPLAINS);

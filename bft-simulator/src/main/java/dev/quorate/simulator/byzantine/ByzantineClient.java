@@ -349,14 +349,4 @@ public final class ByzantineClient implements SimNetwork.Node {
             repeated = repeated == null ? null : sealer.seal(repeated.message());
         }
     }
-
-    @Override
-    public void reconnected(Peer peer) {
-        // Nor for connections.
-    }
-
-    @Override
-    public void disconnected(Peer peer) {
-        // Nor for lost ones.
-    }
 }

@@ -163,7 +163,8 @@ public sealed interface Observation {
     record StatusSampled(long atNanos, ReplicaId replica, ProtocolStatus status) implements Observation {}
 
     /** A correct replica found its own state broken and stopped. */
-    record ReplicaHalted(long atNanos, ReplicaId replica, Effect.Halt.Cause cause, String reason)
+    record ReplicaHalted(
+            long atNanos, ReplicaId replica, Effect.Halt.Cause cause, String reason, Optional<Throwable> thrown)
             implements Observation {}
 
     /**

@@ -1,14 +1,13 @@
 package dev.quorate.simulator.cli;
 
-import dev.quorate.core.Protocol;
 import dev.quorate.simulator.node.CoreFactory;
 import dev.quorate.simulator.stall.StallSearch;
 import java.io.PrintWriter;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -26,21 +25,8 @@ import picocli.CommandLine.Spec;
             "2:the command is wrong, or the search itself failed"
         })
 final class StallsCommand implements Callable<Integer> {
-    @Option(
-            names = "--protocol",
-            paramLabel = "NAME",
-            split = ",",
-            defaultValue = "pbft,minbft",
-            description = "pbft or minbft (default: both).")
-    private List<String> protocols;
-
-    @Option(
-            names = {"-f", "--faults"},
-            paramLabel = "F",
-            split = ",",
-            defaultValue = "1,2",
-            description = "How many replicas are faulty (default: ${DEFAULT-VALUE}).")
-    private List<Integer> faults;
+    @Mixin
+    private ClusterOptions clusters;
 
     @Option(
             names = "--seeds",
@@ -99,19 +85,18 @@ final class StallsCommand implements Callable<Integer> {
         if (attempts < 1) {
             throw new IllegalArgumentException("--attempts must be at least 1, not " + attempts);
         }
-        for (int f : faults) {
-            for (Protocol protocol : protocols.stream().map(Protocol::named).toList()) {
-                Jobs.run(seeds.first(), seeds.last(), jobs, seed -> {
-                    print(protocol.configName(), f, seed, new StallSearch(protocol, f, seed, cores).run(attempts));
-                    return true;
-                });
-            }
+        for (ClusterOptions.Cluster cluster : clusters.all()) {
+            Jobs.run(seeds.first(), seeds.last(), jobs, seed -> {
+                StallSearch search = new StallSearch(cluster.protocol(), cluster.f(), seed, cores);
+                print(cluster.protocol().configName(), cluster.f(), seed, search.run(attempts));
+                return true;
+            });
         }
     }
 
     private synchronized void print(String protocol, int f, long seed, StallSearch.Result result) {
         PrintWriter out = spec.commandLine().getOut();
-        long planned = (seeds.last() - seeds.first() + 1) * faults.size() * protocols.size();
+        long planned = (seeds.last() - seeds.first() + 1) * clusters.all().size();
         out.printf(
                 Locale.ROOT,
                 "%d/%d  %s, seed %d: %s. Longest wait in %d attempts: %.1f tenures%n",

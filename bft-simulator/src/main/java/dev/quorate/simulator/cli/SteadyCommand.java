@@ -2,7 +2,6 @@ package dev.quorate.simulator.cli;
 
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
-import dev.quorate.core.Protocol;
 import dev.quorate.simulator.steady.Measurement;
 import dev.quorate.simulator.steady.Setting;
 import dev.quorate.simulator.steady.Steady;
@@ -16,6 +15,7 @@ import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -48,21 +48,8 @@ final class SteadyCommand implements Callable<Integer> {
     @Option(names = "--list", description = "Print the names of the cases, and measure nothing.")
     private boolean list;
 
-    @Option(
-            names = "--protocol",
-            paramLabel = "NAME",
-            split = ",",
-            defaultValue = "pbft,minbft",
-            description = "pbft or minbft (default: both).")
-    private List<String> protocols;
-
-    @Option(
-            names = {"-f", "--faults"},
-            paramLabel = "F",
-            split = ",",
-            defaultValue = "1,2",
-            description = "How many faulty replicas the cluster tolerates (default: ${DEFAULT-VALUE}).")
-    private List<Integer> faults;
+    @Mixin
+    private ClusterOptions clusters;
 
     @Option(
             names = "--seed",
@@ -112,9 +99,8 @@ final class SteadyCommand implements Callable<Integer> {
     private List<Setting> settings() {
         Limits limits = Limits.defaults().with(Limit.CLIENT_RETRY, retryMillis);
         OptionalInt length = seconds == null ? OptionalInt.empty() : OptionalInt.of(seconds);
-        return faults.stream()
-                .flatMap(
-                        f -> protocols.stream().map(name -> new Setting(Protocol.named(name), f, seed, length, limits)))
+        return clusters.all().stream()
+                .map(cluster -> new Setting(cluster.protocol(), cluster.f(), seed, length, limits))
                 .toList();
     }
 

@@ -63,16 +63,6 @@ final class ClientParty extends Party implements SimNetwork.Node {
     }
 
     @Override
-    public void reconnected(Peer other) {
-        // Its timers repeat what was lost.
-    }
-
-    @Override
-    public void disconnected(Peer other) {
-        // No world disconnects a client.
-    }
-
-    @Override
     ClusterConfig config() {
         return driver.config();
     }

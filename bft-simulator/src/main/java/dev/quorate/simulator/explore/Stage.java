@@ -9,7 +9,6 @@ import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.journal.Journal;
 import dev.quorate.simulator.journal.SimEvent;
 import dev.quorate.simulator.network.Packet;
-import dev.quorate.simulator.network.SimNetwork;
 import dev.quorate.simulator.node.NodeTiming;
 import dev.quorate.simulator.node.World;
 
@@ -19,18 +18,6 @@ import dev.quorate.simulator.node.World;
  */
 final class Stage {
     private static final NodeTiming AT_ONCE = new NodeTiming(0, 0, 0, 0);
-
-    /** Stands for the liar, and for parties that are left out. */
-    private static final SimNetwork.Node NOBODY = new SimNetwork.Node() {
-        @Override
-        public void receive(Packet packet, long sentAtNanos) {}
-
-        @Override
-        public void reconnected(Peer peer) {}
-
-        @Override
-        public void disconnected(Peer peer) {}
-    };
 
     final World world;
     private final Cast cast;
@@ -46,7 +33,8 @@ final class Stage {
         this.world = new World(Cast.SEED, cast.members, AT_ONCE, cast.cores, cast.services, new Journal(kept));
         this.parties = new Party[cast.size()];
         for (int party = 0; party < parties.length; party++) {
-            world.network().attach(cast.peer(party), NOBODY);
+            // Stands in for the liar, and for parties that are left out.
+            world.network().attach(cast.peer(party), (packet, sentAtNanos) -> {});
         }
         world.network().intercept(this::hold);
         world.observe(this::observe);

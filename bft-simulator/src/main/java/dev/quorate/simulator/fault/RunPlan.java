@@ -180,6 +180,11 @@ public record RunPlan(
         return faulty.stream().flatMap(replica -> replica.kinds().stream()).anyMatch(ByzantineKind::isSlowdown);
     }
 
+    /** Whether faulty members try to cost correct primaries their tenures. */
+    public boolean playsForTime() {
+        return hasSlowdowns() && has(Feature.PLAYING_FOR_TIME);
+    }
+
     /** The plan in words, one line for each thing. */
     public List<String> words() {
         List<String> words = new ArrayList<>();

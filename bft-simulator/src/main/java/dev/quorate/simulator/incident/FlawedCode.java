@@ -32,7 +32,6 @@ public final class FlawedCode {
     static final String BOOKING = "book ";
     static final String BAD_CALL = BOOKING + "too much";
     static final String FIRST_RUN = "run 1,";
-    static final String HALT = "the flaw of this run";
 
     private static final Bytes REGISTERS = Bytes.fromHex("00");
     private static final Bytes STRAY = Bytes.fromHex("01");
@@ -102,6 +101,15 @@ public final class FlawedCode {
         return result;
     }
 
+    /** Whether the bad call has caused this failure. */
+    static boolean isFlaw(Throwable thrown) {
+        return thrown instanceof Flaw || (thrown.getCause() != null && isFlaw(thrown.getCause()));
+    }
+
+    private static final class Flaw extends StackOverflowError {
+        private static final long serialVersionUID = 1;
+    }
+
     private final class Service extends MapService {
         private final KeyedCalls keyed = new KeyedCalls(this, Bytes.fromHex("ff"));
         private final Optional<Alarms> alarms = setsTimers ? Optional.of(new Alarms(this)) : Optional.empty();
@@ -146,7 +154,7 @@ public final class FlawedCode {
             if (isFlawed && process > 0) {
                 firstStrike = Math.min(firstStrike, at.value());
                 if (!splits) {
-                    throw new StackOverflowError(HALT);
+                    throw new Flaw();
                 }
                 state.put(STRAY, bytes("process " + process));
             }

@@ -112,7 +112,7 @@ public final class RevisedHistory implements Checker {
 
     private boolean showsTheFlaw(Observation observation) {
         return (observation instanceof Observation.ReplicaHalted halted
-                        && halted.reason().contains(FlawedCode.HALT))
+                        && halted.thrown().filter(FlawedCode::isFlaw).isPresent())
                 || (observation instanceof Observation.CheckpointTaken taken && code.hasSplit(taken.sequenceNumber()));
     }
 

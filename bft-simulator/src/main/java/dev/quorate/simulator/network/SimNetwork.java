@@ -30,16 +30,16 @@ public final class SimNetwork {
     private LinkConditions conditions = LinkConditions.timely();
     private BiPredicate<Packet, Peer> interceptor = (packet, to) -> false;
 
-    /** Somebody who is connected to the network. */
+    /** Somebody who is connected to the network. A node whose timers repeat what was lost may ignore the state of its channels. */
     public interface Node {
         /** A packet arrives that left its sender at {@code sentAtNanos}. */
         void receive(Packet packet, long sentAtNanos);
 
         /** The channel to {@code peer} stands again: what was sent before may be lost. */
-        void reconnected(Peer peer);
+        default void reconnected(Peer peer) {}
 
         /** The channel to {@code peer} broke. */
-        void disconnected(Peer peer);
+        default void disconnected(Peer peer) {}
     }
 
     public SimNetwork(Scheduler scheduler, Journal journal, Seed seed, int replicas, int clients) {

@@ -139,7 +139,8 @@ public final class ReplicaWatch {
                 driver.show(new Observation.Rejoined(driver.now(), machine));
             }
         } else if (effect instanceof Effect.Halt halt) {
-            driver.show(new Observation.ReplicaHalted(driver.now(), machine, halt.cause(), halt.reason()));
+            driver.show(new Observation.ReplicaHalted(
+                    driver.now(), machine, halt.cause(), halt.reason(), Optional.empty()));
         }
     }
 

@@ -548,8 +548,9 @@ public final class SimReplica implements SimNetwork.Node {
     }
 
     /** It found its own state broken. */
-    void halt(String reason) {
-        show(new Observation.ReplicaHalted(world.now(), id, Effect.Halt.Cause.BROKEN_STATE, reason));
+    void halt(String reason, Throwable thrown) {
+        show(new Observation.ReplicaHalted(
+                world.now(), id, Effect.Halt.Cause.BROKEN_STATE, reason, Optional.of(thrown)));
         stop(reason);
     }
 

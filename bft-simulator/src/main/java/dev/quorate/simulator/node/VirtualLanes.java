@@ -139,7 +139,7 @@ final class VirtualLanes {
         if (cause instanceof StoreException) {
             replica.stop("its store failed: " + cause.getMessage());
         } else {
-            replica.halt(job.failure(cause) + ": " + cause);
+            replica.halt(job.failure(cause) + ": " + cause, cause);
         }
     }
 

@@ -6,6 +6,7 @@ import dev.quorate.core.Epoch;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.simulator.check.TenureChecker;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.journal.Journal;
 import dev.quorate.simulator.journal.SimEvent;
@@ -105,8 +106,8 @@ final class Attempt {
         while (!isWorkDone() && replicaFailure().isEmpty()) {
             LongSummaryStatistics before = timeoutsNanos();
             step();
-            // A tenure lasts three timeouts, and begins a round trip after the last one.
-            tenures += (double) STEP_NANOS / (double) (3 * before.getMax() + 2 * linkNanos);
+            // A tenure begins a round trip after the last one.
+            tenures += (double) STEP_NANOS / (double) (TenureChecker.TIMEOUTS * before.getMax() + 2 * linkNanos);
             if (timeoutsNanos().getSum() > before.getSum()) {
                 tenuresAtGrowth = tenures;
             } else if (tenures - tenuresAtGrowth > TENURES_EACH * setup.n()) {

@@ -29,6 +29,7 @@ import dev.quorate.core.message.Signed;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.ViewChange;
 import dev.quorate.core.pbft.NewViewOutcome;
+import dev.quorate.core.smr.Window;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
@@ -300,9 +301,7 @@ final class Coalition {
     private void propose(View view, Batch batch) {
         Liar primary = primaryOf(view);
         SequenceNumber at = in(view).proposed.orElseThrow().next();
-        int voided =
-                batch.isMarker() ? Math.floorMod(-at.value(), config.limits().get(Limit.CHECKPOINT_INTERVAL)) : 0;
-        in(view).proposed = Optional.of(at.plus(voided));
+        in(view).proposed = Optional.of(new Window(config.limits(), epoch().begin()).endOf(at, batch.digest()));
         hear(primary.seal(
                 isPbft
                         ? new PrePrepare(primary.id(), view, at, batch.digest(), Optional.of(batch))

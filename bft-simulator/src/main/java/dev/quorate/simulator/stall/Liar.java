@@ -120,10 +120,4 @@ final class Liar implements SimNetwork.Node {
     public void receive(Packet packet, long sentAtNanos) {
         // The coalition has overheard it.
     }
-
-    @Override
-    public void reconnected(Peer peer) {}
-
-    @Override
-    public void disconnected(Peer peer) {}
 }

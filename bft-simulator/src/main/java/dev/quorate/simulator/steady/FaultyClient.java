@@ -208,14 +208,4 @@ final class FaultyClient implements SimNetwork.Node {
             }
         }
     }
-
-    @Override
-    public void reconnected(Peer peer) {
-        // It does not care for connections.
-    }
-
-    @Override
-    public void disconnected(Peer peer) {
-        // Nor for lost ones.
-    }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.smr.Effect;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class NoHaltCheckerTest {
@@ -20,7 +21,11 @@ class NoHaltCheckerTest {
         assertThat(run(
                         new NoHaltChecker(),
                         new Observation.ReplicaHalted(
-                                1_500_000, new ReplicaId(2), Effect.Halt.Cause.BROKEN_STATE, "log has a hole")))
+                                1_500_000,
+                                new ReplicaId(2),
+                                Effect.Halt.Cause.BROKEN_STATE,
+                                "log has a hole",
+                                Optional.empty())))
                 .hasValueSatisfying(
                         v -> assertThat(v.explanation()).contains("1.500000 ms", "replica 2", "log has a hole"));
     }
