@@ -57,6 +57,10 @@ final class BackupClient implements BackupChannel, SimNetwork.Node, SessionRun.L
         this.session = SessionRun.unwatched(world, id, 1, world.members().config(), this);
     }
 
+    ClientId id() {
+        return id;
+    }
+
     Peer peer() {
         return new Peer.OfClient(id);
     }

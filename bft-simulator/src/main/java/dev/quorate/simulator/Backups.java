@@ -12,6 +12,7 @@ import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.PlannedChange;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.node.World;
+import dev.quorate.simulator.node.client.SimClient;
 import dev.quorate.simulator.situation.Situation;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,8 @@ final class Backups {
         this.stepper = stepper;
         this.random = world.seed().stream("swarm: times of backups");
         world.observe(checker::observe);
+        world.check(observation -> BackupsChecker.judgeRight(observation, client.id()));
+        cluster.activeClients().forEach(SimClient::askForBackups);
     }
 
     /** Takes one backup after the other. They share a session, because one that is cut off may rightly block all other sessions. */

@@ -1,11 +1,14 @@
 package dev.quorate.simulator.check;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.backup.BackupReader;
 import dev.quorate.core.backup.Tails;
 import dev.quorate.core.backup.Trust;
+import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.smr.Effect;
 import dev.quorate.crypto.Digest;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -33,6 +36,18 @@ public final class BackupsChecker {
                     .filter(at -> at.isAfter(acknowledged))
                     .orElse(acknowledged);
         }
+    }
+
+    /** Returns a violation if a correct replica answers the FETCH-BACKUP of a client that may not back up. */
+    public static Optional<Violation> judgeRight(Observation observation, ClientId permitted) {
+        if (observation instanceof Observation.Applied step
+                && step.effect() instanceof Effect.SendToClient send
+                && send.reply().message() instanceof BackupPart
+                && !send.to().equals(permitted)) {
+            return Optional.of(Invariant.TRUE_BACKUPS.violated(
+                    step.replica() + " sends a BACKUP-PART to " + send.to() + ", which may not back up."));
+        }
+        return Optional.empty();
     }
 
     /** The last position of an operation whose result a correct client has accepted. */

@@ -21,6 +21,7 @@ import static dev.quorate.simulator.check.Invariant.QUIET;
 import static dev.quorate.simulator.check.Invariant.REPLACES_PRIMARY;
 import static dev.quorate.simulator.check.Invariant.RESTARTS;
 import static dev.quorate.simulator.check.Invariant.TRUE_HEALTH;
+import static dev.quorate.simulator.check.Invariant.TRUE_JOURNAL;
 import static dev.quorate.simulator.check.Invariant.TRUE_REMOVAL;
 import static dev.quorate.simulator.check.Invariant.USIG_BUDGET;
 import static dev.quorate.simulator.check.Invariant.VIEWS_RISE;
@@ -105,6 +106,7 @@ public enum Exemption {
     // What a checker cannot know
     UNDECIDED_SEARCH(
             "The search for an order has run out of steps, so only the replay judges the run", LINEARIZABILITY),
+    EXPIRED_UNREAD("An order or a timer may be among the entries that expired before anybody read them", TRUE_JOURNAL),
     UNBOUNDED_AGREED_TIME(
             "With a liar in MinBFT, or wrong clocks and changes, the agreed time may exceed a lease's margin",
             ONE_HOLDER,

@@ -12,11 +12,15 @@ import dev.quorate.core.StateMap;
 import dev.quorate.core.StateProof;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
+import dev.quorate.core.message.FetchProof;
+import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.simulator.node.service.ServiceOnMap;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,8 +38,8 @@ import java.util.function.Supplier;
 
 /**
  * Each proof that a correct client accepts is valid, answers its query, and shows what the service by itself has at that position.
- * That position covers the earlier calls of the session, and all that had completed when the client asked. The service must allow
- * every proof, so a refusal is right only if the map was empty.
+ * That position covers the earlier calls of the session, and all that had completed when the client asked. A refusal is right only
+ * if the map was empty, or the service forbids the proof. No correct replica sends a forbidden proof.
  */
 public final class ProofsChecker implements Checker {
     private record Call(ClientId client, long session, long ticket) {
@@ -67,6 +71,9 @@ public final class ProofsChecker implements Checker {
     /** The positions of those that have completed. */
     private final Map<Call, SequenceNumber> completed = new LinkedHashMap<>();
 
+    /** The fetches that the service forbids. Looked up only, never iterated over. */
+    private final Set<RequestId> forbidden = new HashSet<>();
+
     private final List<Answer> answers = new ArrayList<>();
     private final List<Question> refused = new ArrayList<>();
     private SequenceNumber lastCompleted = SequenceNumber.ZERO;
@@ -95,6 +102,19 @@ public final class ProofsChecker implements Checker {
                     .ifPresent(at -> completed(new Call(done.client(), done.session(), done.ticket()), at));
         } else if (observation instanceof Observation.ClientHandled step) {
             return handled(step);
+        } else if (observation instanceof Observation.Handled step
+                && step.event() instanceof Event.Received received
+                && received.message().message() instanceof FetchProof fetch
+                && !fetch.id().isQuestion()
+                && !ServiceOnMap.allowsProof(fetch.client(), fetch.query())) {
+            forbidden.add(fetch.id());
+        } else if (observation instanceof Observation.Applied step
+                && step.effect() instanceof Effect.SendToClient send
+                && send.reply().message() instanceof ProofReply reply
+                && reply.result().outcome() == Result.Outcome.OK
+                && forbidden.contains(reply.fetch())) {
+            return Optional.of(Invariant.TRUE_PROOFS.violated(
+                    step.replica() + " sends " + send.to() + " a proof that the service forbids."));
         }
         return Optional.empty();
     }
@@ -129,7 +149,8 @@ public final class ProofsChecker implements Checker {
             if (result.outcome() == Result.Outcome.OK) {
                 answers.add(
                         new Answer(question, StateProof.decode(result.value()).check(config)));
-            } else if (result.outcome() == Result.Outcome.REFUSED) {
+            } else if (result.outcome() == Result.Outcome.REFUSED
+                    && ServiceOnMap.allowsProof(question.call().client(), question.query())) {
                 refused.add(question);
             }
             return Optional.empty();

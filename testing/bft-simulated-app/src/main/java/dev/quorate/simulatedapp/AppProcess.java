@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -112,6 +113,15 @@ final class AppProcess implements Application.Guest, Waiter {
                 throw e;
             }
             return Optional.empty();
+        }
+    }
+
+    /** Waits for a call, and fails as a blocking call does. */
+    static <T> T resultOf(CompletableFuture<T> call) {
+        try {
+            return call.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof InvocationException failure ? failure : e;
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quorate.simulatedapp;
 
+import dev.quorate.core.Limit;
 import dev.quorate.objects.tools.Lease;
 import dev.quorate.objects.tools.Permits;
 import dev.quorate.objects.tools.WorkItem;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 
@@ -30,11 +32,13 @@ final class Holders {
 
     private static final String GROUP = "members";
     private static final String LEADER = "leader";
+    private static final String ABANDONED = "abandoned";
+    private static final Duration SHORT = Duration.ofSeconds(1);
 
     private final boolean isTimeBounded;
     private final Set<Long> doneItems = new TreeSet<>();
 
-    /** The leases that each lock has had. */
+    /** The leases that each lock or semaphore has had. */
     private final Map<String, List<Lease>> ofLocks = new TreeMap<>();
 
     /** @param isTimeBounded whether the agreed time stays within the skew that the margin of a lease allows for */
@@ -61,23 +65,50 @@ final class Holders {
         Optional<Lease> lease = tryAcquire(process, permits, duration);
         if (lease.isPresent()) {
             if (leads) {
-                requireOnlyHolder(process, LEADER, lease.get(), fencingBefore);
+                requireFreePermit(process, LEADER, 1, lease.get(), fencingBefore);
             }
             observe(process, lease.get().keep(), duration);
             release(process, permits, lease.get());
         }
     }
 
-    /** Several threads take a lock of their process, and wait for it without a limit. A lost release or wake-up leaves them waiting. */
+    /** Several threads wait without a limit for a lock or a semaphore of their process. A lost release or wake-up leaves them waiting. */
     void crowd(AppProcess process) {
-        Permits lock = process.tools.lock(process.name);
-        process.inParallel(Collections.nCopies(process.random.between(2, 5), () -> {
-            long fencingBefore = highestFencing(process.name);
-            try (Lease lease = lock.acquire(LONG)) {
-                requireOnlyHolder(process, process.name, lease, fencingBefore);
+        int count = process.random.pick(List.of(1, 1, 2, 3));
+        String name = process.name + " with " + count;
+        Permits permits = process.tools.semaphore(name, count);
+        process.inParallel(Collections.nCopies(process.random.between(count + 1, 5), () -> {
+            long fencingBefore = highestFencing(name);
+            try (Lease lease = permits.acquire(LONG)) {
+                requireFreePermit(process, name, count, lease, fencingBefore);
                 process.goesOnAfter(Duration.ofMillis(300));
             }
         }));
+    }
+
+    /** Takes a lock that the process will never release. Returns false after a failed call, which might still extend the lease. */
+    boolean abandon(AppProcess process) throws InterruptedException {
+        requireFreePermit(process, ABANDONED, 1, process.tools.lock(ABANDONED).acquire(SHORT), Long.MIN_VALUE);
+        return process.client.lastFailureNanos() == 0;
+    }
+
+    /** Waits for the lock whose holder has just died. The cluster has to end that lease after its time and the margin. */
+    void inherit(AppProcess process) throws Exception {
+        Permits lock = process.tools.lock(ABANDONED);
+        long dead = highestFencing(ABANDONED);
+        Duration skew = process.client.cluster().limits().period(Limit.MAX_CLOCK_SKEW);
+        // Three skews are the largest margin. Three more allow for the agreed times of both calls.
+        long deadline = process.deadline(SHORT.plus(skew.multipliedBy(6)));
+        CompletableFuture<Void> acquired = process.thread(() -> {
+            try (Lease lease = lock.acquire(LONG)) {
+                requireFreePermit(process, ABANDONED, 1, lease, dead);
+            }
+        });
+        if (!process.await(acquired, deadline)
+                && process.insist(lock::heldBy).stream().anyMatch(holder -> holder.fencing() == dead)) {
+            process.violated(Invariant.RELEASED_IS_FREE, "finds a dead holder after its lease and the margin");
+        }
+        acquired.join();
     }
 
     /** Puts an item into a queue of its process, and does one. */
@@ -111,17 +142,21 @@ final class Holders {
     }
 
     /** Whatever the agreed time does, a lease has a higher number than all that were held before it was asked for. */
-    private void requireOnlyHolder(AppProcess process, String lock, Lease lease, long fencingBefore) {
+    private void requireFreePermit(AppProcess process, String lock, int permits, Lease lease, long fencingBefore) {
         process.world.judged(Invariant.ONE_HOLDER);
         List<Lease> earlier = ofLocks.computeIfAbsent(lock, any -> new ArrayList<>());
         for (Lease other : earlier) {
             if (other.fencing() == lease.fencing()
                     || (other.fencing() == fencingBefore && lease.fencing() < fencingBefore)
-                    || (isTimeBounded && lease.isHeld() && (other.isHeld() || other.fencing() > lease.fencing()))) {
+                    || (isTimeBounded && permits == 1 && lease.isHeld() && other.fencing() > lease.fencing())) {
                 process.violated(Invariant.ONE_HOLDER, "gets the " + lease + " after another thread got the " + other);
             }
         }
         earlier.add(lease);
+        List<Lease> held = earlier.stream().filter(Lease::isHeld).toList();
+        if (isTimeBounded && held.size() > permits) {
+            process.violated(Invariant.ONE_HOLDER, "finds more holders than " + permits + ": " + held);
+        }
     }
 
     /** A lease must not be lost if the client could have renewed it in the second half of its time. */

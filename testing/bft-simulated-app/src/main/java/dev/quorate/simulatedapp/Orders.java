@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletionException;
 
 /** Books orders with keys, and checks {@code keys-run-once}. Any process of a client may repeat any of its orders. */
 final class Orders {
@@ -23,8 +22,8 @@ final class Orders {
 
     private final Map<ClientId, List<Long>> placed = new TreeMap<>();
     private final Map<Long, String> outcomes = new TreeMap<>();
-    private final Audit audit = new Audit();
     private long lastOrder;
+    private final Audit audit = new Audit(() -> lastOrder);
 
     /** Places a new order, or repeats a recent one. */
     void book(AppProcess process) throws Exception {
@@ -79,13 +78,11 @@ final class Orders {
         if (order % 3 != 0 || process.client.cluster().limits().get(Limit.MAX_PAGE_ENTRIES) == 0) {
             return ObjectClient.of(Ledger.class, process.client).bookings(order);
         }
-        try {
-            return Ledger.BOOKINGS.read(process.client, Span.key(order), Bytes.EMPTY, 1).join().entries().stream()
-                    .mapToInt(Map.Entry::getValue)
-                    .sum();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof InvocationException failure ? failure : e;
-        }
+        return AppProcess.resultOf(Ledger.BOOKINGS.read(process.client, Span.key(order), Bytes.EMPTY, 1))
+                .entries()
+                .stream()
+                .mapToInt(Map.Entry::getValue)
+                .sum();
     }
 
     /** A read is not repeated if a write has followed it. */

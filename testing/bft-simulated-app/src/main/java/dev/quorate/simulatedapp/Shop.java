@@ -45,6 +45,9 @@ public final class Shop implements Application {
 
     private static final int MOST_KEYS = 2;
 
+    /** With this clock skew, a dead holder's lease ends within the fault phase. */
+    private static final int SMALL_SKEW_MILLIS = 2_000;
+
     private final RemoteMethod visit = RemoteMethod.of(Ledger.class).stream()
             .filter(method -> method.method().getName().equals("visit"))
             .findFirst()
@@ -66,7 +69,9 @@ public final class Shop implements Application {
     public ReplicatedService newService() {
         return Toolbox.service(ToolboxRules.forNewCluster())
                 .and(Ledger.class, Ledger.Book::new)
-                .withJournal(JournalRules.since(0).readableBy(client -> true));
+                .provingTo(client -> true)
+                .withJournal(
+                        JournalRules.since(0).keptFor(Audit.KEPT_FOR).readableBy(client -> client.value() < MOST_KEYS));
     }
 
     @Override
@@ -79,7 +84,7 @@ public final class Shop implements Application {
         return reads.contains(operation);
     }
 
-    /** Adds outages of about a lease's length, and often room for more sessions. */
+    /** Adds outages of about a lease's length, often room for more sessions, and sometimes a short margin for leases. */
     @Override
     public RunPlan extend(Seed seed, RunPlan plan) {
         Randomness random = seed.stream("swarm: application");
@@ -101,6 +106,9 @@ public final class Shop implements Application {
                     .with(
                             Limit.SESSIONS_PER_CLIENT,
                             plan.limits().get(Limit.SESSIONS_PER_CLIENT) + random.between(0, 2));
+            if (random.chance(0.3)) {
+                draft.limits = draft.limits.with(Limit.MAX_CLOCK_SKEW, SMALL_SKEW_MILLIS);
+            }
         });
     }
 
@@ -123,6 +131,31 @@ public final class Shop implements Application {
                 launch(random.between(0, faultPhaseNanos), machine, process -> process.run(() -> orders.book(process)));
             }
         }
+        if (clients.size() > MOST_KEYS) {
+            launch(
+                    random.between(0, faultPhaseNanos),
+                    clients.get(MOST_KEYS),
+                    process -> process.run(() -> Audit.checkNonReader(process)));
+        }
+        if (!clients.isEmpty()
+                && isTimeBounded(plan)
+                && !hasWrongClock(plan)
+                && plan.limits().get(Limit.MAX_CLOCK_SKEW) <= SMALL_SKEW_MILLIS) {
+            SimClient heir = random.pick(clients);
+            launch(random.between(0, SECOND), clients.get(0), process -> process.run(() -> dieWithLock(process, heir)));
+        }
+    }
+
+    private void dieWithLock(AppProcess process, SimClient heir) throws InterruptedException {
+        if (holders.abandon(process)) {
+            launch(world.now(), heir, next -> next.run(() -> holders.inherit(next)));
+        }
+        process.later(0, process::kill);
+        process.pauseUntil(world.now() + SECOND);
+    }
+
+    private static boolean hasWrongClock(RunPlan plan) {
+        return plan.faults().stream().anyMatch(fault -> fault.kind() == Fault.Kind.WRONG_CLOCK);
     }
 
     /** The exceptions of docs/guides/toolbox.md: a liar in MinBFT, and a smaller cluster with too many wrong clocks. */
@@ -131,8 +164,8 @@ public final class Shop implements Application {
                 || plan.changes().stream().anyMatch(change -> change.has(PlannedChange.Kind.PROTOCOL));
         boolean hasLiar =
                 plan.faulty().stream().anyMatch(replica -> replica.nature().lies());
-        boolean hasWrongClock = plan.faults().stream().anyMatch(fault -> fault.kind() == Fault.Kind.WRONG_CLOCK);
-        return !(mayRunMinBft && hasLiar) && !(hasWrongClock && !plan.changes().isEmpty());
+        return !(mayRunMinBft && hasLiar)
+                && !(hasWrongClock(plan) && !plan.changes().isEmpty());
     }
 
     private void launch(long atNanos, SimClient machine, Consumer<AppProcess> start) {

@@ -191,6 +191,7 @@ public final class SessionRun {
 
     /** Asks the replicas to hold a checkpoint for a backup; {@code ticket} names the invocation. */
     public void orderBackup(long ticket, Bytes fingerprint) {
+        flush();
         notForService.add(ticket);
         handle(new ClientEvent.Invoke(ticket, fingerprint, Request.Kind.CHECKPOINT));
     }

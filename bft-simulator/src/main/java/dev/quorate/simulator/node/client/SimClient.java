@@ -31,6 +31,7 @@ public final class SimClient implements SimNetwork.Node {
     private static final int MANY_EPOCHS = 10;
 
     private static final double SHARE_OF_PROOFS = 0.15;
+    private static final double SHARE_OF_BACKUPS = 0.03;
 
     private final World world;
     private final ClientId id;
@@ -59,6 +60,7 @@ public final class SimClient implements SimNetwork.Node {
 
     private Optional<ClusterConfig> lastKnown = Optional.empty();
     private boolean asksForReceipts;
+    private boolean asksForBackups;
 
     private Optional<SimWatcher> watcher = Optional.empty();
 
@@ -230,6 +232,15 @@ public final class SimClient implements SimNetwork.Node {
 
     boolean asksForReceipts() {
         return asksForReceipts;
+    }
+
+    /** From now on, a few of its calls ask for a backup, although it lacks the right. */
+    public void askForBackups() {
+        asksForBackups = true;
+    }
+
+    boolean asksForBackupNext() {
+        return asksForBackups && !lastRound && random.chance(SHARE_OF_BACKUPS);
     }
 
     /** Empty unless its next call asks for a proof. */

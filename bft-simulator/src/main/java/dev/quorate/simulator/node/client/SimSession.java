@@ -1,13 +1,19 @@
 package dev.quorate.simulator.node.client;
 
 import dev.quorate.core.ProofQuery;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
+import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.node.World;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -18,6 +24,7 @@ final class SimSession implements SessionRun.Listener {
     private final int pipeline;
     private final SessionRun driver;
     private final SortedSet<Long> outstanding = new TreeSet<>();
+    private final Set<Long> backupTickets = new TreeSet<>();
     private final int abandonedAfter;
     private int remaining;
     private int completed;
@@ -79,6 +86,9 @@ final class SimSession implements SessionRun.Listener {
         if (query.isPresent()) {
             driver.prove(ticket, query.get());
             return;
+        } else if (client.asksForBackupNext()) {
+            askForBackup(ticket);
+            return;
         }
         Bytes operation = client.nextOperation();
         if (client.reads(operation)) {
@@ -92,8 +102,27 @@ final class SimSession implements SessionRun.Listener {
         }
     }
 
+    /** The client lacks the right, so replicas have to refuse the request and ignore the fetch. */
+    private void askForBackup(long ticket) {
+        backupTickets.add(ticket);
+        FetchBackup fetch = new FetchBackup(
+                new RequestId(client.id(), driver.session(), ticket),
+                FetchBackup.Kind.HEAD,
+                SequenceNumber.ZERO,
+                0,
+                List.of());
+        driver.config().replicas().forEach(replica -> driver.fetchBackup(replica.id(), fetch));
+        driver.orderBackup(ticket, driver.config().fingerprint().toBytes());
+    }
+
     @Override
     public void ended(long ticket, Optional<Result> result) {
+        if (backupTickets.remove(ticket)
+                && result.filter(answer -> answer.outcome() == Result.Outcome.OK)
+                        .isPresent()) {
+            world.violated(Invariant.TRUE_BACKUPS.violated(
+                    "The replicas grant a backup to " + client.id() + ", which may not back up."));
+        }
         outstanding.remove(ticket);
         completed++;
         if (completed > abandonedAfter) {

@@ -181,7 +181,12 @@ public class ServiceOnMap extends MapService {
 
     @Override
     protected boolean mayProve(ClientId client, ProofQuery query, StateMap state) {
-        return true;
+        return allowsProof(client, query);
+    }
+
+    /** Each client lacks the right to about one in sixteen of its {@linkplain Shape#randomQuery queries}. */
+    public static boolean allowsProof(ClientId client, ProofQuery query) {
+        return query.to().isPresent() || query.limit() % 4 != client.value() % 4;
     }
 
     @Override

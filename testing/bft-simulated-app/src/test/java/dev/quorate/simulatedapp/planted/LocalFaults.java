@@ -19,6 +19,7 @@ import static dev.quorate.simulator.fault.Feature.OLD_LEVEL;
 import static dev.quorate.simulator.fault.Feature.PREDICTIONS;
 import static dev.quorate.simulator.fault.Feature.RANDOM_FAULTS;
 
+import dev.quorate.core.Protocol;
 import dev.quorate.simulator.check.Invariant;
 import java.util.List;
 
@@ -219,6 +220,11 @@ final class LocalFaults {
                     "the window is twice as long",
                     new Edit("smr/Window", "low.plus([[length]])", "2 * length"),
                     pbft(RANDOM_FAULTS).alone()),
+            new PlantedFault(
+                    Invariant.BOUNDED_MEMORY,
+                    "an unreported collection is never trimmed",
+                    new Edit("smr/execution/UnstableResults", "[[added.headMap(stable, true).clear();]]", ""),
+                    Runs.leakSearch(Protocol.PBFT)),
             new PlantedFault(
                     Invariant.BOUNDED_MEMORY,
                     "the log in memory is never trimmed",

@@ -67,6 +67,14 @@ final class OutcomeFaults {
                     pbft()),
             new PlantedFault(
                     Invariant.TRUE_PROOFS,
+                    "a proof needs no right",
+                    new Edit(
+                            "service/ProofMaker",
+                            "[[!map.mayProve(client, draft.query(), Tree.of(draft.map(), this))]]",
+                            "false"),
+                    pbft(MAP, PROOFS)),
+            new PlantedFault(
+                    Invariant.TRUE_PROOFS,
                     "a proof is of the checkpoint before",
                     new Edit("smr/execution/CheckpointRequests", "[[lastOperation.isAfter(last)]]", "false"),
                     pbft(MAP, PROOFS)),
@@ -98,6 +106,16 @@ final class OutcomeFaults {
                             "[[received.message().type()]]",
                             "received.message() instanceof Watch ? dev.quorate.core.message.MessageType.REPLY : received.message().type()"),
                     pbft(MAP, WATCHES)),
+            new PlantedFault(
+                    Invariant.TRUE_BACKUPS,
+                    "a fetch needs no right",
+                    new Edit("smr/query/BackupSource", "[[!requests.mayBackUp(fetch.client())]]", "false"),
+                    pbft(BACKUPS)),
+            new PlantedFault(
+                    Invariant.TRUE_BACKUPS,
+                    "a request needs no right",
+                    new Edit("smr/execution/CheckpointRequests", "[[!mayBackUp(request.client())]]", "false"),
+                    pbft(BACKUPS)),
             new PlantedFault(
                     Invariant.TRUE_BACKUPS,
                     "a backup is of the checkpoint before",
@@ -143,8 +161,21 @@ final class OutcomeFaults {
                     application().alone()),
             new PlantedFault(
                     Invariant.ONE_HOLDER,
+                    "a semaphore has too many permits",
+                    new Edit("objects/tools/LineTable", "held < [[header.count()]]", "2 * header.count() - 1"),
+                    application()),
+            new PlantedFault(
+                    Invariant.ONE_HOLDER,
                     "a lock has one permit too many",
                     new Edit("objects/tools/LineTable", "[[held < header.count()]]", "held <= header.count()"),
+                    application()),
+            new PlantedFault(
+                    Invariant.RELEASED_IS_FREE,
+                    "a dead holder stays too long",
+                    new Edit(
+                            "objects/tools/LineTable",
+                            "now.plus(wish.lease()).plus([[wish.margin()]])",
+                            "wish.margin().multipliedBy(3)"),
                     application()),
             new PlantedFault(
                     Invariant.RELEASED_IS_FREE,
@@ -155,6 +186,32 @@ final class OutcomeFaults {
                     Invariant.KEPT_LEASE_LASTS,
                     "a kept lease is not renewed",
                     new Edit("objects/tools/Lease", "void renewInBackground() {[[]]", "return;"),
+                    application()),
+            new PlantedFault(
+                    Invariant.TRUE_JOURNAL,
+                    "expired entries stay",
+                    new Edit("objects/journal/store/JournalStore", "[[removeExpired(operation, rules);]]", ""),
+                    application()),
+            new PlantedFault(
+                    Invariant.TRUE_JOURNAL,
+                    "entries expire early",
+                    new Edit(
+                            "objects/journal/store/JournalStore",
+                            "[[rules.keptFor()]]",
+                            "rules.keptFor().minusSeconds(1)"),
+                    application()),
+            new PlantedFault(
+                    Invariant.TRUE_JOURNAL,
+                    "a proof needs no right",
+                    new Edit("objects/JournalRecorder", "[[!last.get().isReadableBy(client)]]", "false"),
+                    application()),
+            new PlantedFault(
+                    Invariant.TRUE_JOURNAL,
+                    "a read needs no right",
+                    new Edit(
+                            "objects/JournalRecorder",
+                            "[[!inForce.orElseThrow().isReadableBy(operation.client())]]",
+                            "false"),
                     application()),
             new PlantedFault(
                     Invariant.TRUE_JOURNAL,

@@ -10,6 +10,7 @@ import dev.quorate.simulator.fault.RunPlan;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Runs of the smallest cluster that have only the features which a fault needs, so that they are cheap.
@@ -19,32 +20,41 @@ import java.util.Optional;
  */
 record Runs(
         Protocol protocol,
-        boolean hasApplication,
+        Supplier<Simulation> workload,
         List<Feature> features,
         Optional<ByzantineKind> liar,
         boolean isAlone) {
     static Runs pbft(Feature... features) {
-        return new Runs(Protocol.PBFT, false, List.of(features), Optional.empty(), false);
+        return new Runs(Protocol.PBFT, Simulation::ofRegisters, List.of(features), Optional.empty(), false);
     }
 
     static Runs minbft(Feature... features) {
-        return new Runs(Protocol.MINBFT, false, List.of(features), Optional.empty(), false);
+        return new Runs(Protocol.MINBFT, Simulation::ofRegisters, List.of(features), Optional.empty(), false);
     }
 
     static Runs application(Feature... features) {
-        return new Runs(Protocol.MINBFT, true, List.of(features), Optional.empty(), false);
+        return new Runs(
+                Protocol.MINBFT,
+                () -> Simulation.ofApplication(new Shop()),
+                List.of(features),
+                Optional.empty(),
+                false);
+    }
+
+    static Runs leakSearch(Protocol protocol) {
+        return new Runs(protocol, LeakSearch::simulation, List.of(Feature.FAST_READS), Optional.empty(), false);
     }
 
     Runs withLiar(ByzantineKind kind) {
-        return new Runs(protocol, hasApplication, features, Optional.of(kind), isAlone);
+        return new Runs(protocol, workload, features, Optional.of(kind), isAlone);
     }
 
     Runs alone() {
-        return new Runs(protocol, hasApplication, features, liar, true);
+        return new Runs(protocol, workload, features, liar, true);
     }
 
     Simulation simulation(Invariant wanted) {
-        Simulation simulation = (hasApplication ? Simulation.ofApplication(new Shop()) : Simulation.ofRegisters())
+        Simulation simulation = workload.get()
                 .protocol(protocol)
                 .replicas(protocol == Protocol.PBFT ? 4 : 3)
                 .without(Feature.values())

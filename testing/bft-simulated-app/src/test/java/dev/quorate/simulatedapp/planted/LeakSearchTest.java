@@ -1,0 +1,16 @@
+package dev.quorate.simulatedapp.planted;
+
+import dev.quorate.core.Protocol;
+import dev.quorate.simulator.check.Invariant;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+final class LeakSearchTest {
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void noCollectionKeepsGrowing(Protocol protocol) {
+        Runs.leakSearch(protocol).simulation(Invariant.BOUNDED_MEMORY).requireHolds(4);
+    }
+}
