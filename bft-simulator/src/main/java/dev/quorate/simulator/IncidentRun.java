@@ -139,9 +139,6 @@ final class IncidentRun {
                     faulty(FaultyReplica.Nature.BYZANTINE).stream().limit(1).toList()) {
                 exchange.addLie(liar);
             }
-            if (code.hasSplit(exchange.merged().stable())) {
-                world.note("split has ended", "operator", "finds one side of the split in a stable checkpoint");
-            }
             Parties parties = new Parties(world, station, exchange, code);
             try {
                 parties.examine();
