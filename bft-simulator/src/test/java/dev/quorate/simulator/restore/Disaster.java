@@ -40,9 +40,14 @@ final class Disaster {
     private int secondRounds;
 
     Disaster(Scenario scenario, Path directory) throws IOException {
+        this(scenario, directory, scenario.members().config().n());
+    }
+
+    /** @param parties how many of the first replicas have a store */
+    Disaster(Scenario scenario, Path directory, int parties) throws IOException {
         this.directory = directory;
         this.config = scenario.members().config();
-        for (int number = 0; number < config.n(); number++) {
+        for (int number = 0; number < parties; number++) {
             SimReplica replica = scenario.replica(number);
             replica.loseAllUnsynced();
             Path store = Files.createDirectories(party(number).storeDirectory(number));
@@ -54,11 +59,11 @@ final class Disaster {
         }
     }
 
-    private ClusterFolder party(int number) {
+    ClusterFolder party(int number) {
         return new ClusterFolder(directory.resolve("party-" + number));
     }
 
-    private Path backUp(int number, List<Path> others) throws IOException {
+    Path backUp(int number, List<Path> others) throws IOException {
         Path file = directory.resolve("backup-" + files++);
         StoreBackup.write(party(number), List.of(number), others, new TreeMap<>(), file, step -> {});
         return file;

@@ -3,9 +3,13 @@ package dev.quorate.simulator.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.Decision;
 import dev.quorate.core.Limit;
+import dev.quorate.core.Operation;
+import dev.quorate.core.Recovery;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.Restore;
 import dev.quorate.core.SequenceNumber;
@@ -37,11 +41,13 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.simulator.SimService;
 import dev.quorate.simulator.crypto.SimulatedUsigs;
+import dev.quorate.simulator.scenario.Flow;
 import dev.quorate.simulator.scenario.PlayedReplica;
 import dev.quorate.simulator.scenario.Scenario;
 import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -209,6 +215,51 @@ class LyingSurvivorTest {
         assertThat(read(file(0, late)).last(Optional.empty())).isEqualTo(SequenceNumber.ZERO);
         assertThatThrownBy(() -> read(file(0, late, vote)).last(Optional.empty()))
                 .hasMessageContaining("prove that the cluster reached");
+    }
+
+    /** The liar signs the root of replica 0, and shows the certificate only in its backup. */
+    @Test
+    void aStateThatNoReplayGivesAgainIsRecoveredFromTheStoreThatSignedIt() throws IOException {
+        scenario =
+                Scenario.minbft(3).limit(Limit.CHECKPOINT_INTERVAL, 4).played(2).start();
+        scenario.lose(Flow.of(Checkpoint.class).to(0, 1));
+        for (int i = 0; i < 4; i++) {
+            scenario.client(0).invoke("add x 1");
+            scenario.runUntil(scenario.client(0)::isIdle, Duration.ofMinutes(1));
+        }
+        scenario.runFor(Duration.ofMillis(100));
+        Path lie = file(0, stableWithLiar());
+        Disaster disaster = new Disaster(scenario, directory.resolve("parties"), 2);
+        List<Path> first = List.of(lie, disaster.backup(0), disaster.backup(1));
+
+        assertThatThrownBy(() -> checkpointOfRecovery(disaster.party(0), first))
+                .hasMessageContainingAll("position 4 gives another state", "not deterministic", "--with");
+
+        List<Path> second = List.of(lie, disaster.backUp(0, first), disaster.backup(1));
+        assertThat(checkpointOfRecovery(disaster.party(0), second)).isEqualTo(4);
+    }
+
+    private Verified<Stable> stableWithLiar() {
+        PlayedReplica liar = scenario.played(2);
+        Verified<Checkpoint> vote = liar.received(Checkpoint.class).stream()
+                .filter(one -> one.message().replica().value() == 0)
+                .findFirst()
+                .orElseThrow();
+        Checkpoint said = vote.message();
+        Verified<Checkpoint> same =
+                liar.seal(new Checkpoint(liar.id(), said.sequenceNumber(), said.root(), said.streams()));
+        return liar.seal(new Stable(liar.id(), new StableCertificate(List.of(vote.signed(), same.signed()))));
+    }
+
+    /** Its service has a register that no replica had, so only a stored state gives the signed root. */
+    private static long checkpointOfRecovery(ClusterFolder folder, List<Path> backups) throws IOException {
+        SimService service = new SimService();
+        service.execute(new Operation(
+                new ClientId(0), SequenceNumber.ZERO, Bytes.wrap("add y 1".getBytes(StandardCharsets.US_ASCII))));
+        try (Recovery recovery = Recovery.of(folder, backups, service, step -> {})) {
+            recovery.propose(Decision.Terms.NONE);
+            return recovery.checkpoint().value();
+        }
     }
 
     private void atLevelWithMarkers() {
