@@ -47,22 +47,37 @@ final class Convergence {
     }
 
     /** The first catch-up, in which an operator helps replicas that know no correct peer. */
-    Optional<Violation> awaitOrRestartReplicas() {
-        Optional<Violation> failure = awaitReplicas();
+    Optional<Violation> awaitOrRestartReplicas(long timeoutNanos) {
+        Optional<Violation> failure = awaitChanges(timeoutNanos).or(this::awaitReplicas);
         if (failure.isPresent() && cluster.restartStranded()) {
             world.exempt(Exemption.STRANDED_REPLICA);
-            return awaitReplicas();
+            return awaitChanges(timeoutNanos).or(this::awaitReplicas);
         }
         return failure;
+    }
+
+    /** The operator sees each of its changes in force. The time starts again with each one. */
+    Optional<Violation> awaitChanges(long timeoutNanos) {
+        while (world.violation().isEmpty() && cluster.changesLeft() > 0) {
+            int before = cluster.changesLeft();
+            if (!time.runUntil(world.now() + timeoutNanos, () -> cluster.changesLeft() < before)) {
+                break;
+            }
+        }
+        if (cluster.isChangeHeldUpByFaulty()) {
+            world.exempt(Exemption.COUNTER_IN_USE);
+            return Optional.empty();
+        }
+        return require(
+                cluster.changesLeft() == 0,
+                "the operator is in " + cluster.config().epoch() + ", and does not see its change in force");
     }
 
     Optional<Violation> awaitReplicas() {
         return require(replicasCatchUp(), "not all correct replicas have executed what the clients asked for");
     }
 
-    /** The time starts again if the operator has made another change meanwhile: a replica may have joined just now. */
     private boolean replicasCatchUp() {
-        long changes = cluster.config().epoch().number();
         long farthest = positions().max().orElse(0);
         if (time.runUntil(world.now() + CATCH_UP_NANOS, this::replicasAreLevel)) {
             return true;
@@ -70,7 +85,7 @@ final class Convergence {
             world.exempt(Exemption.MOVING_TARGET);
             return true;
         }
-        return cluster.config().epoch().number() > changes && replicasCatchUp();
+        return false;
     }
 
     /** Asked after every step, like those clients that wait. */

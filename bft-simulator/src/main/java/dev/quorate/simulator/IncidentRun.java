@@ -117,27 +117,34 @@ final class IncidentRun {
         }
         try (Workstation station = new Workstation(world, outage)) {
             try {
-                if (world.violation().isEmpty()) {
-                    remedy(station);
-                }
+                return world.violation().isEmpty() && remedy(station);
             } catch (IOException | ConfigException e) {
                 world.violated(Invariant.LIVENESS.violated("A correct party's command fails: " + station.inWords(e)));
+                return false;
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return incident.remedy() != Incident.Remedy.RESTORE && world.violation().isEmpty();
     }
 
-    private void remedy(Workstation station) throws IOException {
+    /** Returns whether this cluster goes on. */
+    private boolean remedy(Workstation station) throws IOException {
         for (int attempt = 1; ; attempt++) {
             stopAll();
             Exchange exchange = new Exchange(world, station, newest);
-            exchange.collect(
-                    replicasOf(cluster).stream().filter(SimReplica::isWatched).toList(), this::isFaulty);
+            List<SimReplica> honest =
+                    replicasOf(cluster).stream().filter(SimReplica::isWatched).toList();
+            exchange.collect(honest, this::isFaulty);
             for (SimReplica liar :
                     faulty(FaultyReplica.Nature.BYZANTINE).stream().limit(1).toList()) {
                 exchange.addLie(liar);
+            }
+            if (code.hasSplit(exchange.merged().stable())) {
+                world.note("split has ended", "operator", "finds one side of the split in a stable checkpoint");
+                if (!exchange.findStateOfSplit(code, honest, this::isFaulty)) {
+                    world.exempt(Exemption.SPLIT_STATE_LOST);
+                    return false;
+                }
             }
             Parties parties = new Parties(world, station, exchange, code);
             try {
@@ -156,7 +163,8 @@ final class IncidentRun {
                 case RECOVER -> recover(parties, exchange);
                 case RESTORE -> restore(parties);
             }
-            return;
+            return incident.remedy() != Incident.Remedy.RESTORE
+                    && world.violation().isEmpty();
         }
     }
 

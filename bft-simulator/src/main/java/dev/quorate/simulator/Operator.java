@@ -128,6 +128,15 @@ final class Operator implements SimNetwork.Node {
         return waiting.isEmpty();
     }
 
+    int changesLeft() {
+        return waiting.size();
+    }
+
+    /** The replicas whose counters keep it from asking for its next change. */
+    List<ReplicaId> heldUpBy() {
+        return isDone() ? List.of() : countersInUse(config(), waiting.peek());
+    }
+
     void start(List<PlannedChange> changes) {
         waiting.addAll(changes);
         next();
@@ -157,7 +166,7 @@ final class Operator implements SimNetwork.Node {
             next();
             return;
         }
-        if (mustWait(before, waiting.peek())) {
+        if (!countersInUse(before, waiting.peek()).isEmpty()) {
             // The counters may be in use because the change is in force, and every HANDOVER was lost.
             wanted.ifPresent(next -> send(before, next));
             askAgain(before, wanted);
@@ -209,11 +218,14 @@ final class Operator implements SimNetwork.Node {
     }
 
     /** A replica that is behind may still use its old counter. {@code kv protocol} waits for it, too. */
-    private boolean mustWait(ClusterConfig inForce, PlannedChange planned) {
-        return planned.has(PlannedChange.Kind.PROTOCOL)
-                && inForce.protocol() == Protocol.PBFT
-                && inForce.replicas().stream()
-                        .anyMatch(replica -> world.usigs().isInUse(new ReplicaId(ChangeDraft.machineOf(replica))));
+    private List<ReplicaId> countersInUse(ClusterConfig inForce, PlannedChange planned) {
+        if (!planned.has(PlannedChange.Kind.PROTOCOL) || inForce.protocol() != Protocol.PBFT) {
+            return List.of();
+        }
+        return inForce.replicas().stream()
+                .map(replica -> new ReplicaId(ChangeDraft.machineOf(replica)))
+                .filter(world.usigs()::isInUse)
+                .toList();
     }
 
     private boolean isInForce(ClusterConfig wanted) {

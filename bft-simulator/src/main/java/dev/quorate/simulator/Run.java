@@ -118,7 +118,7 @@ final class Run {
                 new Phase("sustained load", plan.hasStrategies() && !plan.hasSlowdowns(), this::sustainLoad),
                 new Phase("liars stop", plan.hasStrategies(), this::serveWithoutLiars),
                 new Phase("timers", true, this::fireTimers),
-                new Phase("catch-up", true, convergence::awaitOrRestartReplicas),
+                new Phase("catch-up", true, () -> convergence.awaitOrRestartReplicas(timeout())),
                 new Phase("repairs", true, () -> convergence.awaitRepairs(plan, timeout())),
                 new Phase("watchers", true, () -> convergence.awaitWatchers(timeout())),
                 new Phase("backups", backups.isPresent(), this::takeBackups),
@@ -202,7 +202,10 @@ final class Run {
     }
 
     private Optional<Violation> takeBackups() {
-        return backups.orElseThrow().runInARow(timeout()).or(convergence::awaitReplicas);
+        return backups.orElseThrow()
+                .runInARow(timeout())
+                .or(() -> convergence.awaitChanges(timeout()))
+                .or(convergence::awaitReplicas);
     }
 
     private Optional<Violation> leaveIdle() {

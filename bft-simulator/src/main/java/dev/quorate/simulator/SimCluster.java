@@ -498,6 +498,17 @@ final class SimCluster implements Operator.Machines {
                 .toList();
     }
 
+    /** How many changes the operator has yet to see in force. */
+    int changesLeft() {
+        return operator.map(Operator::changesLeft).orElse(0);
+    }
+
+    /** Whether only faulty replicas keep the operator from asking for its next change. */
+    boolean isChangeHeldUpByFaulty() {
+        List<ReplicaId> awaited = operator.map(Operator::heldUpBy).orElse(List.of());
+        return !awaited.isEmpty() && awaited.stream().map(Peer.OfReplica::new).allMatch(this::isFaulty);
+    }
+
     /** Whether all of them are in the same epoch, and none will follow. */
     boolean isSettled() {
         return operator.isEmpty()

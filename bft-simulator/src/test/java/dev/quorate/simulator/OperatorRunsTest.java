@@ -3,10 +3,12 @@ package dev.quorate.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Protocol;
+import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.situation.Situation;
 import java.util.EnumSet;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -17,6 +19,15 @@ final class OperatorRunsTest {
     @CsvSource({"MINBFT, KEYED_CALL_REFUSED", "PBFT, RESULTS_GIVEN_UP"})
     void aClusterRecovers(Protocol protocol, Situation situation) {
         Seeds.of(Seeds.only(protocol, Feature.MAP, Feature.OPERATORS)).reach(situation);
+    }
+
+    /** In MinBFT, one correct replica and a liar that signs its root are a quorum. */
+    @Test
+    @Tag("long")
+    void theRemedyHoldsAfterALiarHasEndedTheSplit() {
+        Seeds.of(Seeds.only(Protocol.MINBFT, Feature.MAP, Feature.OPERATORS))
+                .withLiar(0, ByzantineKind.KEEPS_ALL_STARTS)
+                .firstCounting("split has ended");
     }
 
     @ParameterizedTest

@@ -43,6 +43,9 @@ public enum Exemption {
     STRANDED_CLIENT("A client that knows no correct member needs the current cluster.yaml to finish", LIVENESS),
     STRANDED_REPLICA("A replica that knows no correct peer catches up only with the current cluster.yaml", LIVENESS),
     IMPAIRED_REPLICA("A replica that is down, removed, stranded or impaired for good cannot repair itself", LIVENESS),
+    SPLIT_STATE_LOST(
+            "No recovery is possible if only liars hold the side of a split that they have made stable", LIVENESS),
+    COUNTER_IN_USE("A change to MinBFT waits while a faulty replica still uses its earlier counter", LIVENESS),
     MOVING_TARGET(
             "While others keep calling, a replica has to reach only the position at which the correct clients finished",
             LIVENESS),

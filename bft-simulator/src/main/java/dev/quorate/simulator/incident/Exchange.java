@@ -72,6 +72,24 @@ public final class Exchange {
         config = merged().config();
     }
 
+    /**
+     * No replay gives one side of a split again. If such a checkpoint is stable, the parties leave out the liar's proof of it, or look
+     * for its state in their stores. Returns false if the files still prove a checkpoint of the split without holding it.
+     */
+    public boolean findStateOfSplit(FlawedCode code, List<SimReplica> replicas, Predicate<SimReplica> mayFail)
+            throws IOException {
+        if (lacksStateOfSplit(code)) {
+            leaveOutLie();
+            backUpAll(replicas, mayFail);
+        }
+        return !lacksStateOfSplit(code);
+    }
+
+    private boolean lacksStateOfSplit(FlawedCode code) throws IOException {
+        BackupSet files = merged();
+        return code.hasSplit(files.stable()) && files.stable().isAfter(files.checkpoint());
+    }
+
     private void backUpAll(List<SimReplica> replicas, Predicate<SimReplica> mayFail) throws IOException {
         List<Path> others = files();
         for (SimReplica replica : replicas) {

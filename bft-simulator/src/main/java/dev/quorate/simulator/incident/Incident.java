@@ -9,13 +9,11 @@ import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.OperationGenerator;
 import dev.quorate.simulator.SimService;
-import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.node.World;
 import java.nio.charset.StandardCharsets;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -46,30 +44,11 @@ public record Incident(boolean splits, Remedy remedy, boolean hasKeys, boolean i
         Remedy remedy = random.chance(0.7) ? Remedy.RECOVER : random.pick(List.of(Remedy.RESTART, Remedy.RESTORE));
         boolean hasKeys = plan.versions().has(Versions.Feature.LASTING_OUTCOMES);
         return new Incident(
-                remedy != Remedy.RESTART && random.chance(0.5) && !mayLiarsEndASplit(plan),
+                remedy != Remedy.RESTART && random.chance(0.5),
                 remedy,
                 hasKeys,
                 hasKeys && random.chance(0.7),
                 0.7 * random.fraction());
-    }
-
-    /** In MinBFT, liars that sign the root of one correct replica can make it stable. No replay gives that state again, so a remedy may fail. */
-    private static boolean mayLiarsEndASplit(RunPlan plan) {
-        List<ByzantineKind> signingAnyRoot = List.of(
-                ByzantineKind.IMPROVISES,
-                ByzantineKind.MUTATES,
-                ByzantineKind.LIES_ABOUT_STREAMS,
-                ByzantineKind.PINS_STREAMS,
-                ByzantineKind.INVENTS_EPOCHS,
-                ByzantineKind.KEEPS_ALL_STARTS,
-                ByzantineKind.KEEPS_ANOTHER_START,
-                ByzantineKind.KEEPS_OWN_START,
-                ByzantineKind.ORDERS_NULL_BATCHES,
-                ByzantineKind.HURRIES_IN_EVERY_TURN);
-        long liars = plan.faulty().stream()
-                .filter(liar -> !Collections.disjoint(liar.kinds(), signingAnyRoot))
-                .count();
-        return liars > 0 && liars + 1 >= plan.protocol().quorum(plan.replicas());
     }
 
     /** The calls of correct clients. There are few keys, so most calls with a key are repetitions. */

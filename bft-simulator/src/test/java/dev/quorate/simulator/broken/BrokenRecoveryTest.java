@@ -2,15 +2,22 @@ package dev.quorate.simulator.broken;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
+import dev.quorate.core.Protocol;
 import dev.quorate.core.message.StatePart;
 import dev.quorate.core.smr.Event;
+import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.Reduction;
+import dev.quorate.simulator.Seeds;
 import dev.quorate.simulator.Simulation;
+import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.Feature;
+import dev.quorate.simulator.fault.PlannedChange;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.CoreFactory;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -80,5 +87,20 @@ final class BrokenRecoveryTest {
 
         assertThat(failsWith("nobody got a result", BrokenCores.withoutRepliesOfBackups(), seed, Set.of()))
                 .isTrue();
+    }
+
+    @Test
+    @Tag("long")
+    void anOperatorThatNeverSeesItsChangeInForceFailsTheRun() {
+        Violation violation = Seeds.of(Seeds.only(Protocol.PBFT))
+                .withChanges(new PlannedChange(1_000_000, List.of(PlannedChange.Kind.ADDRESS), 0))
+                .edited(draft -> {
+                    Peer operator = new Peer.OfClient(new ClientId(draft.clients.size() + draft.byzantineClients));
+                    draft.faults = List.of(new Fault(0, Fault.Kind.PARTITION, 0, Fault.FOR_EVER, List.of(operator), 0));
+                })
+                .maxRuns(1)
+                .firstViolation();
+
+        assertThat(violation.explanation()).contains("does not see its change in force");
     }
 }
