@@ -13,8 +13,10 @@ import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Reservation;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.quorum.QuorumSystem;
+import dev.quorate.core.smr.CongestionWindow;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
@@ -44,7 +46,7 @@ import java.util.TreeSet;
  * <p>While its calls are slow, it {@linkplain Complaints complains}. It never waits for one replica much longer than for the others:
  * see {@link CallTimes#hedge}.
  *
- * <p>Invocations for which the {@link CongestionWindow} has no room {@linkplain WaitingInvocations wait in a queue}.
+ * <p>Invocations for which the {@link CongestionWindow} has no room, or which need {@link Admission}, {@linkplain WaitingInvocations wait in a queue}.
  */
 public final class ClientProtocol {
     /** How many invocations may wait in the client for each one that may be under way. */
@@ -83,7 +85,8 @@ public final class ClientProtocol {
     private final List<Started> started = new ArrayList<>();
 
     private final CallTimes times = new CallTimes();
-    private final OutstandingRequests outstanding = new OutstandingRequests(times);
+    private final Admission admission = new Admission(times);
+    private final OutstandingRequests outstanding = new OutstandingRequests(times, admission);
     private final WaitingInvocations waiting = new WaitingInvocations();
     private final Repetitions repetitions = new Repetitions();
     /** Invocations that are being read, and whose deadlines have not passed. */
@@ -154,7 +157,8 @@ public final class ClientProtocol {
         watches.configure(config, by, parts.watchQuorum(quorums), replyQuorum);
         sealer = by;
         maxOutstanding = config.limits().get(Limit.REQUESTS_PER_SESSION);
-        outstanding.configure(config.limits());
+        admission.configure(config, by);
+        outstanding.configure(config, by);
         waiting.configure(config.limits());
         timeout = config.limits().period(Limit.CLIENT_TIMEOUT);
     }
@@ -165,7 +169,7 @@ public final class ClientProtocol {
         configure(next.config(), next.sealer());
         views.clear();
         disconnected.clear();
-        outstanding.startOver(sealer, effects);
+        outstanding.startOver(effects);
         startWaiting(effects); // The new configuration may allow more outstanding requests.
         unanswered.forEach(read -> order(read, effects));
         proofs.startOver(effects);
@@ -190,8 +194,8 @@ public final class ClientProtocol {
         return refusedLast && isFull();
     }
 
-    /** The requests that a replica may have missed while it was not connected, oldest first. */
-    public List<Verified<Request>> inFlight() {
+    /** The requests that were sent and do not count as lost, oldest first. */
+    List<Verified<Request>> inFlight() {
         return outstanding.inFlight();
     }
 
@@ -203,6 +207,10 @@ public final class ClientProtocol {
     public List<ClientEffect> handle(ClientEvent event, long nanos) {
         times.setClock(nanos);
         List<ClientEffect> effects = new ArrayList<>();
+        if (event instanceof ClientEvent.Connected connected) {
+            outstanding.onConnected(connected.replica(), effects);
+            admission.onConnected(connected.replica(), effects);
+        }
         if (!asked) {
             ask(effects);
         }
@@ -245,6 +253,7 @@ public final class ClientProtocol {
         if (!started.isEmpty()) {
             sendStarted(effects);
         }
+        outstanding.reserveForCopies(effects);
         return effects;
     }
 
@@ -259,6 +268,10 @@ public final class ClientProtocol {
             case WATCH_HEDGE -> watches.onHedge(timer.number(), effects);
             case WHOLE -> wholes.onTimer(outstanding.get(timer.number()), effects);
             case COMPLAIN -> complaints.onTimer(session, effects);
+            case ADMISSION -> {
+                admission.onTimer();
+                startWaiting(effects);
+            }
             case EPOCH -> throw new IllegalArgumentException("the driver's own timer");
         }
     }
@@ -314,11 +327,15 @@ public final class ClientProtocol {
             return false;
         }
         waiting.add(invocation, invoke, times.now(), false);
+        confirmIdIfStale(effects);
+        startWaiting(effects);
+        return true;
+    }
+
+    private void confirmIdIfStale(List<ClientEffect> effects) {
         if (open && lastNumber == 0 && times.now() - openedAt > FRESH_ID_NANOS) {
             ask(effects);
         }
-        startWaiting(effects);
-        return true;
     }
 
     /** Every invocation goes through the queue, so none overtakes another. Called whenever room may have become free. */
@@ -330,13 +347,35 @@ public final class ClientProtocol {
         }
         while (!waiting.isEmpty() && room() > 0 && outstanding.hasRoom()) {
             long next = waiting.first();
+            ClientEvent.Invoke invoke = waiting.peek();
+            int size = invoke.operation().length();
             if (waiting.shedsFirst(times.now())) {
-                effects.add(new ClientEffect.StopTimer(deadline(next)));
-                giveUp(next, InvocationException.Reason.OVERLOADED, effects);
-            } else {
+                shedFirst(effects);
+            } else if (!invoke.kind().isForService() || admission.permits(outstanding.bytes() + size)) {
                 startOrRefuse(next, waiting.startFirst(times.now()), effects);
+            } else {
+                long expected =
+                        Math.min(CongestionWindow.MIN_BYTES, (size + 1L) * Math.min(waiting.size(), maxOutstanding));
+                admission.reserve(
+                        new Reservation(new RequestId(self, session, lastNumber + 1), (int) Math.max(size, expected)),
+                        effects);
+                return;
             }
         }
+    }
+
+    private void shedFirst(List<ClientEffect> effects) {
+        effects.add(new ClientEffect.StopTimer(deadline(waiting.first())));
+        giveUp(waiting.first(), InvocationException.Reason.OVERLOADED, effects);
+    }
+
+    /** The session's turn has come. It is not spent on calls that would expire before they are executed. */
+    private void onAdmitted(List<ClientEffect> effects) {
+        while (!waiting.isEmpty() && waiting.isFirstStale(times.now())) {
+            shedFirst(effects);
+        }
+        confirmIdIfStale(effects);
+        startWaiting(effects);
     }
 
     /** Not before the session is open, because the client's file may be older than the cluster. */
@@ -454,12 +493,13 @@ public final class ClientProtocol {
         if (request.message().kind() == Request.Kind.RECEIPT) {
             receipts.beforeSending(request.message().id(), effects);
         }
-        // Without a channel to the primary, waiting for the timer would only lose time.
-        effects.add(
-                disconnected.contains(view.primary(n))
-                        ? new ClientEffect.SendToAll(request)
-                        : new ClientEffect.Send(view.primary(n), request));
-        outstanding.add(new Outstanding(invocation.invocation(), invocation.invoke(), request), effects);
+        Outstanding sent = new Outstanding(invocation.invocation(), invocation.invoke(), request);
+        if (!disconnected.contains(view.primary(n))) {
+            effects.add(new ClientEffect.Send(view.primary(n), request));
+        } else if (!outstanding.defers(sent)) {
+            effects.add(new ClientEffect.SendToAll(request)); // Waiting for the timer would only lose time.
+        }
+        outstanding.add(sent, effects);
         complaints.watch(effects);
     }
 
@@ -491,9 +531,15 @@ public final class ClientProtocol {
 
     private void receive(Reply reply, List<ClientEffect> effects) {
         RequestId id = reply.request();
+        if (id.isQuestion() && id.client().equals(self)) {
+            believeView(reply);
+            outstanding.onAnswer(reply, effects);
+            if (admission.onAnswer(reply, view, effects)) {
+                onAdmitted(effects);
+            }
+        }
         if (complaints.isProbe(id)) {
             // Calls are late, and the last primary may have kept any of them to itself.
-            believeView(reply);
             if (!view.equals(viewAtProbe)) {
                 viewAtProbe = view;
                 outstanding.redirect(view.primary(n), effects);

@@ -20,6 +20,8 @@ public record ClientTimer(Kind kind, long number) {
         WHOLE,
         /** Time to check whether the session's calls are slow; number 0. */
         COMPLAIN,
+        /** Time to repeat a reservation for new requests; number 0. */
+        ADMISSION,
         /** Time to repeat the watch with that ticket where it is needed. */
         WATCH,
         /** The last replicas have had their time to answer the watch with that ticket. */

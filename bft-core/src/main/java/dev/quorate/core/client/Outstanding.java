@@ -5,9 +5,12 @@ import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.smr.CongestionWindow;
 import dev.quorate.core.wire.Verified;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** A request that has not got its result yet, and what each replica has answered. */
 final class Outstanding {
@@ -31,6 +34,9 @@ final class Outstanding {
 
     /** From which replicas the whole result is awaited, and since when. */
     final Map<ReplicaId, Long> wholeAwaited = new TreeMap<>();
+    /** The replicas that get another copy when they have room for it. */
+    final Set<ReplicaId> owed = new TreeSet<>();
+
     // When it was sent first and last, and how long the replicas may work on it; in nanoseconds.
     long firstSentAt;
     long sentAt;
@@ -58,6 +64,7 @@ final class Outstanding {
     void startOver(Verified<Request> again) {
         request = again;
         state = State.IN_FLIGHT;
+        owed.clear();
         replies.clear();
         signed.clear();
         wholeAwaited.clear();

@@ -1,10 +1,14 @@
 package dev.quorate.core.client;
 
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.client.Outstanding.State;
+import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
+import dev.quorate.core.message.Reservation;
+import dev.quorate.core.smr.CongestionWindow;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import java.time.Duration;
@@ -13,7 +17,9 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The requests of a session that have no result yet, and their retransmission. All times are in nanoseconds.
@@ -22,7 +28,7 @@ import java.util.TreeMap;
  * that delays no request's first retransmission beyond two timeouts: a faulty replica could release one result just before each expiry.
  *
  * <p>When the timer expires, all requests in flight count as lost. They are sent to all replicas, oldest first and before any new one, as fast
- * as the {@link CongestionWindow} permits.
+ * as the {@link CongestionWindow} permits. Bulk is usually just late, so a replica gets it again only when it answers a {@link Reservation}.
  */
 final class OutstandingRequests {
     private static final ClientTimer TIMER = new ClientTimer(ClientTimer.Kind.RETRY, 0);
@@ -37,9 +43,19 @@ final class OutstandingRequests {
     /** Those that wait to be sent again, oldest first. While there are any, the window has no room. */
     private final Deque<Outstanding> lost = new ArrayDeque<>();
 
+    /** The replicas for which this event has deferred copies. */
+    private final Set<ReplicaId> toAsk = new TreeSet<>();
+
     private final CongestionWindow window = new CongestionWindow();
 
     private final CallTimes times;
+
+    private final Admission admission;
+
+    private List<ReplicaId> replicas;
+    private Sealer sealer;
+    /** Of the operations, including those that are not sealed yet. */
+    private long bytes;
 
     private long weight;
     private long timeout;
@@ -49,11 +65,15 @@ final class OutstandingRequests {
 
     private long timerFiresAt;
 
-    OutstandingRequests(CallTimes times) {
+    OutstandingRequests(CallTimes times, Admission admission) {
+        this.admission = admission;
         this.times = times;
     }
 
-    void configure(Limits limits) {
+    void configure(ClusterConfig config, Sealer by) {
+        Limits limits = config.limits();
+        replicas = config.replicas().stream().map(ClusterConfig.ReplicaInfo::id).toList();
+        sealer = by;
         window.configure(Math.min(
                         times.configuredRetry(),
                         limits.period(Limit.CLIENT_TIMEOUT).toNanos())
@@ -63,6 +83,10 @@ final class OutstandingRequests {
     /** The {@linkplain Request#weight weight} of the outstanding requests. */
     long weight() {
         return weight;
+    }
+
+    long bytes() {
+        return bytes;
     }
 
     int size() {
@@ -112,6 +136,7 @@ final class OutstandingRequests {
     /** Takes room for an operation of {@code size} bytes, whose request is {@linkplain #add added} once it is sealed. */
     void reserve(int size) {
         window.onSent(size);
+        bytes += size;
     }
 
     /** A request is sent for the first time. */
@@ -136,12 +161,14 @@ final class OutstandingRequests {
             window.onResult(request.size(), times.now() - request.sentAt);
         }
         request.state = State.EXECUTED;
+        request.owed.clear();
         resendLost(effects);
     }
 
     private void measure(Outstanding request) {
         // The question for a session id is not ordered, and so it is faster than any request can be.
         if (!request.id().isQuestion()) {
+            admission.onExecuted(request, bytes);
             times.onWait(times.now() - request.firstSentAt);
             times.onCall(Math.min(times.now() - request.firstSentAt, MOST_FOR_RESENT * (times.now() - request.sentAt)));
             if (!request.wasResent) {
@@ -154,6 +181,7 @@ final class OutstandingRequests {
     void remove(Outstanding request, List<ClientEffect> effects) {
         boolean wasOldest = request.id().number() == oldest();
         byNumber.remove(request.id().number());
+        bytes -= request.size();
         weight -= request.request.message().weight();
         if (wasOldest && !byNumber.isEmpty()) {
             timeout = times.retry(weight);
@@ -180,7 +208,7 @@ final class OutstandingRequests {
     }
 
     /** A new epoch has begun: seals the requests anew, forgets their replies, and sends them again. The back-off ends. */
-    void startOver(Sealer sealer, List<ClientEffect> effects) {
+    void startOver(List<ClientEffect> effects) {
         byNumber.values().forEach(request -> request.startOver(sealer.seal(request.request.message())));
         loseAll(effects);
         if (!byNumber.isEmpty()) {
@@ -210,10 +238,18 @@ final class OutstandingRequests {
     /** Sends what is in flight to a new primary. The last ones pass it on only if they are correct. */
     void redirect(ReplicaId primary, List<ClientEffect> effects) {
         for (Outstanding request : byNumber.values()) {
-            if (request.state == State.IN_FLIGHT) {
-                request.wasResent = true;
-                request.sentAt = times.now();
+            if (request.state == State.IN_FLIGHT && !defers(request, List.of(primary))) {
+                onResent(request);
                 effects.add(new ClientEffect.Send(primary, request.request));
+            }
+        }
+    }
+
+    /** A channel has opened. The replica may have lost the requests, or executed them and found nobody to answer. */
+    void onConnected(ReplicaId replica, List<ClientEffect> effects) {
+        for (Outstanding request : byNumber.values()) {
+            if (request.state != State.LOST && !defers(request, List.of(replica))) {
+                effects.add(new ClientEffect.Send(replica, request.request));
             }
         }
     }
@@ -228,9 +264,62 @@ final class OutstandingRequests {
     }
 
     private void resend(Outstanding request, List<ClientEffect> effects) {
+        onResent(request);
+        if (!defers(request, replicas)) {
+            effects.add(new ClientEffect.SendToAll(request.request));
+        }
+    }
+
+    private void onResent(Outstanding request) {
         request.wasResent = true;
         request.sentAt = times.now();
-        effects.add(new ClientEffect.SendToAll(request.request));
+    }
+
+    /** Whether a new request, whose primary is disconnected, goes to each replica only when that has room. */
+    boolean defers(Outstanding request) {
+        return defers(request, replicas);
+    }
+
+    private boolean defers(Outstanding request, List<ReplicaId> to) {
+        boolean isBulk = admission.isBulk(bytes) && !request.id().isQuestion();
+        if (isBulk) {
+            request.owed.addAll(to);
+            toAsk.addAll(to);
+        }
+        return isBulk;
+    }
+
+    /** At the end of an event: asks for room for the copies that it has deferred. */
+    void reserveForCopies(List<ClientEffect> effects) {
+        if (toAsk.isEmpty()) {
+            return;
+        }
+        List<Outstanding> owed = byNumber.values().stream()
+                .filter(request -> !request.owed.isEmpty())
+                .toList();
+        if (!owed.isEmpty()) {
+            int length = (int) Math.min(
+                    Integer.MAX_VALUE,
+                    owed.stream()
+                            .mapToLong(request -> request.request.message().weight())
+                            .sum());
+            Verified<Request> question = sealer.seal(Question.REPETITION.of(
+                    new Reservation(owed.get(owed.size() - 1).id(), length)));
+            toAsk.forEach(replica -> effects.add(new ClientEffect.Send(replica, question)));
+        }
+        toAsk.clear();
+    }
+
+    /** A replica has answered a question. If it has room for copies, the earlier ones and their replies are no longer in transit. */
+    void onAnswer(Reply answer, List<ClientEffect> effects) {
+        for (Outstanding request : byNumber.values()) {
+            if (request.state != State.LOST
+                    && answer.request().equals(Question.REPETITION.beside(request.id()))
+                    && request.owed.remove(answer.replica())) {
+                request.wasResent = true;
+                effects.add(new ClientEffect.Send(answer.replica(), request.request));
+            }
+        }
     }
 
     private void expireIn(long length, List<ClientEffect> effects) {

@@ -76,6 +76,17 @@ final class WaitingInvocations {
         return byInvocation.firstKey();
     }
 
+    /** The {@linkplain #first first} invocation. */
+    ClientEvent.Invoke peek() {
+        return byInvocation.firstEntry().getValue().invoke();
+    }
+
+    /** Whether the first invocation was never sent, and has used up three quarters of its timeout. */
+    boolean isFirstStale(long now) {
+        Waiting first = byInvocation.firstEntry().getValue();
+        return !first.wasSent() && now - first.since() > longWait + longWait / 2;
+    }
+
     /** Whether the {@linkplain #first first} invocation has to be refused instead of started. */
     boolean shedsFirst(long now) {
         long waited = now - byInvocation.firstEntry().getValue().since();

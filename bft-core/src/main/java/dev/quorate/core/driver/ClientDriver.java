@@ -53,15 +53,8 @@ public final class ClientDriver {
         return core;
     }
 
-    /**
-     * A channel has opened. All requests in flight are sent over it, wherever they were sent before: the replica may have lost them, or
-     * executed them and found nobody to answer. So the first request of a new client does not wait for a retransmission.
-     */
     public void connected(ReplicaId replica) {
-        if (!isClosed) {
-            core.protocol().inFlight().forEach(request -> host.send(replica, request));
-            handle(new ClientEvent.Connected(replica));
-        }
+        handle(new ClientEvent.Connected(replica));
     }
 
     public void disconnected(ReplicaId replica) {

@@ -9,9 +9,9 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.InTransit;
 import dev.quorate.core.smr.replica.Retransmission;
 import dev.quorate.core.wire.Verified;
-import java.util.Map;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -19,17 +19,11 @@ import java.util.TreeSet;
  *
  * <p>Budget: to each peer one answer in each status interval, of at most {@value #OPEN_POSITIONS} positions that are
  * not committed, as many that are, and as many that only the peer has executed, whatever it asks, and of no more bytes of batches than
- * {@link dev.quorate.core.smr.execution.CatchUp} may give it. Proposals {@linkplain InTransit may be on their way}, so a peer
- * earns their bytes with each interval in which it executes nothing.
+ * {@link dev.quorate.core.smr.execution.CatchUp} may give it. A peer gets nothing until it has been stuck for a
+ * {@linkplain InTransit round trip}.
  */
 final class StatusHandler implements Retransmission.Progress {
     private static final int OPEN_POSITIONS = 64;
-
-    /** The bytes of proposals that a peer has earned since it executed this position. */
-    private static final class Credit {
-        private SequenceNumber executed = SequenceNumber.ZERO;
-        private long bytes;
-    }
 
     private final PbftState state;
     private final ViewChangeHandler viewChanges;
@@ -38,13 +32,11 @@ final class StatusHandler implements Retransmission.Progress {
     private SequenceNumber openBefore = SequenceNumber.ZERO;
 
     private final Set<ReplicaId> answered = new TreeSet<>();
-    private final Map<ReplicaId, Credit> credits = new TreeMap<>();
-    private final long bytesPerTick;
 
     StatusHandler(PbftState state, ViewChangeHandler viewChanges) {
         this.state = state;
         this.viewChanges = viewChanges;
-        this.bytesPerTick = InTransit.bytesPerTick(state.parts.limits);
+
         this.retransmission = new Retransmission(state.parts, this);
     }
 
@@ -55,7 +47,7 @@ final class StatusHandler implements Retransmission.Progress {
     /** A status interval has passed. */
     void onTick() {
         answered.clear();
-        credits.values().forEach(credit -> credit.bytes += bytesPerTick);
+
         openBefore = state.log.highest();
     }
 
@@ -90,20 +82,31 @@ final class StatusHandler implements Retransmission.Progress {
         if (status.stable().isAfter(state.window.low())) {
             send(peer, status()); // If that is true, the peer proves it in its answer.
         }
-        Credit credit = credits.computeIfAbsent(peer, first -> new Credit());
-        if (credit.bytes == 0
-                || !credit.executed.equals(status.executed())
-                || !state.log.reachesBeyond(status.executed())) {
-            credit.executed = status.executed();
-            credit.bytes = bytesPerTick;
-        }
+
         retransmission.onPeerExecuted(status.executed());
         retransmission.sendCheckpoints(peer, status.stable());
-        viewChanges.helpFor(peer, status.view(), status.waiting()).ifPresent(help -> send(peer, help));
-        if (status.view().equals(state.view()) && state.synchronizer.isActive()) {
-            resendOpen(peer, status);
-            askForCommits(peer, status);
+        Optional<Verified<? extends Message>> help = viewChanges.helpFor(peer, status.view(), status.waiting());
+        boolean sharesView = status.view().equals(state.view()) && state.synchronizer.isActive();
+        boolean isOpen = sharesView && (reachesBeyond(status.executed()) || reachesBeyond(state.execution.executed()));
+        if ((help.isPresent() || isOpen) && isStuck(status)) {
+            help.ifPresent(message -> send(peer, message));
+            if (sharesView) {
+                resendOpen(peer, status);
+                askForCommits(peer, status);
+            }
         }
+    }
+
+    /** Whether the peer or this replica, whichever is behind, has stood still for a round trip. */
+    private boolean isStuck(Status peer) {
+        boolean needsView = peer.waiting() || !peer.view().equals(state.view());
+        long executed = needsView
+                ? 0
+                : Math.min(peer.executed().value(), state.execution.executed().value());
+        return state.parts.inTransit.isLost(
+                peer.replica(),
+                InTransit.Topic.PEER_PROGRESS,
+                List.of(state.view(), state.synchronizer.isActive(), needsView, executed));
     }
 
     /**
@@ -169,13 +172,13 @@ final class StatusHandler implements Retransmission.Progress {
                 && !peer.equals(state.parts.primary());
     }
 
-    /** Returns false if the peer's credit or budget is used up. */
+    /** Returns false if the peer's budget is used up. */
     private boolean sendProposal(ReplicaId peer, Slot slot) {
-        Credit credit = credits.get(peer);
+
         int length = slot.proposalFrame.frame().length();
-        boolean fits = length <= credit.bytes && state.parts.catchUp.mayGive(peer, length);
+        boolean fits = state.parts.catchUp.mayGive(peer, length);
         if (fits) {
-            credit.bytes -= length;
+
             send(peer, slot.proposalFrame);
         }
         return fits;

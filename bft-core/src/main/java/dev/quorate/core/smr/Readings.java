@@ -10,6 +10,7 @@ public final class Readings {
     private final long maxSkewMillis;
     private Bytes secret = Bytes.EMPTY;
     private long wallClockMillis;
+    private long ticks;
 
     public Readings(Limits limits) {
         this.maxSkewMillis = limits.get(Limit.MAX_CLOCK_SKEW);
@@ -26,6 +27,15 @@ public final class Readings {
     /** The machine's clock, as the driver last reported it; in milliseconds since 1970. */
     public long wallClockMillis() {
         return wallClockMillis;
+    }
+
+    public void onTick() {
+        ticks++;
+    }
+
+    /** How many status intervals have passed in this epoch. */
+    public long ticks() {
+        return ticks;
     }
 
     /** What proposed seeds derive from. */

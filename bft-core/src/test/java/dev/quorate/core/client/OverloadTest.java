@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.message.Request;
+import dev.quorate.core.smr.CongestionWindow;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -30,6 +30,7 @@ import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Status;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.InstantLinks;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.smr.Step;
@@ -72,7 +73,8 @@ final class Steps {
     private Steps(int id, TestCluster cluster, boolean predicts) {
         this.cluster = cluster;
         this.self = new ReplicaId(id);
-        this.replica = new PbftReplica(cluster.config(), self, cluster.replicaSealer(id), predicts, new PbftParts());
+        this.replica =
+                new PbftReplica(cluster.config(), self, cluster.replicaSealer(id), predicts, InstantLinks.pbft());
     }
 
     static Steps replica(int id, Limits limits) {

@@ -51,7 +51,7 @@ public abstract class TestParts {
     }
 
     protected final void use(int replicas, Limits limits) {
-        use(TestCluster.of(Protocol.PBFT, replicas, 4, limits), new CommonParts());
+        use(TestCluster.of(Protocol.PBFT, replicas, 4, limits), InstantLinks.pbft());
     }
 
     protected final void use(TestCluster cluster, CommonParts made) {

@@ -7,11 +7,11 @@ import java.util.List;
 
 /**
  * Carries frames through the uplink of one {@link Site} and the downlink of another. It has only one slice waiting at each, so the
- * connections of a site take turns. As in the transport, small frames pass a large one after each of its pieces.
+ * connections of a site take turns.
  */
 final class Connection {
-    /** Also the most that is sent and not yet read, so a slow receiver holds up the sender's queue and not its uplink. */
-    private static final int PIECE_BYTES = 256 << 10;
+    /** The most that is sent and not yet read, so a slow receiver holds up the sender's queue and not its uplink. */
+    private static final int WINDOW_BYTES = 256 << 10;
 
     private static final int LENGTH_BYTES = 4;
 
@@ -29,11 +29,9 @@ final class Connection {
 
     private final Site source;
     private final Site target;
-    private final Deque<Frame> small = new ArrayDeque<>();
-    private final Deque<Frame> large = new ArrayDeque<>();
+    private final Deque<Frame> waiting = new ArrayDeque<>();
     private final Deque<Slice> arrived = new ArrayDeque<>();
-    private Deque<Frame> current = small;
-    private int leftOfPiece;
+
     private long queuedBytes;
     private long unreadBytes;
     private boolean isSending;
@@ -54,13 +52,13 @@ final class Connection {
             return;
         }
         Frame frame = new Frame(LENGTH_BYTES + bytes, deliver);
-        (frame.left > PIECE_BYTES ? large : small).add(frame);
+        waiting.add(frame);
         queuedBytes += frame.left;
         send();
     }
 
     private void send() {
-        if (isSending || queuedBytes == 0 || unreadBytes >= PIECE_BYTES) {
+        if (isSending || queuedBytes == 0 || unreadBytes >= WINDOW_BYTES) {
             return;
         }
         Slice slice = cut((int) Math.min(queuedBytes, Math.min(source.sliceBytes(), target.sliceBytes())));
@@ -80,16 +78,12 @@ final class Connection {
     private Slice cut(int bytes) {
         List<Frame> ending = new ArrayList<>();
         for (int room = bytes; room > 0; ) {
-            if (leftOfPiece == 0) {
-                current = small.isEmpty() ? large : small;
-                leftOfPiece = Math.min(PIECE_BYTES, current.element().left);
-            }
-            int part = Math.min(leftOfPiece, room);
+            int part = Math.min(waiting.element().left, room);
             room -= part;
-            leftOfPiece -= part;
-            current.element().left -= part;
-            if (current.element().left == 0) {
-                ending.add(current.remove());
+
+            waiting.element().left -= part;
+            if (waiting.element().left == 0) {
+                ending.add(waiting.remove());
             }
         }
         return new Slice(bytes, ending);

@@ -4,7 +4,6 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.transport.channel.TransportLimits.ChannelLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -15,9 +14,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * The frames that wait to be written to one channel. Bounded; what does not fit is dropped, since the protocol repairs
  * losses by itself. Whatever waits goes out together: few TLS records, one flush.
  *
- * <p>A message that is too large for a frame leaves piece by piece, and what is smaller passes between the pieces, so
- * that a large message does not hold up votes. Large ones keep their order among themselves, and so do the others.
- * Thread-safe.
+ * <p>A message that is too large for a frame leaves piece by piece. Nothing overtakes it, because a probe has to show
+ * that all earlier messages have arrived. Thread-safe.
  */
 final class Outbox {
     /** How much is written at once: small enough to stop soon when the peer does not read. */
@@ -30,8 +28,6 @@ final class Outbox {
     private final Room room;
 
     private final Queue<Bytes> waiting = new ConcurrentLinkedQueue<>();
-    /** What has to leave in pieces. */
-    private final Queue<Bytes> large = new ConcurrentLinkedQueue<>();
 
     private final AtomicInteger frames = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
@@ -62,7 +58,7 @@ final class Outbox {
             traffic.dropped();
             return false;
         }
-        (frame.length() > limits.pieceBytes() ? large : waiting).add(frame);
+        waiting.add(frame);
         if (closed) {
             close();
         }
@@ -72,10 +68,8 @@ final class Outbox {
     /** The channel has closed: nothing leaves any more. On any thread. */
     void close() {
         closed = true;
-        for (Queue<Bytes> queue : List.of(waiting, large)) {
-            for (Bytes frame = queue.poll(); frame != null; frame = queue.poll()) {
-                room.giveBack(Integer.BYTES + frame.length());
-            }
+        for (Bytes frame = waiting.poll(); frame != null; frame = waiting.poll()) {
+            room.giveBack(Integer.BYTES + frame.length());
         }
     }
 
@@ -101,12 +95,8 @@ final class Outbox {
 
     /** As many frames as make a chunk, and a piece of a large message; null if nothing waits. */
     private ByteBuf nextChunk() {
-        if (splitting == null) {
-            splitting = large.poll();
-            splitAt = 0;
-        }
         ending = 0;
-        Bytes frame = waiting.poll();
+        Bytes frame = nextWhole();
         if (frame == null && splitting == null) {
             return null;
         }
@@ -116,12 +106,23 @@ final class Outbox {
             chunk.writeInt(FrameHeader.whole(frame.length()));
             chunk.writeBytes(frame.unsafeBuffer());
             sent(frame);
-            frame = chunk.readableBytes() < CHUNK_BYTES ? waiting.poll() : null;
+            frame = chunk.readableBytes() < CHUNK_BYTES ? nextWhole() : null;
         }
         if (splitting != null) {
             writePiece(chunk);
         }
         return chunk;
+    }
+
+    /** Null if nothing waits, or if the next message has to be split. */
+    private Bytes nextWhole() {
+        Bytes frame = splitting == null ? waiting.poll() : null;
+        if (frame == null || frame.length() <= limits.pieceBytes()) {
+            return frame;
+        }
+        splitting = frame;
+        splitAt = 0;
+        return null;
     }
 
     private int pieceLength() {

@@ -2,10 +2,12 @@ package dev.quorate.core.smr.replica;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.smr.Effects;
+import dev.quorate.core.smr.InTransit;
 import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Readings;
 import dev.quorate.core.smr.Window;
@@ -63,5 +65,10 @@ public class CommonParts {
             ToLongFunction<ClientId> held,
             Effects effects) {
         return new PrimaryJudge(config, readings, views, held, effects);
+    }
+
+    public InTransit inTransit(Limits limits, Readings readings) {
+        return new InTransit(
+                readings::ticks, 1L + limits.get(Limit.CLIENT_TIMEOUT) / 2 / limits.get(Limit.STATUS_INTERVAL));
     }
 }

@@ -1,7 +1,11 @@
 package dev.quorate.core.smr.replica;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.smr.CongestionWindow;
 import dev.quorate.core.smr.Recent;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -11,6 +15,9 @@ import java.util.Deque;
  *
  * <p>This works like TCP Vegas (Brakmo and Peterson 1995). The usual time of a proposal, less the best recent time, is the time
  * that it spends in queues. The depth is chosen so that about one proposal is in a queue.
+ *
+ * <p>Fewer proposals are larger, and on a full link the silence between them would outlast the view timeout. So their bytes also pass
+ * a {@link CongestionWindow}, which keeps that queue below a quarter of the timeout.
  */
 final class Pipeline {
     /** For how long the best time counts at least. */
@@ -18,17 +25,29 @@ final class Pipeline {
     /** The weight of the latest proposal in the usual time. */
     private static final double SHARE_OF_LATEST = 0.1;
 
-    private record Open(SequenceNumber at, long sinceMillis) {}
+    private record Open(SequenceNumber at, long sinceMillis, int bytes) {}
 
     private final int deepest;
+    private final CongestionWindow window = new CongestionWindow();
     private final Deque<Open> open = new ArrayDeque<>();
     private double usualMillis;
     private final Recent best = Recent.lowest(PERIOD_MILLIS);
     private long bestMillis;
 
     /** @param deepest how many may be open at most */
-    Pipeline(int deepest) {
+    Pipeline(int deepest, Duration viewTimeout) {
         this.deepest = deepest;
+        window.configure(viewTimeout.toNanos() / 4);
+    }
+
+    /** Whether the links have room for more requests. They can always carry one batch while another is voted on. */
+    boolean hasRoom() {
+        return window.hasRoom() || open.size() < 2;
+    }
+
+    /** The size at which a batch is full, if so many are to fit into the window. */
+    long batchBytes(int batches) {
+        return Math.max(CongestionWindow.MIN_BYTES / 2, window.bytes() / batches);
     }
 
     /** How many proposals may ever be open. */
@@ -42,23 +61,29 @@ final class Pipeline {
         return waits <= 0 ? deepest : (int) Math.max(1, Math.min(deepest, usualMillis / waits));
     }
 
-    void onProposed(SequenceNumber at, long nowMillis) {
-        open.add(new Open(at, nowMillis));
+    void onProposed(SequenceNumber at, long nowMillis, int bytes) {
+        open.add(new Open(at, nowMillis, bytes));
+        window.onSent(bytes);
     }
 
     /** Everything up to {@code last} is ordered. */
     void onOrdered(SequenceNumber last, long nowMillis) {
         while (!open.isEmpty() && !open.element().at().isAfter(last)) {
-            long millis = nowMillis - open.remove().sinceMillis();
-            if (millis >= 0) { // Else the clock was set back, and this would be the best time of all.
-                add(Math.max(1, millis), nowMillis); // A millisecond clock measures 0 for anything shorter.
+            Open done = open.remove();
+            long millis = Math.max(1, nowMillis - done.sinceMillis()); // The clock measures 0 for anything shorter.
+            if (nowMillis
+                    >= done.sinceMillis()) { // Else the clock was set back, and this would be the best time of all.
+                add(millis, nowMillis);
+                window.onMeasured(MILLISECONDS.toNanos(millis), MILLISECONDS.toNanos(nowMillis));
             }
+            window.onResult(done.bytes(), MILLISECONDS.toNanos(millis));
         }
     }
 
     /** The view has changed: stops waiting for the open proposals. */
     void startOver() {
         open.clear();
+        window.onLoss();
     }
 
     private void add(long millis, long nowMillis) {

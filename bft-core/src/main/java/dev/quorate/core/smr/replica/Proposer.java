@@ -84,7 +84,9 @@ public final class Proposer {
         this.maxRequests = limits.get(Limit.MAX_BATCH_REQUESTS);
         this.maxBytes = limits.get(Limit.MAX_BATCH_BYTES);
         // Never more than a window above what is executed: beyond that, it is not known who has rejoined.
-        this.pipeline = new Pipeline(Math.min(limits.get(Limit.PIPELINE_DEPTH), limits.get(Limit.WINDOW)));
+        this.pipeline = new Pipeline(
+                Math.min(limits.get(Limit.PIPELINE_DEPTH), limits.get(Limit.WINDOW)),
+                limits.period(Limit.VIEW_TIMEOUT));
     }
 
     /** A new view has begun with proposals that take up the positions up to {@code last}, or another state was installed. */
@@ -149,13 +151,26 @@ public final class Proposer {
             return;
         }
         int depth = headsForCheckpoint ? pipeline.deepest() : pipeline.depth();
-        while (parts.pool.hasReady() && reachCapacity(pipeline.deepest()) && mayPropose(depth)) {
-            List<Verified<Request>> requests = parts.pool.nextBatch(maxRequests, maxBytes, this::holdsBack);
+        int fullBytes = fullBytes();
+        while (parts.pool.hasReady()
+                && pipeline.hasRoom()
+                && reachCapacity(pipeline.deepest())
+                && (mayPropose(depth) || (mayFill() && fullBytes < maxBytes && parts.pool.hasReady(fullBytes)))) {
+            List<Verified<Request>> requests = parts.pool.nextBatch(maxRequests, fullBytes, this::holdsBack);
             if (requests.isEmpty()) {
                 return;
             }
             ask(requests);
         }
+    }
+
+    /** The size at which a batch gains nothing by waiting. Where UIs are slow or scarce, each has to order more. */
+    private int fullBytes() {
+        if (parts.budget.excusesWaiting()) {
+            return maxBytes;
+        }
+        boolean hasFastUis = parts.synchronizer.hasTimeForUis(4 * pipeline.deepest());
+        return (int) Math.min(maxBytes, pipeline.batchBytes(hasFastUis ? pipeline.deepest() : 1));
     }
 
     /** Due timers fire in any batch with calls. They need a pulse only if no such batch is under way. */
@@ -254,7 +269,8 @@ public final class Proposer {
             voided = lastProposed.value() - at.value();
         } else if (batch.hasTime()) {
             lastTimed = batch.runsService() ? at : lastTimed;
-            pipeline.onProposed(at, parts.readings.wallClockMillis());
+            pipeline.onProposed(
+                    at, parts.readings.wallClockMillis(), batch.encoded().length());
         }
         ordering.propose(at, batch);
     }

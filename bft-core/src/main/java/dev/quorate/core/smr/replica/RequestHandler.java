@@ -3,6 +3,7 @@ package dev.quorate.core.smr.replica;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Reservation;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.request.RequestPool;
 import dev.quorate.core.wire.Verified;
@@ -36,11 +37,39 @@ final class RequestHandler {
         }
     }
 
+    /** A session wants to send bulk. If this replica holds those requests, the wish counts as their repetition, and needs no answer. */
+    private void onReservation(Verified<Request> question, Reservation wish) {
+        RequestId id = question.message().id();
+        Optional<Request> held = parts.pool.orderable(wish.request());
+        if (question.isForwarded()) {
+            parts.effects.reject(RejectionReason.UNEXPECTED, question);
+        } else if (held.isPresent()) {
+            waits.onRepeated(held.get(), false);
+            parts.replies.onNeeded();
+        } else if (parts.sessions.scheduled(wish.request()) >= wish.request().number()) {
+            admit(id); // The client lacks replies.
+        } else if (!parts.admissions.add(id, wish)) {
+            parts.effects.reject(RejectionReason.QUOTA_EXCEEDED, question);
+        }
+    }
+
+    /** After every event: answers the reservations whose turn has come. */
+    void admitWaiting() {
+        for (Optional<RequestId> next = parts.admissions.poll(); next.isPresent(); next = parts.admissions.poll()) {
+            admit(next.get());
+        }
+    }
+
+    private void admit(RequestId question) {
+        parts.replies.toQuestion(question, question.session(), parts.view());
+    }
+
     /** Answers a request, or has it ordered. */
     void onRequest(Verified<Request> request) {
         RequestId id = request.message().id();
         if (id.isQuestion()) {
-            answerQuestion(id);
+            Reservation.in(request.message())
+                    .ifPresentOrElse(wish -> onReservation(request, wish), () -> answerQuestion(id));
             return;
         }
         boolean hasResult = answerAgain(id);

@@ -12,10 +12,12 @@ import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.smr.BackOff;
 import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.InTransit;
+import dev.quorate.core.smr.InTransit.Topic;
 import dev.quorate.core.smr.TimerId;
+import dev.quorate.core.smr.view.Synchronizer;
 import dev.quorate.core.wire.Verified;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.List;
 
 /**
  * Decides when a replica sends its status, and resends the messages common to all protocols. Queues to slow peers are
@@ -25,8 +27,7 @@ import java.util.TreeSet;
  * <p>While nothing changes the repetitions become rarer, down to the pace of a replica that lacks nothing: what was
  * asked for may be on its way, and asking for it more often only delays it.
  *
- * <p>Budget: in a status interval, each peer gets the votes for checkpoints that are not stable and the proof of the
- * stable one, once each.
+ * <p>Nothing is asked for or repeated while it may be {@linkplain InTransit in transit}.
  */
 public final class Retransmission {
     private static final TimerId TIMER = new TimerId(TimerId.Kind.STATUS, View.ZERO);
@@ -56,11 +57,6 @@ public final class Retransmission {
     private final ReplicaParts parts;
     private final Progress progress;
     private final long idleTicks;
-
-    /** The peers that were sent the votes, and those that were sent the proof, in this interval. */
-    private final Set<ReplicaId> gotVotes = new TreeSet<>();
-
-    private final Set<ReplicaId> gotProof = new TreeSet<>();
 
     private SequenceNumber highestSeenElsewhere = SequenceNumber.ZERO;
     private final BackOff backOff;
@@ -100,21 +96,39 @@ public final class Retransmission {
      * @param moves whether something was executed since the last time
      */
     public void onTick(boolean moves) {
-        gotVotes.clear();
-        gotProof.clear();
+
         announced = false;
         ticksSinceStatus++;
-        Situation now = situation();
-        boolean changed = !now.equals(before);
-        before = now;
-        boolean stuck = lacksSomething() && !moves && !parts.mode.isBusy();
-        if (stuck ? backOff.isDue(changed) : ticksSinceStatus >= idleTicks) {
+
+        boolean lacks = lacksSomething() && !parts.mode.isBusy();
+        // Asked even while it moves, so that a probe is under way when it stops.
+        boolean isLate = lacks
+                && mayComeFromPrimary(
+                        Topic.OWN_PROGRESS,
+                        List.of(parts.view(), parts.synchronizer.isActive(), parts.execution.executed()));
+        boolean stuck = lacks && !moves;
+        if (stuck ? !isLate && backOff.isDue(hasChanged()) : ticksSinceStatus >= idleTicks) {
             broadcast();
             if (stuck) {
                 parts.catchUp.ask();
             }
         }
         start();
+    }
+
+    private boolean hasChanged() {
+        Situation last = before;
+        before = situation();
+        return !before.equals(last);
+    }
+
+    /** The large messages come from the primary. Peers cannot see that link, and would send them a second time. */
+    public boolean mayComeFromPrimary(Topic topic, Object situation) {
+        Synchronizer views = parts.synchronizer;
+        return !views.isPrimary()
+                && views.isConnected(views.primary())
+                && !parts.inTransit.isOverdue(
+                        views.primary(), topic, situation, views.timeoutTicks(), views.tenureTicks());
     }
 
     /** Broadcasts the status now, but only once in an interval. */
@@ -166,18 +180,17 @@ public final class Retransmission {
         if (parts.window.low().isAfter(stable)) {
             prove(peer);
         }
-        if (!gotVotes.add(peer)) {
-            return;
-        }
         // Any of these may have been lost, and with f faulty replicas every correct vote is needed.
-        for (Verified<Checkpoint> vote : parts.checkpoints.ownVotes(stable)) {
-            send(peer, vote);
+        List<Verified<Checkpoint>> votes = List.copyOf(parts.checkpoints.ownVotes(stable));
+        if (!votes.isEmpty() && parts.inTransit.maySend(peer, Topic.CHECKPOINTS, parts.window.low())) {
+            votes.forEach(vote -> send(peer, vote));
         }
     }
 
-    /** Shows a peer the stable checkpoint, once in an interval. The state with which the epoch began needs no proof. */
+    /** Shows a peer the stable checkpoint. The state with which the epoch began needs no proof. */
     public void prove(ReplicaId peer) {
-        if (parts.window.low().isAfter(parts.epochEnd.begin().sequenceNumber()) && gotProof.add(peer)) {
+        if (parts.window.low().isAfter(parts.epochEnd.begin().sequenceNumber())
+                && parts.inTransit.maySend(peer, Topic.STABLE, parts.window.low())) {
             send(peer, parts.sealer.seal(new Stable(parts.self, parts.checkpoints.certificate())));
         }
     }

@@ -3,10 +3,11 @@ package dev.quorate.core.smr.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.SequenceNumber;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 final class PipelineTest {
-    private final Pipeline pipeline = new Pipeline(8);
+    private final Pipeline pipeline = new Pipeline(8, Duration.ofSeconds(1));
     private SequenceNumber last = SequenceNumber.ZERO;
     private long now = 1_000_000;
 
@@ -63,7 +64,7 @@ final class PipelineTest {
     @Test
     void whatAnEarlierViewProposedDoesNotCount() {
         orderAll(100, 200, 10);
-        pipeline.onProposed(last.next(), now);
+        pipeline.onProposed(last.next(), now, 100);
         now += 5_000;
         pipeline.startOver();
         orderAll(100, 1, 10);
@@ -75,7 +76,7 @@ final class PipelineTest {
     private void orderAll(long every, int count, long... millis) {
         for (int i = 0; i < count; i++) {
             last = last.next();
-            pipeline.onProposed(last, now);
+            pipeline.onProposed(last, now, 100);
             pipeline.onOrdered(last, now + millis[i % millis.length]);
             now += every;
         }

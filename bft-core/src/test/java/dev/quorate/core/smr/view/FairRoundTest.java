@@ -12,7 +12,7 @@ class FairRoundTest {
     @Test
     void aRequestWaitsForAtMostItsOwnSizeOfEachRecentClient() {
         Limits limits = Limits.defaults();
-        FairRound round = new FairRound(limits);
+        FairRound round = new FairRound(limits, 4);
         round.onOrdered(new ClientId(0), 1_000_000);
         for (int tick = 0; tick < 50; tick++) {
             round.onTick();

@@ -1,0 +1,128 @@
+package dev.quorate.core.client;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.View;
+import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.Reservation;
+import dev.quorate.core.wire.Sealer;
+import dev.quorate.crypto.Bytes;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Decides whether a session may send new bulk, or has to {@linkplain Reservation reserve} a turn first. A request that was sent has to be
+ * executed, even after its caller has given up. A call that waits here costs the cluster nothing. All times are in nanoseconds.
+ *
+ * <p>The primary's answer admits the session, and so do those of {@code f+1} replicas. It stays admitted while its bulk is served quickly.
+ */
+final class Admission {
+    /** More bytes of operations than this are <i>bulk</i>. TCP sends about as much before it waits for a round trip. */
+    static final int BULK_BYTES = 16 << 10;
+
+    private static final int BULK_BYTES_AFTER_SLOW_CALL = 2 << 10;
+    private static final int RETRIES_OF_SLOW_CALL = 2;
+    private static final ClientTimer TIMER = new ClientTimer(ClientTimer.Kind.ADMISSION, 0);
+
+    private final CallTimes times;
+    private final Set<ReplicaId> answered = new TreeSet<>();
+    private ClusterConfig config;
+    private Sealer sealer;
+
+    private boolean isAdmitted;
+    private boolean wasSlow;
+    private long admittedAt;
+    private long usedAt;
+
+    /** Null unless the session waits for its turn. */
+    private Reservation reservation;
+
+    private boolean isTimerRunning;
+    private boolean hasAskedForView;
+    private long backOff;
+
+    Admission(CallTimes times) {
+        this.times = times;
+    }
+
+    /** The replicas of a new epoch hold no reservation. */
+    void configure(ClusterConfig inForce, Sealer by) {
+        config = inForce;
+        sealer = by;
+        reservation = null;
+    }
+
+    boolean isBulk(long bytes) {
+        return bytes > (wasSlow ? BULK_BYTES_AFTER_SLOW_CALL : BULK_BYTES)
+                && config.limits().get(Limit.MAX_OPERATION_BYTES) >= Reservation.LENGTH;
+    }
+
+    /** Whether the session may have so many bytes of operations outstanding. */
+    boolean permits(long bytes) {
+        isAdmitted &= times.now() - usedAt < times.longestBackOff();
+        return isAdmitted || !isBulk(bytes);
+    }
+
+    /** A request was executed while so many bytes were outstanding. Those from before the last turn do not end it. */
+    void onExecuted(Outstanding request, long bytes) {
+        if (isAdmitted && request.firstSentAt - admittedAt < 0) {
+            return;
+        }
+        wasSlow = times.now() - request.firstSentAt
+                > RETRIES_OF_SLOW_CALL * times.configuredRetry() + times.allowanceForLinks();
+        isAdmitted &= !wasSlow;
+        usedAt = isBulk(bytes) ? times.now() : usedAt;
+    }
+
+    /** A call waits for the session's turn. Asks for that, unless it has just done so. */
+    void reserve(Reservation wanted, List<ClientEffect> effects) {
+        if (reservation == null || !reservation.request().equals(wanted.request())) {
+            reservation = wanted;
+            answered.clear();
+            backOff = times.configuredRetry();
+        } else if (isTimerRunning) {
+            return;
+        }
+        hasAskedForView = false;
+        isTimerRunning = true;
+        effects.add(new ClientEffect.SendToAll(sealer.seal(Question.ADMISSION.of(reservation))));
+        effects.add(new ClientEffect.StartTimer(TIMER, Duration.ofNanos(backOff)));
+        backOff = Math.min(2 * backOff, times.longestBackOff());
+    }
+
+    /** The reservation or its answers may be lost, so the next {@link #reserve} repeats it. */
+    void onTimer() {
+        isTimerRunning = false;
+    }
+
+    void onConnected(ReplicaId replica, List<ClientEffect> effects) {
+        if (reservation != null && isTimerRunning) {
+            effects.add(new ClientEffect.Send(replica, sealer.seal(Question.ADMISSION.of(reservation))));
+        }
+    }
+
+    /** A replica has answered a question, and the client believes in this view. Returns whether the session's turn has come. */
+    boolean onAnswer(Reply answer, View view, List<ClientEffect> effects) {
+        if (reservation == null) {
+            return false;
+        }
+        if (answer.request().equals(Question.ADMISSION.beside(reservation.request()))) {
+            answered.add(answer.replica());
+        }
+        if (answered.size() > config.f() || answered.contains(view.primary(config.n()))) {
+            reservation = null;
+            isAdmitted = true;
+            admittedAt = times.now();
+            usedAt = admittedAt;
+        } else if (answer.view().compareTo(view) > 0 && !hasAskedForView) {
+            hasAskedForView = true; // That may be the new primary, but its word is not enough.
+            effects.add(new ClientEffect.SendToAll(
+                    sealer.seal(new Request(Question.VIEW.beside(reservation.request()), Bytes.EMPTY))));
+        }
+        return reservation == null;
+    }
+}

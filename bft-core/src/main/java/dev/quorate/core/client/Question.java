@@ -1,0 +1,31 @@
+package dev.quorate.core.client;
+
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Reservation;
+
+/** Why a session asks replicas a question, other than for its id. Each purpose has its own ids, which all have the session's name. */
+enum Question {
+    /** A {@link Reservation} for new requests. */
+    ADMISSION(17),
+    /** A {@link Reservation} for requests that were sent before. */
+    REPETITION(18),
+    /** The answers name the replicas' views. */
+    VIEW(19);
+
+    /** Above those of {@link Complaints}. */
+    private final int steps;
+
+    Question(int steps) {
+        this.steps = steps;
+    }
+
+    /** The id of this question in the session of a request. */
+    RequestId beside(RequestId request) {
+        return new RequestId(request.client(), request.session() + steps * RequestId.SESSION_STEP, RequestId.QUESTION);
+    }
+
+    Request of(Reservation reservation) {
+        return new Request(beside(reservation.request()), reservation.encode());
+    }
+}
