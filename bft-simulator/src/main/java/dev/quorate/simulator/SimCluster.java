@@ -418,8 +418,7 @@ final class SimCluster implements Operator.Machines {
 
     /** Starts everybody: the replicas at random times, the clients at once. */
     void start() {
-        // As much as the transport queues for a peer.
-        world.network().setMaxQueuedBytes(6L * plan.limits().maxBatchMessageBytes() + 2L * inForce.maxMessageBytes());
+        world.network().boundQueues(inForce);
         Randomness random = world.seed().stream("start");
         for (SimReplica replica : List.copyOf(replicas.values()).subList(0, replicas.size() - plan.spares())) {
             world.scheduler().after(random.between(0, plan.maxStartNanos()), () -> {

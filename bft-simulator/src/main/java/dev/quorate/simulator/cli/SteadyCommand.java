@@ -76,10 +76,7 @@ final class SteadyCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    /** The rows that have been measured, by index. */
-    private final Map<Integer, Steady.Row> rows = new TreeMap<>();
-
-    private int printed;
+    
 
     @Override
     public Integer call() throws InterruptedException {
@@ -89,7 +86,7 @@ final class SteadyCommand implements Callable<Integer> {
             return ExitCode.OK;
         }
         try {
-            return measure(new Steady(cases, settings()), out);
+            return measure(new Steady(cases, settings()));
         } catch (IllegalArgumentException | IllegalStateException e) {
             spec.commandLine().getErr().println("simulate: " + e.getMessage());
             return ExitCode.USAGE;
@@ -104,47 +101,19 @@ final class SteadyCommand implements Callable<Integer> {
                 .toList();
     }
 
-    private int measure(Steady table, PrintWriter out) throws InterruptedException {
+    private int measure(Steady table) throws InterruptedException {
         if (table.size() == 0) {
             throw new IllegalArgumentException(
                     "no case of these protocols matches " + cases + ": see simulate steady --list");
         }
-        long start = System.nanoTime();
-        out.println(HEAD);
-        Jobs.run(0, table.size() - 1, jobs, index -> {
-            add((int) index, table.measure((int) index), table.size());
-            return true;
-        });
-        long missed = rows.values().stream().filter(row -> !row.isMet()).count();
-        out.printf(
-                Locale.ROOT,
-                "%n%d of %d rows missed their goals, in %.0f s%n",
-                missed,
-                table.size(),
-                (System.nanoTime() - start) / 1e9);
-        return missed == 0 ? ExitCode.OK : ExitCode.SOFTWARE;
-    }
+        return new GoalTable(spec.commandLine(), table.size()).print(HEAD, jobs, index -> line(table.measure(index)));
+}
 
-    /** Prints each row as soon as all before it are printed. */
-    private synchronized void add(int index, Steady.Row row, int planned) {
-        PrintWriter err = spec.commandLine().getErr();
-        rows.put(index, row);
-        err.printf("\r%30s\r", "");
-        while (rows.containsKey(printed)) {
-            print(rows.get(printed++));
-        }
-        if (rows.size() < planned) {
-            err.printf(Locale.ROOT, "%d of %d rows ", rows.size(), planned);
-        }
-    }
-
-    private void print(Steady.Row row) {
+private static GoalTable.Line line(Steady.Row row) {
         Measurement run = row.run();
-        spec.commandLine()
-                .getOut()
-                .printf(
+        String text = String.format(
                         Locale.ROOT,
-                        "| %s | %s | %d | %d | %d | %.1f | %.1f | %.1f | %d | %d | %d | %s%s |%n",
+                        "| %s | %s | %d | %d | %d | %.1f | %.1f | %.1f | %d | %d | %d | %s%s |",
                         row.name(),
                         row.setting().protocol().configName(),
                         row.setting().f(),
@@ -158,5 +127,6 @@ final class SteadyCommand implements Callable<Integer> {
                         run.viewChanges(),
                         row.goal(),
                         row.isMet() ? "" : ": **missed**");
+return new GoalTable.Line(text, row.isMet());
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.simulator.crypto;
 
+import java.util.Arrays;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.InvalidKeyException;
@@ -21,13 +22,22 @@ import java.util.Optional;
  *
  * <p>The secret is a constant rather than random, so that a seed gives the same bytes everywhere.
  */
-public final class SimulatedSignatures implements SignatureScheme {
+public sealed class SimulatedSignatures implements SignatureScheme {
     /** The name to use in a configuration. */
     public static final String NAME = "simulated";
 
     private static final byte[] SECRET = "known to this class alone".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] PUBLIC = "public key".getBytes(StandardCharsets.US_ASCII);
     private static final int KEY_BYTES = 32;
+
+/** Pads each signature to the length of Ed25519's, for runs that measure bytes. */
+public static final class Padded extends SimulatedSignatures {
+public static final String PADDED_NAME = "simulated-padded";
+
+@Override public String name() { return PADDED_NAME; }
+
+@Override public int signatureLength() { return 2 * Digest.LENGTH; }
+}
 
     @Override
     public String name() {
@@ -43,14 +53,14 @@ public final class SimulatedSignatures implements SignatureScheme {
     public PrivateKey generate(SecureRandom random) {
         byte[] key = new byte[KEY_BYTES];
         random.nextBytes(key);
-        return new PrivateKey(NAME, Bytes.wrap(key));
+        return new PrivateKey(name(), Bytes.wrap(key));
     }
 
     @Override
     public PublicKey publicKey(PrivateKey key) throws InvalidKeyException {
         require(key.scheme(), key.encoded());
         return new PublicKey(
-                NAME, Digest.sha256(PUBLIC, key.encoded().unsafeArray()).toBytes());
+                name(), Digest.sha256(PUBLIC, key.encoded().unsafeArray()).toBytes());
     }
 
     @Override
@@ -65,7 +75,7 @@ public final class SimulatedSignatures implements SignatureScheme {
 
             @Override
             public byte[] sign(byte[] message) {
-                return signature(signingKey, message).toArray();
+                return signature(signingKey, message);
             }
         };
     }
@@ -82,8 +92,7 @@ public final class SimulatedSignatures implements SignatureScheme {
 
             @Override
             public boolean verify(byte[] message, byte[] signature) {
-                return signature.length == Digest.LENGTH
-                        && signature(signingKey, message).equals(Digest.of(signature));
+                return Arrays.equals(signature, signature(signingKey, message));
             }
         };
     }
@@ -103,12 +112,12 @@ public final class SimulatedSignatures implements SignatureScheme {
         return Digest.sha256(SECRET, key.encoded().unsafeArray()).toArray();
     }
 
-    private static Digest signature(byte[] signingKey, byte[] message) {
-        return Digest.sha256(signingKey, message);
+    private byte[] signature(byte[] signingKey, byte[] message) {
+        return Arrays.copyOf(Digest.sha256(signingKey, message).toArray(), signatureLength());
     }
 
-    private static void require(String scheme, Bytes encoded) throws InvalidKeyException {
-        if (!scheme.equals(NAME) || encoded.length() != KEY_BYTES) {
+    private void require(String scheme, Bytes encoded) throws InvalidKeyException {
+        if (!scheme.equals(name()) || encoded.length() != KEY_BYTES) {
             throw new InvalidKeyException("not a key for simulated signatures: " + scheme);
         }
     }

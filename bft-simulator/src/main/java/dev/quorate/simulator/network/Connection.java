@@ -57,7 +57,10 @@ final class Connection {
         send();
     }
 
-    private void send() {
+    /** Drops the frames that have not left the sender. */
+void reset() { waiting.clear(); queuedBytes = 0; }
+
+private void send() {
         if (isSending || queuedBytes == 0 || unreadBytes >= WINDOW_BYTES) {
             return;
         }
@@ -80,7 +83,6 @@ final class Connection {
         for (int room = bytes; room > 0; ) {
             int part = Math.min(waiting.element().left, room);
             room -= part;
-
             waiting.element().left -= part;
             if (waiting.element().left == 0) {
                 ending.add(waiting.remove());

@@ -1,5 +1,6 @@
 package dev.quorate.simulator.network;
 
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.journal.Journal;
 import dev.quorate.simulator.journal.SimEvent;
@@ -126,7 +127,10 @@ public final class SimNetwork {
         link(from, to).changeDrops(1);
     }
 
-    /** Undoes one {@link #cut}. */
+    /** Cuts a link, and also loses what waits in its sender's queue. */
+public void sever(Peer from, Peer to) { cut(from, to); link(from, to).connection().reset(); }
+
+/** Undoes one {@link #cut} or {@link #sever}. */
     public void mend(Peer from, Peer to) {
         link(from, to).changeDrops(-1);
     }
@@ -185,7 +189,10 @@ public final class SimNetwork {
         maxQueuedBytes = bytes;
     }
 
-    /** Tells both ends that they are connected again. */
+    /** Lets each connection queue as much as the transport does for a peer. */
+public void boundQueues(ClusterConfig config) { setMaxQueuedBytes(6L * config.limits().maxBatchMessageBytes() + 2L * config.maxMessageBytes()); }
+
+/** Tells both ends that they are connected again. */
     public void reconnect(Peer one, Peer other) {
         node(one).reconnected(other);
         node(other).reconnected(one);

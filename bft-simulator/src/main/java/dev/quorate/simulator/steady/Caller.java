@@ -1,5 +1,6 @@
 package dev.quorate.simulator.steady;
 
+import java.util.function.Consumer;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.message.Result;
@@ -18,12 +19,17 @@ import java.util.TreeMap;
 final class Caller implements SimNetwork.Node {
     private static final long PAUSE_AROUND_PROOFS_NANOS = Testbed.SECOND;
 
-    private final World world;
+    /** A call that has just ended. */
+record Call(int bytes, long waitNanos, boolean isOk) {}
+
+private final World world;
     private final Workload workload;
     private final LinkModel links;
     private final Randomness random;
     private final SessionRun driver;
-    private final Bytes operation;
+    private Bytes operation;
+private Consumer<Call> listener = call -> {};
+private boolean isStopped;
 
     /** When the calls that are under way began, by ticket. */
     private final NavigableMap<Long, Long> began = new TreeMap<>();
@@ -48,7 +54,16 @@ final class Caller implements SimNetwork.Node {
         world.scheduler().after(pause + random.between(0, 2 * links.delayNanos()), this::call);
     }
 
-    private void call() {
+    int requestBytes() { return operation.length(); }
+
+void setRequestBytes(int bytes) { operation = Bytes.wrap(new byte[bytes]); }
+
+void onEnded(Consumer<Call> next) { listener = next; }
+
+/** Begins no more calls. */
+void stop() { isStopped = true; }
+
+private void call() { if (isStopped) { return; }
         long ticket = ++lastTicket;
         began.put(ticket, world.now());
         if (workload.calls() == Workload.Calls.FAST_READS) {
@@ -61,8 +76,10 @@ final class Caller implements SimNetwork.Node {
     }
 
     private void ended(long ticket, Optional<Result> result) {
-        longestWaitNanos = Math.max(longestWaitNanos, world.now() - began.remove(ticket));
-        if (result.filter(its -> its.outcome() == Result.Outcome.OK).isEmpty()) {
+        Call call = new Call(operation.length(), world.now() - began.remove(ticket), result.filter(its -> its.outcome() == Result.Outcome.OK).isPresent());
+listener.accept(call);
+longestWaitNanos = Math.max(longestWaitNanos, call.waitNanos());
+if (!call.isOk()) {
             failed++;
         } else if (world.now() >= Testbed.WARM_NANOS) {
             completed++;

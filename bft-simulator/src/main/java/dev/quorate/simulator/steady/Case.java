@@ -17,7 +17,7 @@ record Case(String name, Trial trial, Trial reference, Goal goal, boolean needsU
         Measurement measure(Setting setting) {
             Testbed testbed = new Testbed(setting, workload);
             fault.accept(testbed);
-            return testbed.measure();
+            return testbed.measure(setting.seconds().orElse(workload.seconds()));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quorate.simulator.steady;
 
+import java.util.function.BooleanSupplier;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
@@ -44,12 +45,11 @@ final class Testbed {
     static final long WARM_NANOS = 400 * MILLI;
 
     /** All replicas have started by then, and the clients begin. */
-    private static final long STARTED_NANOS = 100 * MILLI;
+    static final long STARTED_NANOS = 100 * MILLI;
 
     private final World world;
     private final Workload workload;
-    private final int seconds;
-    private final LinkModel links;
+        private final LinkModel links;
     private final List<SimReplica> replicas = new ArrayList<>();
     private final List<Caller> callers = new ArrayList<>();
     private final List<Peer> everybody = new ArrayList<>();
@@ -60,20 +60,19 @@ final class Testbed {
     private int viewChanges;
 
     Testbed(Setting setting, Workload workload) {
-        this.workload = workload;
-        this.seconds = setting.seconds().orElse(workload.seconds());
-        Supplier<ReplicatedService> services = workload.calls() == Workload.Calls.PROOFS
-                ? BlankResults.OnMap::new
-                : () -> new BlankResults(workload.resultBytes());
-        this.world = new World(
-                new Seed(setting.seed()),
-                members(setting, workload),
+this(new Seed(setting.seed()), members(setting, workload), workload, workload.calls() == Workload.Calls.PROOFS ? BlankResults.OnMap::new : () -> new BlankResults(workload.resultBytes()));
+}
+
+/** The members include one more client than the workload has, which is the faulty one. */
+Testbed(Seed seed, Members members, Workload workload, Supplier<ReplicatedService> services) {
+this.workload = workload;
+this.world = new World(seed, members,
                 NodeTiming.usual(),
                 CoreFactory.PRODUCTION,
                 services,
                 new Journal(1));
         this.links = new LinkModel(world, workload);
-        for (int i = 0; i < setting.replicas(); i++) {
+        for (int i = 0; i < members.config().n(); i++) {
             addReplica(new ReplicaId(i));
         }
         for (int i = 0; i < workload.clients(); i++) {
@@ -117,8 +116,7 @@ final class Testbed {
         links.attach(peer, node);
     }
 
-    /** Starts everybody, and runs to the end. */
-    Measurement measure() {
+    void start() {
         Randomness random = world.seed().stream("start");
         replicas.forEach(replica -> after(random.between(0, STARTED_NANOS - 1), replica::start));
         after(STARTED_NANOS, () -> {
@@ -127,16 +125,21 @@ final class Testbed {
                 callers.get(0).callLater();
             }
         });
-        boolean goesOn = true;
-        while (goesOn) {
-            goesOn = world.scheduler().step(WARM_NANOS + seconds * SECOND)
-                    && world.violation().isEmpty();
         }
-        if (world.violation().isPresent() || world.coverage().of("replica stops") > 0) {
+
+/** Runs until the condition holds, or at most until the deadline. */
+void runUntil(long deadlineNanos, BooleanSupplier condition) {
+boolean goesOn = true;
+while (goesOn && !condition.getAsBoolean()) { goesOn = world.scheduler().step(deadlineNanos) && world.violation().isEmpty(); }
+if (world.violation().isPresent() || world.coverage().of("replica stops") > 0) {
             throw new IllegalStateException(
                     world.violation().map(Violation::explanation).orElse("a replica has stopped"));
         }
-        return new Measurement(
+        }
+
+/** Starts everybody, and runs to the end. */
+Measurement measure(int seconds) { start(); runUntil(WARM_NANOS + seconds * SECOND, () -> false);
+return new Measurement(
                 seconds,
                 callers.stream().map(Caller::completed).toList(),
                 callers.stream().mapToLong(Caller::failed).sum(),
@@ -146,7 +149,17 @@ final class Testbed {
 
     // --- what cases use, before the start
 
-    LinkModel links() {
+    World world() { return world; }
+
+List<SimReplica> replicas() { return replicas; }
+
+List<Caller> callers() { return callers; }
+
+List<Peer> othersThan(Peer one) { return everybody.stream().filter(other -> !other.equals(one)).toList(); }
+
+int viewChanges() { return viewChanges; }
+
+LinkModel links() {
         return links;
     }
 
@@ -158,7 +171,7 @@ final class Testbed {
         return world.members().config();
     }
 
-    private SimReplica witness() {
+    SimReplica witness() {
         return replicas.get(replicas.size() - 1);
     }
 
@@ -199,8 +212,7 @@ final class Testbed {
         Peer killed = replicas.get(replica).peer();
         after(
                 WARM_NANOS,
-                () -> everybody.stream()
-                        .filter(other -> !other.equals(killed))
+                () -> othersThan(killed)
                         .forEach(other -> world.network().disconnect(killed, other)));
     }
 
