@@ -41,6 +41,9 @@ final class Admission {
     /** Null unless the session waits for its turn. */
     private Reservation reservation;
 
+    /** Since when the replicas have had that reservation. */
+    private long reservedAt;
+
     private boolean isTimerRunning;
     private boolean hasAskedForView;
     private long backOff;
@@ -82,6 +85,7 @@ final class Admission {
     void reserve(Reservation wanted, List<ClientEffect> effects) {
         if (reservation == null || !reservation.request().equals(wanted.request())) {
             reservation = wanted;
+            reservedAt = times.now();
             answered.clear();
             backOff = times.configuredRetry();
         } else if (isTimerRunning) {
@@ -94,6 +98,11 @@ final class Admission {
         backOff = Math.min(2 * backOff, times.longestBackOff());
     }
 
+    /** Whether the replicas made the session wait for its last turn. After an outage they do not, however old its calls are. */
+    boolean wasHeldBack() {
+        return admittedAt - reservedAt > times.configuredRetry();
+    }
+
     /** The reservation or its answers may be lost, so the next {@link #reserve} repeats it. */
     void onTimer() {
         isTimerRunning = false;
@@ -101,6 +110,7 @@ final class Admission {
 
     void onConnected(ReplicaId replica, List<ClientEffect> effects) {
         if (reservation != null && isTimerRunning) {
+            reservedAt = times.now();
             effects.add(new ClientEffect.Send(replica, sealer.seal(Question.ADMISSION.of(reservation))));
         }
     }

@@ -194,11 +194,6 @@ public final class ClientProtocol {
         return refusedLast && isFull();
     }
 
-    /** The requests that were sent and do not count as lost, oldest first. */
-    List<Verified<Request>> inFlight() {
-        return outstanding.inFlight();
-    }
-
     /**
      * Handles one event, and returns what has to happen in consequence, in this order.
      *
@@ -369,9 +364,9 @@ public final class ClientProtocol {
         giveUp(waiting.first(), InvocationException.Reason.OVERLOADED, effects);
     }
 
-    /** The session's turn has come. It is not spent on calls that would expire before they are executed. */
+    /** The session's turn has come. If turns are scarce, it is not spent on calls that would expire before they are executed. */
     private void onAdmitted(List<ClientEffect> effects) {
-        while (!waiting.isEmpty() && waiting.isFirstStale(times.now())) {
+        while (admission.wasHeldBack() && !waiting.isEmpty() && waiting.isFirstStale(times.now())) {
             shedFirst(effects);
         }
         confirmIdIfStale(effects);

@@ -120,14 +120,6 @@ final class OutstandingRequests {
         return byNumber.get(number);
     }
 
-    /** Those that were sent and do not count as lost, oldest first. */
-    List<Verified<Request>> inFlight() {
-        return byNumber.values().stream()
-                .filter(request -> request.state != State.LOST)
-                .map(request -> request.request)
-                .toList();
-    }
-
     /** Whether the congestion window permits a new request. */
     boolean hasRoom() {
         return window.hasRoom();

@@ -36,7 +36,6 @@ final class StatusHandler implements Retransmission.Progress {
     StatusHandler(PbftState state, ViewChangeHandler viewChanges) {
         this.state = state;
         this.viewChanges = viewChanges;
-
         this.retransmission = new Retransmission(state.parts, this);
     }
 
@@ -47,7 +46,6 @@ final class StatusHandler implements Retransmission.Progress {
     /** A status interval has passed. */
     void onTick() {
         answered.clear();
-
         openBefore = state.log.highest();
     }
 
@@ -174,11 +172,9 @@ final class StatusHandler implements Retransmission.Progress {
 
     /** Returns false if the peer's budget is used up. */
     private boolean sendProposal(ReplicaId peer, Slot slot) {
-
         int length = slot.proposalFrame.frame().length();
         boolean fits = state.parts.catchUp.mayGive(peer, length);
         if (fits) {
-
             send(peer, slot.proposalFrame);
         }
         return fits;

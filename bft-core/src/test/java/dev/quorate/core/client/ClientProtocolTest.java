@@ -53,7 +53,7 @@ class ClientProtocolTest {
     void aCancelledInvocationThatWasSentGoesOn() {
         client.invokes(11, "a").whatever();
         client.on(new ClientEvent.Cancel(11)).nothingElse();
-        assertThat(client.client().inFlight()).hasSize(1);
+        client.waits(100).sendsToAll(1, "a").nothingElse();
     }
 
     @Test
@@ -133,7 +133,7 @@ class ClientProtocolTest {
         client.loses(2).nothingElse();
         client.loses(0).sendsToAll(1, "a").nothingElse();
         client.invokes(12, "b").startsTimer(-2, 10_000).sendsToAll(2, "b").whatever();
-        client.regains(0).nothingElse();
+        client.regains(0).sends(0, 1, "a").sends(0, 2, "b").nothingElse();
         client.replies(1, 1, "A").whatever();
         client.replies(2, 1, "A").whatever();
         client.invokes(13, "c").startsTimer(-3, 10_000).sends(0, 3, "c").whatever();

@@ -22,6 +22,7 @@ import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Reservation;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
@@ -31,8 +32,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.OptionalLong;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * One client, event by event: {@code client.on(reply(0, 1, "a")).completes(1, "a").nothingElse()}. Client 2 of a
@@ -56,6 +61,8 @@ final class ClientSteps {
     /** The same for the review that may lead to a complaint. */
     private OptionalLong reviewAt = OptionalLong.empty();
 
+    private final NavigableSet<Long> sentSinceTimeout = new TreeSet<>();
+    private boolean grantsReservations = true;
     private int retryTimers;
 
     /** What it is to use. */
@@ -141,6 +148,17 @@ final class ClientSteps {
 
     ClientProtocol client() {
         return client;
+    }
+
+    /** From now on the test sees reservations, and answers them. Otherwise replicas grant them within the same step. */
+    ClientSteps showsReservations() {
+        grantsReservations = false;
+        return this;
+    }
+
+    /** The numbers of the requests that were sent since the last retransmission timeout. */
+    List<Long> sentSinceTimeout() {
+        return List.copyOf(sentSinceTimeout);
     }
 
     // --- events
@@ -253,7 +271,9 @@ final class ClientSteps {
 
     ClientSteps on(ClientEvent event) {
         assertThat(effects).as("what the event before led to").isEmpty();
-        effects.addAll(client.handle(event, nanos));
+        List<ClientEffect> caused = client.handle(event, nanos);
+        effects.addAll(grantsReservations ? granted(caused) : caused);
+        noteSent(event);
         effects.removeIf(effect -> {
             if (effect instanceof ClientEffect.Contradicted lie) {
                 liars.add(lie.replica());
@@ -275,6 +295,60 @@ final class ClientSteps {
             return effect instanceof ClientEffect.StopTimer stop && stop.timer().kind() == ClientTimer.Kind.WHOLE;
         });
         return this;
+    }
+
+    private void noteSent(ClientEvent cause) {
+        List<Long> numbers = messagesIn(List.copyOf(effects), Request.class).stream()
+                .map(Request::id)
+                .filter(id -> !id.isQuestion())
+                .map(RequestId::number)
+                .toList();
+        if (!numbers.isEmpty()
+                && cause instanceof ClientEvent.TimerFired fired
+                && fired.timer().kind() == ClientTimer.Kind.RETRY) {
+            sentSinceTimeout.clear();
+        }
+        sentSinceTimeout.addAll(numbers);
+    }
+
+    /** Replaces reservations by what their answers lead to. Copies for every replica become one {@code SendToAll}. */
+    private List<ClientEffect> granted(List<ClientEffect> caused) {
+        int n = cluster.config().n();
+        List<ClientEffect> result = new ArrayList<>();
+        List<ClientEffect> copies = new ArrayList<>();
+        for (ClientEffect effect : caused) {
+            if (effect instanceof ClientEffect.SendToAll all && isReservation(all.message())) {
+                result.addAll(granted(grant(client.view().primary(n), all.message())));
+            } else if (effect instanceof ClientEffect.Send send && isReservation(send.message())) {
+                copies.addAll(grant(send.to(), send.message()));
+            } else if (!(effect instanceof ClientEffect.StartTimer start
+                    && start.timer().kind() == ClientTimer.Kind.ADMISSION)) {
+                result.add(effect);
+            }
+        }
+        copies.stream()
+                .map(ClientEffect.Send.class::cast)
+                .collect(Collectors.groupingBy(send -> send.message().frame(), LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .forEach(same -> result.addAll(
+                        same.size() == n
+                                ? List.of(new ClientEffect.SendToAll(same.get(0).message()))
+                                : same));
+        return result;
+    }
+
+    private static boolean isReservation(Verified<? extends ClientMessage> sent) {
+        return sent.message() instanceof Request request
+                && request.id().isQuestion()
+                && Reservation.in(request).isPresent();
+    }
+
+    private List<ClientEffect> grant(ReplicaId replica, Verified<? extends ClientMessage> question) {
+        Reply answer = new Reply(replica, View.ZERO, ((Request) question.message()).id(), Result.ok(Bytes.EMPTY));
+        return client.handle(
+                new ClientEvent.ReplyReceived(
+                        cluster.replicaSealer(replica.value()).seal(answer)),
+                nanos);
     }
 
     /** A read's timer is a hedge if it is shorter than a retry. */

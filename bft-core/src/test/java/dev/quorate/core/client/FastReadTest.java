@@ -232,7 +232,7 @@ class FastReadTest {
         client.loses(2).nothingElse();
         client.loses(3).nothingElse();
         client.reads(11, "get").startsTimer(-1, 10_000).sends(0, 1, "get").nothingElse();
-        client.regains(3).nothingElse();
+        client.regains(3).sends(3, 1, "get").nothingElse();
         client.reads(12, "get").sendsReadToAll(1, "get").whatever();
     }
 

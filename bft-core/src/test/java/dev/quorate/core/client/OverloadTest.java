@@ -9,7 +9,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +24,14 @@ class OverloadTest {
 
     private final ClientSteps client = ClientSteps.withManyOutstanding();
 
+    private final Set<Long> answered = new HashSet<>();
+
+    private List<Long> inFlight() {
+        return client.sentSinceTimeout().stream()
+                .filter(number -> !answered.contains(number))
+                .toList();
+    }
+
     /** The numbers of the requests that the last event sent. */
     private List<Long> sent() {
         return ClientSteps.messagesIn(client.take(), Request.class).stream()
@@ -30,6 +40,7 @@ class OverloadTest {
     }
 
     private ClientSteps answer(long number) {
+        answered.add(number);
         return client.replies(1, number, "A").replies(2, number, "A");
     }
 
@@ -40,10 +51,8 @@ class OverloadTest {
     /** Answers all requests in flight after that time, and returns how many are in flight then. */
     private int roundTrip(long millis) {
         client.waits(millis).nothingElse();
-        client.client()
-                .inFlight()
-                .forEach(request -> answer(request.message().id().number()).whatever());
-        return client.client().inFlight().size();
+        inFlight().forEach(request -> answer(request).whatever());
+        return inFlight().size();
     }
 
     @Test
@@ -186,14 +195,16 @@ class OverloadTest {
                 .containsExactly(2, 4, 8);
     }
 
-    @Test
-    void aWindowThatIsNotUsedDoesNotGrow() {
+    @ParameterizedTest
+    @CsvSource({"5, 6", "20, 3"})
+    void anUnusedWindowGrowsOnlyToWhatTheMeasuredRateCarriesInTheTarget(long millis, int requests) {
         for (int number = 1; number <= 10; number++) {
             client.invokes(100 + number, LARGE).whatever();
-            roundTrip(5);
+            roundTrip(millis);
         }
         invokesLarge(10);
-        assertThat(sent()).hasSize(3);
+
+        assertThat(sent()).hasSize(requests);
     }
 
     @Test
@@ -202,10 +213,10 @@ class OverloadTest {
         roundTrip(5);
         roundTrip(5);
         client.waits(900).sendsToAll(4, LARGE).nothingElse();
-        assertThat(client.client().inFlight()).hasSize(1);
+        assertThat(inFlight()).hasSize(1);
         answer(6);
         assertThat(sent()).isEmpty();
-        answer(4).sendsToAll(5, LARGE).sendsToAll(7, LARGE);
+        answer(4).stopsTimer(-4).completes(4, "A").sendsToAll(5, LARGE).sendsToAll(7, LARGE);
         assertThat(sent()).isEmpty();
         answer(5);
         assertThat(sent()).containsExactly(8L, 9L);
@@ -270,13 +281,13 @@ class OverloadTest {
         queueAfter(millis, later);
         assertThat(answer(3).take()).noneMatch(ClientEffect.Fail.class::isInstance);
         assertThat(answer(2).take()).noneMatch(ClientEffect.Fail.class::isInstance);
-        assertThat(client.client().inFlight()).isNotEmpty();
+        assertThat(inFlight()).isNotEmpty();
     }
 
     /** Answers the requests in flight, and returns the tickets that are refused meanwhile. */
     private List<Long> refusedInARoundTrip() {
-        return client.client().inFlight().stream()
-                .flatMap(request -> answer(request.message().id().number()).take().stream())
+        return inFlight().stream()
+                .flatMap(request -> answer(request).take().stream())
                 .filter(ClientEffect.Fail.class::isInstance)
                 .map(fail -> ((ClientEffect.Fail) fail).ticket())
                 .toList();
@@ -327,10 +338,9 @@ class OverloadTest {
                 effects.addAll(client.invokes(10_000 + step, "new").take());
             }
             client.waits(10).whatever();
-            client.client().inFlight().stream()
+            inFlight().stream()
                     .findFirst()
-                    .ifPresent(oldest -> effects.addAll(
-                            answer(oldest.message().id().number()).take()));
+                    .ifPresent(oldest -> effects.addAll(answer(oldest).take()));
         }
         assertThat(effects).anyMatch(ClientEffect.Complete.class::isInstance);
         return effects.stream().filter(ClientEffect.Fail.class::isInstance).toList();
@@ -398,7 +408,7 @@ class OverloadTest {
         for (int trip = 0; trip < 12; trip++) {
             client.waits(25).whatever();
             refusedInARoundTrip();
-            waiting += fillQueue() - client.client().inFlight().size();
+            waiting += fillQueue() - inFlight().size();
         }
         assertThat(waiting).as("four round trips in 100 ms").isEqualTo(4 * 64);
     }

@@ -171,7 +171,7 @@ class AgreedValuesTest {
         cluster.predict(replica -> "too late", any -> true);
         cluster.predictAtLast(0);
         cluster.predictAtLast(1);
-        cluster.tick(3);
+        cluster.tick(12); // An idle STATUS tells the old primaries of the view.
         cluster.request(0, "b", 2);
         cluster.run();
         for (int replica : ALL) {

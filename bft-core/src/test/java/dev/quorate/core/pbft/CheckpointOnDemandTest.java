@@ -424,6 +424,7 @@ final class CheckpointOnDemandTest {
 
         propose(1, Batch.MARKER, 1, 2);
         propose(2, voided, 1, 2, 3);
+        cluster.deliverDisconnect(3, 0); // Otherwise the marker might still be in transit.
         cluster.tick(5);
 
         assertThat(reports).isNotEmpty().allMatch(report -> report.digests().size() <= 1);

@@ -47,6 +47,9 @@ import java.util.stream.IntStream;
  * Whoever is cut off neither sends nor receives. A replica's "service" is the list of what it executed.
  */
 public final class LoopbackCluster {
+    /** The status intervals in which a loss is repaired: one for the replica's probe, one for its peer's, and one for the repeat. */
+    public static final int REPAIR_TICKS = 3;
+
     private static final int MAX_DELIVERIES = 20_000;
 
     private record InFlight(int from, int to, Verified<? extends Message> message) {}

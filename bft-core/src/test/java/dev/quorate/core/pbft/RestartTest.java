@@ -37,7 +37,7 @@ class RestartTest extends FourReplicas {
         for (int replica = 0; replica < 4; replica++) {
             cluster.restart(replica);
         }
-        cluster.tick(3);
+        cluster.tick(2 * LoopbackCluster.REPAIR_TICKS);
     }
 
     @Test

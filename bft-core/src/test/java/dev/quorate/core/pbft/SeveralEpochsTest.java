@@ -144,7 +144,7 @@ class SeveralEpochsTest extends FourReplicas {
             cluster.restart(replica);
             assertThat(cluster.config(replica)).isEqualTo(cluster.config(0));
         }
-        cluster.tick(3);
+        cluster.tick(2 * LoopbackCluster.REPAIR_TICKS);
         assertCounts(3, 1, 1);
         assertThat(cluster.notices(Notice.Diverged.class)).isEmpty();
     }

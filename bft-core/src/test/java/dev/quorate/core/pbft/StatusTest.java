@@ -32,6 +32,7 @@ import dev.quorate.core.message.Results;
 import dev.quorate.core.message.Status;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Step;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
@@ -325,12 +326,10 @@ class StatusTest {
         LongStream.rangeClosed(1, 11).forEach(at -> backup.after(prePrepare(0, at, large)));
 
         backup.afterTicks(1);
-        assertThat(backup.on(status(3, 0, 0)).sent(PrePrepare.class))
-                .as("the others may be on their way")
-                .hasSize(1);
-        assertThat(backup.whatever().afterTicks(1).on(status(3, 0, 0)).sent(PrePrepare.class))
-                .hasSize(2);
-        assertThat(backup.whatever().afterTicks(20).on(status(3, 0, 0)).sent(PrePrepare.class))
+        Step answer = backup.on(status(3, 0, 0)).step();
+        assertThat(answer.sent(PrePrepare.class)).hasSize(10);
+        assertThat(answer.sent(Prepare.class))
+                .as("the answer ends at the proposal that does not fit")
                 .hasSize(10);
     }
 

@@ -70,7 +70,7 @@ class ViewChangeTest {
         cluster.deliverDisconnect(2, 0);
         cluster.run();
         cluster.lose((from, to, message) -> message.type() == MessageType.BATCH_BODY && from == 3);
-        cluster.tick(3);
+        cluster.tick(2 * LoopbackCluster.REPAIR_TICKS);
         for (int replica : new int[] {0, 1, 2}) {
             assertThat(cluster.status(replica).view()).isEqualTo(new View(1));
             assertThat(cluster.executed(replica)).containsExactly("kept back");
@@ -95,7 +95,7 @@ class ViewChangeTest {
 
         cluster.lose((from, to, message) -> message.type() == MessageType.BATCH_BODY);
         cluster.request(1, "next", 1);
-        cluster.tick(3);
+        cluster.tick(2 * LoopbackCluster.REPAIR_TICKS);
         for (int replica : ALL) {
             assertThat(cluster.status(replica).view()).isEqualTo(new View(1));
             assertThat(cluster.executed(replica)).contains("next");
@@ -228,6 +228,7 @@ class ViewChangeTest {
         cluster.request(1, "a", 0);
         cluster.tick(PATIENCE * 5);
         cluster.heal(3);
+        cluster.deliverConnect(0, 3);
         cluster.tick(3);
         cluster.request(1, "b", 0);
         cluster.tick(2);

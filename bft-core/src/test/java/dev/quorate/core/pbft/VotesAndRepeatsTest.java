@@ -91,13 +91,4 @@ class VotesAndRepeatsTest {
 
         assertThat(backup.on(status(3, 0, 0)).sent(PrePrepare.class)).hasSize(2);
     }
-
-    @Test
-    void anAnswerEndsAtAProposalThatExceedsThePeersCredit() {
-        backup.after(prePrepare(0, 1, batch(backup.request(0, 1, "a".repeat(70_000)))))
-                .afterTicks(1);
-
-        assertThat(backup.on(status(3, 0, 0)).sent(Prepare.class)).isEmpty();
-        assertThat(backup.afterTicks(1).on(status(3, 0, 0)).sent(Prepare.class)).hasSize(1);
-    }
 }

@@ -70,7 +70,7 @@ class PiecesTest {
     }
 
     @Property(tries = 300, seed = "1")
-    void messagesOfAnySizeArriveLargeOnesInOrderAndSmallOnesInOrder(
+    void messagesOfAnySizeArriveInOrder(
             @ForAll @Size(max = 12) List<@IntRange(min = 1, max = MESSAGE) Integer> sizes,
             @ForAll @IntRange(min = 1, max = 200) int cut) {
         EmbeddedChannel sender = new EmbeddedChannel();
@@ -85,12 +85,7 @@ class PiecesTest {
         while (stream.isReadable()) {
             receiver.writeInbound(stream.readBytes(Math.min(cut, stream.readableBytes())));
         }
-        List<Bytes> arrived = received(receiver);
-        assertThat(arrived.stream().filter(m -> m.length() > FRAME).toList())
-                .isEqualTo(sent.stream().filter(m -> m.length() > FRAME).toList());
-        assertThat(arrived.stream().filter(m -> m.length() <= FRAME).toList())
-                .isEqualTo(sent.stream().filter(m -> m.length() <= FRAME).toList());
-        assertThat(arrived).hasSize(sent.size());
+        assertThat(received(receiver)).isEqualTo(sent);
         receiver.finish();
         assertThat(refusals).isEmpty();
         assertThat(traffic.framesSent()).isEqualTo(sent.size());
@@ -99,19 +94,11 @@ class PiecesTest {
     }
 
     @Test
-    void whatIsSmallPassesBetweenThePiecesOfWhatIsLarge() {
-        EmbeddedChannel sender = new EmbeddedChannel();
-        // The first piece leaves as soon as the large message is there, and a vote comes after that.
-        Outbox outbox = outbox(sender, new Traffic());
-        outbox.offer(message(3 * FRAME));
-        outbox.offer(message(10));
-        outbox.offer(message(11));
-        outbox.flush();
-        sender.runPendingTasks();
+    void aSenderOfAnEarlierReleaseMayPutWholeMessagesBetweenPieces() {
         EmbeddedChannel receiver = receiver();
-        ByteBuf stream = all(sender);
-        receiver.writeInbound(stream);
-        assertThat(received(receiver)).containsExactly(message(10), message(11), message(3 * FRAME));
+        receiver.writeInbound(piece(FRAME, false), Unpooled.buffer().writeInt(1).writeByte(7), piece(FRAME, true));
+
+        assertThat(received(receiver)).extracting(Bytes::length).containsExactly(1, 2 * FRAME);
     }
 
     @Test

@@ -96,7 +96,6 @@ public final class Retransmission {
      * @param moves whether something was executed since the last time
      */
     public void onTick(boolean moves) {
-
         announced = false;
         ticksSinceStatus++;
 

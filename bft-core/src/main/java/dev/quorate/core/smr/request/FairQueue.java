@@ -90,8 +90,8 @@ final class FairQueue<S> {
     /** Takes the {@linkplain #first first} session out of the queue, and charges its client. Being passed over saves up nothing. */
     void take(ClientId id, S session, long bytes) {
         Client client = clients.get(id);
+        virtualTime = Math.max(virtualTime, client.start);
         client.start = Math.max(client.start + bytes, virtualTime);
-        virtualTime = Math.max(virtualTime + bytes / queue.size(), client.start - bytes);
         remove(id, session);
     }
 }

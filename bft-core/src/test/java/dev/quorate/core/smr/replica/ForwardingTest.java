@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What replica 1 of four passes on to the primary. Its share is 16,000 bytes in a status interval. */
+/** What replica 1 of four passes on to the primary. */
 class ForwardingTest extends TestParts {
     private RequestHandler requests;
     private long lastSession;
@@ -99,17 +99,9 @@ class ForwardingTest extends TestParts {
     }
 
     @Test
-    void largeRequestsGoOutInTurnsWithinTheShare() {
+    void onAFastLinkOneBurstGoesOutInEachInterval() {
         assertThat(arrive(4, 31_000)).containsExactly(1L);
-
-        assertThat(ticks(9)).containsExactly(1L, 2L, 3L, 4L, 1L);
-    }
-
-    @Test
-    void evenTheLargestGoOutTwiceInAViewTimeout() {
-        arrive(3, 1 << 20);
-
-        assertThat(ticks(10)).hasSize(2);
+        assertThat(ticks(5)).containsExactly(1L, 2L, 3L, 4L, 1L);
     }
 
     @Test

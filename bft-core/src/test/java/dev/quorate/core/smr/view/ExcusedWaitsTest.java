@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class ExcusedWaitsTest extends TestParts {
     private static final ClientId CLIENT = new ClientId(0);
-    private static final int BYTES = 64_000;
+    private static final int BYTES = 33_333;
     private static final int TENURE = 36;
 
     private final Request call = new Request(new RequestId(CLIENT, 1, 1), Bytes.wrap(new byte[BYTES]));

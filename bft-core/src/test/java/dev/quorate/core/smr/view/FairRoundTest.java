@@ -3,7 +3,6 @@ package dev.quorate.core.smr.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
-import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import org.junit.jupiter.api.Test;
 
@@ -19,6 +18,8 @@ class FairRoundTest {
         }
         round.onOrdered(new ClientId(1), 120_000);
 
-        assertThat(round.millis(200_000)).as("320,000 bytes take one retry").isEqualTo(limits.get(Limit.CLIENT_RETRY));
+        assertThat(round.millis(200_000))
+                .as("three copies of 320,000 bytes at 1 MB/s")
+                .isEqualTo(960);
     }
 }

@@ -165,18 +165,18 @@ class PrimaryJudgeTest extends TestParts {
         assertThat(asksAfterComplaint(201, 0)).isTrue();
     }
 
-    /** A slow machine takes in 64,000 bytes in an interval. */
+    /** A turn takes 100 ms at the least throughput. From half of that on, the uplink may be full, which excuses 800 ms more. */
     @ParameterizedTest
-    @CsvSource({"10, 1, 1000", "1, 10, 100", "200, 1, 5000"})
+    @CsvSource({"9, 1, 900", "1, 9, 100", "10, 1, 1800", "200, 1, 4400"})
     void aCrowdOfClientsExcusesARoundOfTurnsButOneClientOnlyItsOwn(int clients, int requestsOfEach, long excused) {
         asksWithin(TENURE);
         for (int client = 0; client < clients; client++) {
-            Request large = new Request(new RequestId(new ClientId(client), 1, 1), Bytes.wrap(new byte[64_000]));
+            Request large = new Request(new RequestId(new ClientId(client), 1, 1), Bytes.wrap(new byte[33_333]));
             repeat(requestsOfEach, () -> judge.onScheduled(List.of(large)));
         }
 
-        assertThat(asksAfterComplaint(excused, 64_000)).isFalse();
-        assertThat(asksAfterComplaint(excused + 1, 64_000)).isTrue();
+        assertThat(asksAfterComplaint(excused, 33_333)).isFalse();
+        assertThat(asksAfterComplaint(excused + 1, 33_333)).isTrue();
     }
 
     @Test
