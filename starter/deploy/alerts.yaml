@@ -108,6 +108,14 @@ groups:
           summary: "The disk of {{ $labels.instance }} is nearly full"
           description: "Make room, or have clients delete data. The other replicas have the same data, so check them, too."
 
+      - alert: QuorateLinkFull
+        expr: max by (job, instance) (avg_over_time(quorate_link_busy_ratio[5m])) > 0.7
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A link to {{ $labels.instance }} is full, so calls wait"
+          description: "Its log names the sender. If other replicas name the same one, that uplink is full. Add bandwidth, or send less."
+
       - alert: QuorateGarbageWaits
         expr: max by (job, instance) (quorate_map_released_trees) > 0
         for: 30m

@@ -12,6 +12,7 @@ import dev.quorate.core.runtime.RuntimeProvider;
 import dev.quorate.transport.channel.TransportLimits;
 import dev.quorate.transport.client.ClientRuntime;
 import dev.quorate.transport.driver.NettyReplica;
+import dev.quorate.transport.metrics.LoadMetrics;
 import dev.quorate.transport.metrics.ReplicaMetrics;
 import java.io.IOException;
 import java.util.List;
@@ -52,8 +53,21 @@ public final class NettyRuntime implements RuntimeProvider {
      * @throws IllegalArgumentException if another runtime started it
      */
     public static ReplicaMetrics metrics(Replica replica) {
+        return own(replica).metrics();
+    }
+
+    /**
+     * How busy the links of a replica are, and how many clients wait for their turn. Never waits for the replica.
+     *
+     * @throws IllegalArgumentException if another runtime started it
+     */
+    public static LoadMetrics load(Replica replica) {
+        return own(replica).load();
+    }
+
+    private static NettyReplica own(Replica replica) {
         if (replica instanceof NettyReplica own) {
-            return own.metrics();
+            return own;
         }
         throw new IllegalArgumentException("not a replica of this runtime");
     }

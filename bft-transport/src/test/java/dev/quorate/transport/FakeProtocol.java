@@ -47,6 +47,7 @@ public final class FakeProtocol implements ReplicaProtocol {
                 0,
                 0,
                 0,
+                0,
                 Optional.empty());
     }
 

@@ -135,6 +135,11 @@ public final class Rounds {
         return describe(lastStatus);
     }
 
+    /** As of a moment ago. On any thread. */
+    public int waitingReservations() {
+        return lastStatus.waitingReservations();
+    }
+
     private void post(Work work) {
         add(work, true);
         host.wake();

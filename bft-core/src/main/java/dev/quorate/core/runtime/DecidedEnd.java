@@ -158,6 +158,7 @@ final class DecidedEnd implements ReplicaProtocol {
                 0,
                 0,
                 0,
+                0,
                 Optional.empty());
     }
 

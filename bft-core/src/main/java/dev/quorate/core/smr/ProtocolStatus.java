@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param logEntries how many positions of the window hold anything
  * @param pendingBytes how many bytes these requests take up
  * @param logBytes how many bytes the batches at these positions take up
+ * @param waitingReservations how many reservations of clients wait for their turn
  * @param rejoining see {@link dev.quorate.core.ReplicaStatus#rejoining}
  */
 public record ProtocolStatus(
@@ -29,4 +30,5 @@ public record ProtocolStatus(
         int logEntries,
         long pendingBytes,
         long logBytes,
+        int waitingReservations,
         Optional<SequenceNumber> rejoining) {}

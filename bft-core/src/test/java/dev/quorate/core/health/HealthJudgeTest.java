@@ -59,7 +59,18 @@ class HealthJudgeTest {
         SequenceNumber at = new SequenceNumber(executed);
         return judge.judge(
                 new ProtocolStatus(
-                        View.ZERO, id(0), at, at, new SequenceNumber(stable), pending, pending > 0, 0, 0, 0, rejoining),
+                        View.ZERO,
+                        id(0),
+                        at,
+                        at,
+                        new SequenceNumber(stable),
+                        pending,
+                        pending > 0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        rejoining),
                 new Voting(hasDiverged, 0, 0),
                 now);
     }

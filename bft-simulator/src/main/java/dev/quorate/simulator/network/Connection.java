@@ -58,9 +58,12 @@ final class Connection {
     }
 
     /** Drops the frames that have not left the sender. */
-void reset() { waiting.clear(); queuedBytes = 0; }
+    void reset() {
+        waiting.clear();
+        queuedBytes = 0;
+    }
 
-private void send() {
+    private void send() {
         if (isSending || queuedBytes == 0 || unreadBytes >= WINDOW_BYTES) {
             return;
         }

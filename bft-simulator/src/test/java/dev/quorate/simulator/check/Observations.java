@@ -108,6 +108,7 @@ final class Observations {
                         log,
                         pendingBytes,
                         logBytes,
+                        0,
                         Optional.empty()));
     }
 

@@ -40,6 +40,12 @@ public final class Connection {
         return limits;
     }
 
+    /** See {@link LinkMeter}; 0 unless both ends are replicas. */
+    public double busyRatio() {
+        LinkMeter meter = channel.pipeline().get(LinkMeter.class);
+        return meter == null ? 0 : meter.busyRatio();
+    }
+
     /** The thread on which the connection's {@link Receiver} is called. */
     public EventLoop eventLoop() {
         return channel.eventLoop();

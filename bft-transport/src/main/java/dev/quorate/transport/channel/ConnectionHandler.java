@@ -80,6 +80,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                 new ConnectionHandler(connection, receiver.get(), first, setup.rejections(), setup.traffic()));
         connection.setReading(true);
         if (peer instanceof Peer.OfReplica && setup.self() instanceof Peer.OfReplica) {
+            meterLink(pipeline, peer, setup.rejections());
             first.of(setup.hello().session()).ifPresent(receiver.get()::received);
         }
         // What was sent before the channel had its handler waits in the queue.
@@ -90,6 +91,21 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             LOG.debug("{} is connected to {}", setup.self(), connection);
         }
         return true;
+    }
+
+    /** Each epoch gets a new meter, because the peer may have another id. */
+    private static void meterLink(ChannelPipeline pipeline, Peer peer, Rejections log) {
+        if (pipeline.get(LinkMeter.class) != null) {
+            pipeline.remove(LinkMeter.class);
+        }
+        LinkMeter.Alarm alarm = (busyRatio, megabitsPerSecond) -> log.log(
+                LOG.atWarn(),
+                peer,
+                "is limited by the link from {}, which is busy {} % of the time at {} Mbit/s. If other replicas name the same peer, its uplink is full",
+                peer,
+                Math.round(100 * busyRatio),
+                Math.round(10 * megabitsPerSecond) / 10.0);
+        pipeline.addFirst(new LinkMeter(pipeline.get(FrameDecoder.class), System::nanoTime, alarm));
     }
 
     Connection connection() {

@@ -31,6 +31,8 @@ final class FrameDecoder extends ByteToMessageDecoder {
     /** How much is still to come of a frame for which there was none. */
     private int skipping;
 
+    private long frames;
+
     /** @param maxFrameBytes until {@link #allow} says otherwise: what a peer may send before it is known */
     FrameDecoder(int maxFrameBytes) {
         allow(maxFrameBytes, maxFrameBytes, Room.BOUNDLESS);
@@ -53,6 +55,15 @@ final class FrameDecoder extends ByteToMessageDecoder {
     /** The peer begins anew, and sends no more pieces of what it was sending. On the channel's event loop. */
     void forgetPieces() {
         reassembly.clear();
+    }
+
+    /** How many frames have arrived, including pieces and keep-alives. */
+    long frames() {
+        return frames;
+    }
+
+    boolean isInsideFrame() {
+        return actualReadableBytes() > 0;
     }
 
     @Override
@@ -89,6 +100,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
         in.skipBytes(Integer.BYTES);
         byte[] content = new byte[length];
         in.readBytes(content);
+        frames++;
         if (FrameHeader.isPiece(header)) {
             reassembly.add(content, FrameHeader.isLast(header)).ifPresent(out::add);
         } else if (length > 0) {

@@ -28,6 +28,7 @@ import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.transport.channel.TransportLimits;
 import dev.quorate.transport.metrics.DiskMetrics;
+import dev.quorate.transport.metrics.LoadMetrics;
 import dev.quorate.transport.metrics.ReplicaMetrics;
 import dev.quorate.transport.metrics.UsigMetrics;
 import dev.quorate.transport.report.ReplicaReports;
@@ -453,6 +454,10 @@ public final class NettyReplica implements ControlledReplica {
                 new DiskMetrics(
                         driver.disk().use(),
                         lifecycle.current().core().service().maps().releasedTrees()));
+    }
+
+    public LoadMetrics load() {
+        return new LoadMetrics(epoch.network().linkBusyRatios(), epoch.rounds().waitingReservations());
     }
 
     @Override

@@ -33,6 +33,7 @@ import dev.quorate.transport.thread.WorkerPool;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -313,6 +314,17 @@ final class ReplicaNetwork implements Network, Acceptor {
 
     boolean usigMayBlock() {
         return usigMayBlock;
+    }
+
+    Map<ReplicaId, Double> linkBusyRatios() {
+        Map<ReplicaId, Double> ratios = new HashMap<>();
+        for (int id = 0; id < replicas.length(); id++) {
+            Connection connection = replicas.get(id);
+            if (connection != null) {
+                ratios.put(new ReplicaId(id), connection.busyRatio());
+            }
+        }
+        return ratios;
     }
 
     /** The replicas to which there is a connection. */

@@ -8,6 +8,7 @@ import dev.quorate.core.MapStatistics;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaHealth;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.storage.DiskUse;
 import dev.quorate.transport.NettyRuntime;
@@ -19,6 +20,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.EnumSet;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
@@ -51,6 +54,7 @@ final class StatusMeters {
         map();
         disk();
         traffic();
+        load();
         usig();
     }
 
@@ -217,6 +221,27 @@ final class StatusMeters {
                     .tag("reason", reason.name())
                     .register(registry);
         }
+    }
+
+    private void load() {
+        gauge(
+                "quorate.link.busy.ratio",
+                "Share of time in which a message was arriving, on the busiest link from a peer",
+                () -> busiestLink().map(Map.Entry::getValue).orElse(0.0));
+        gauge(
+                "quorate.link.busiest.peer",
+                "The id of the replica that sends on that link",
+                () -> busiestLink().map(link -> (double) link.getKey().value()).orElse(Double.NaN));
+        gauge(
+                "quorate.reservations.waiting",
+                "Reservations of clients that wait for a turn to send large requests",
+                () -> NettyRuntime.load(replica).waitingReservations());
+    }
+
+    private Optional<Map.Entry<ReplicaId, Double>> busiestLink() {
+        return NettyRuntime.load(replica).linkBusyRatios().entrySet().stream()
+                .filter(link -> link.getValue() > 0)
+                .max(Map.Entry.comparingByValue());
     }
 
     /** The counters are 0 in PBFT. */

@@ -88,6 +88,10 @@ public final class AdmissionQueue {
         return Optional.of(question);
     }
 
+    public int size() {
+        return waiting.size();
+    }
+
     private RequestId first() {
         return queue.first(client -> false);
     }
