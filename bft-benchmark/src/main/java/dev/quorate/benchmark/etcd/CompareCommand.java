@@ -28,6 +28,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "compare-etcd",
         sortOptions = false,
+        subcommands = LinksCommand.class,
         description = {
             "Measure durable writes of the sample store beside etcd, without and with TLS. Takes about three minutes.",
             "Starts three clusters on 127.0.0.1 that each tolerate one fault, and loads them in random turns. Their stores are in TMPDIR, and are removed at the end.",
@@ -112,8 +113,8 @@ public final class CompareCommand implements Callable<Integer> {
         SyncTracer tracer = new SyncTracer(countsSyncs || syncDelayMillis > 0, syncDelayMillis);
         Progress progress = new Progress(spec);
         String setting = checkMachine(tracer);
-        try (EtcdCluster plain = new EtcdCluster(false);
-                EtcdCluster secure = new EtcdCluster(true);
+        try (EtcdCluster plain = new EtcdCluster(3, Contender.CONNECTIONS, false);
+                EtcdCluster secure = new EtcdCluster(3, Contender.CONNECTIONS, true);
                 QuorateCluster quorate = new QuorateCluster(protocol, true);
                 QuorateCluster bare = measuresProbeCost ? new QuorateCluster(protocol, false) : null) {
             progress.say("starting etcd");
@@ -141,15 +142,12 @@ public final class CompareCommand implements Callable<Integer> {
 
     /** Throws if anything is missing. Returns the heading of the results. */
     private String checkMachine(SyncTracer tracer) throws IOException, InterruptedException {
-        Path stores = Path.of(System.getProperty("java.io.tmpdir"));
         if (!Files.exists(Path.of("/proc/self/schedstat"))) {
             throw CliException.mistake("CPU times come from /proc/PID/schedstat: run this on Linux");
-        } else if (!Files.isDirectory(stores) || !Files.isWritable(stores)) {
-            throw CliException.mistake("cannot write in " + stores + ": set TMPDIR to a folder on a disk");
         } else if (tracer.isOn()) {
             version("strace", "strace");
         }
-        String fileSystem = Files.getFileStore(stores).type();
+        String fileSystem = fileSystemOfStores();
         return String.format(
                 Locale.ROOT,
                 "Quorate: %s, %d replicas, TLS, scraped every 5 s, Java %d. %s, 3 members, grpc-java on one event loop.%n"
@@ -162,12 +160,20 @@ public final class CompareCommand implements Callable<Integer> {
                 rounds,
                 Seconds.show(turn),
                 syncDelayMillis,
-                fileSystem.equals("tmpfs")
-                        ? "tmpfs, where syncs are free: set TMPDIR to a folder on a disk"
-                        : fileSystem);
+                fileSystem);
     }
 
-    private static String version(String program, String debianPackage) throws InterruptedException {
+    /** Throws unless the stores' folder is writable. */
+    static String fileSystemOfStores() throws IOException {
+        Path stores = Path.of(System.getProperty("java.io.tmpdir"));
+        if (!Files.isDirectory(stores) || !Files.isWritable(stores)) {
+            throw CliException.mistake("cannot write in " + stores + ": set TMPDIR to a folder on a disk");
+        }
+        String type = Files.getFileStore(stores).type();
+        return type.equals("tmpfs") ? "tmpfs, where syncs are free: set TMPDIR to a folder on a disk" : type;
+    }
+
+    static String version(String program, String debianPackage) throws InterruptedException {
         try {
             Process process = new ProcessBuilder(program, "--version")
                     .redirectErrorStream(true)

@@ -4,9 +4,21 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A cluster on this machine, with {@value #CONNECTIONS} clients in this process. */
+/** A cluster on this machine, with its clients in this process. */
 interface Contender {
+    /** The clients of a comparison on loopback. */
     int CONNECTIONS = 64;
+
+    /**
+     * The highest figures among the running members.
+     *
+     * @param view counts the changes of the primary or leader
+     * @param heapBytes what the heap has grown to, including garbage
+     * @param linkBusyRatio not a number for etcd
+     */
+    record Gauges(double view, double heapBytes, double linkBusyRatio) {}
+
+    Gauges gauges() throws IOException;
 
     String name();
 

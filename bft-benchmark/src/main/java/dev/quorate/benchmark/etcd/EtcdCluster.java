@@ -9,24 +9,32 @@ import dev.quorate.sample.kv.cli.shared.KvFolder;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Three members of etcd with its defaults. All clients share one event loop, and talk to the leader, which spares a hop. */
+/** Members of etcd with its defaults. All clients share one event loop, and talk to the leader, which spares a hop. */
 final class EtcdCluster implements Contender, AutoCloseable {
-    private static final int SIZE = 3;
+    private static final int SCRAPE_TIMEOUT_MILLIS = 10_000;
     private static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(1);
     private static final long POLL_MILLIS = 100;
 
+    private final int size;
+    private final int connections;
     private final boolean hasTls;
     private final Scratch folder;
     private final EventLoopGroup loop = new NioEventLoopGroup(1);
@@ -36,16 +44,44 @@ final class EtcdCluster implements Contender, AutoCloseable {
     /** Those for clients, then those for peers. */
     private List<Integer> ports = List.of();
 
+    /** The ports at which others reach these. */
+    private final List<Integer> advertised = new ArrayList<>();
+
     /** @param hasTls whether both clients and peers use TLS */
-    EtcdCluster(boolean hasTls) throws IOException {
+    EtcdCluster(int size, int connections, boolean hasTls) throws IOException {
+        this.size = size;
+        this.connections = connections;
         this.hasTls = hasTls;
         this.folder = Scratch.temporary("compare-etcd-");
         Runtime.getRuntime().addShutdownHook(new Thread(this::remove, "end-etcd"));
     }
 
     void start(SyncTracer tracer) throws IOException, InterruptedException {
-        ports = FreePorts.find(2 * SIZE);
-        for (int member = 0; member < SIZE; member++) {
+        ports = FreePorts.find(2 * size);
+        advertised.addAll(ports);
+        launchAll(tracer);
+    }
+
+    /** Starts each member at a site of its own. Only without TLS, which would hide who dials. */
+    void start(ShapedLinks links) throws IOException, InterruptedException {
+        ports = FreePorts.find(2 * size);
+        for (int index = 0; index < ports.size(); index++) {
+            advertised.add(links.route(this::origin, index % size, ports.get(index)));
+        }
+        launchAll(SyncTracer.OFF);
+    }
+
+    /** All members dial a peer at the same address, but each names itself in a header of Raft's requests. */
+    private int origin(String request) {
+        String headers = request.toLowerCase(Locale.ROOT);
+        return IntStream.range(0, size)
+                .filter(member -> headers.contains("x-peerurls: " + url(advertised, size + member)))
+                .findFirst()
+                .orElse(ShapedLinks.CLIENTS);
+    }
+
+    private void launchAll(SyncTracer tracer) throws IOException, InterruptedException {
+        for (int member = 0; member < size; member++) {
             launch(member, tracer);
         }
         awaitReady();
@@ -59,12 +95,12 @@ final class EtcdCluster implements Contender, AutoCloseable {
                 "etcd",
                 "--name=" + member,
                 "--data-dir=" + data(member),
-                "--listen-client-urls=" + url(member),
-                "--advertise-client-urls=" + url(member),
-                "--listen-peer-urls=" + url(SIZE + member),
-                "--initial-advertise-peer-urls=" + url(SIZE + member),
-                IntStream.range(0, SIZE)
-                        .mapToObj(peer -> peer + "=" + url(SIZE + peer))
+                "--listen-client-urls=" + url(ports, member),
+                "--advertise-client-urls=" + url(advertised, member),
+                "--listen-peer-urls=" + url(ports, size + member),
+                "--initial-advertise-peer-urls=" + url(advertised, size + member),
+                IntStream.range(0, size)
+                        .mapToObj(peer -> peer + "=" + url(advertised, size + peer))
                         .collect(Collectors.joining(",", "--initial-cluster=", "")),
                 "--auto-tls=" + hasTls,
                 "--peer-auto-tls=" + hasTls));
@@ -80,8 +116,8 @@ final class EtcdCluster implements Contender, AutoCloseable {
         members.add(new Member(process.pid(), trace));
     }
 
-    private String url(int portIndex) {
-        return (hasTls ? "https://" : "http://") + KvFolder.HOST + ":" + ports.get(portIndex);
+    private String url(List<Integer> among, int portIndex) {
+        return (hasTls ? "https://" : "http://") + KvFolder.HOST + ":" + among.get(portIndex);
     }
 
     private Path data(int member) {
@@ -109,7 +145,7 @@ final class EtcdCluster implements Contender, AutoCloseable {
             return;
         }
         long deadline = System.nanoTime() + ELECTION_TIMEOUT.toNanos();
-        for (int member = 0; !connectIfLeader(member); member = (member + 1) % SIZE) {
+        for (int member = 0; !connectIfLeader(member); member = (member + 1) % size) {
             requireAlive();
             if (System.nanoTime() - deadline > 0) {
                 throw CliException.failure(
@@ -122,6 +158,23 @@ final class EtcdCluster implements Contender, AutoCloseable {
         }
     }
 
+    @Override
+    public Gauges gauges() throws IOException {
+        List<Scrape> all = new ArrayList<>();
+        for (int member = 0; member < size; member++) {
+            URLConnection http =
+                    URI.create(url(ports, member) + "/metrics").toURL().openConnection(Proxy.NO_PROXY);
+            http.setReadTimeout(SCRAPE_TIMEOUT_MILLIS);
+            try (InputStream in = http.getInputStream()) {
+                all.add(new Scrape(new String(in.readAllBytes(), StandardCharsets.UTF_8)));
+            }
+        }
+        return new Gauges(
+                Scrape.highest(all, "etcd_server_leader_changes_seen_total "),
+                Scrape.highest(all, "go_memstats_heap_sys_bytes "),
+                Double.NaN);
+    }
+
     private boolean connectIfLeader(int member) throws IOException, InterruptedException {
         clients.forEach(EtcdClient::close);
         clients.clear();
@@ -130,9 +183,9 @@ final class EtcdCluster implements Contender, AutoCloseable {
             return false;
         }
         Optional<Path> certificate = hasTls ? Optional.of(keys.resolve("cert.pem")) : Optional.empty();
-        while (clients.size() < CONNECTIONS) {
+        while (clients.size() < connections) {
             EtcdClient client = new EtcdClient(
-                    new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(member)), certificate, loop);
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), advertised.get(member)), certificate, loop);
             clients.add(client);
             if (!client.reachesLeader()) {
                 return false;
@@ -142,7 +195,7 @@ final class EtcdCluster implements Contender, AutoCloseable {
     }
 
     private void requireAlive() throws IOException {
-        for (int member = 0; member < SIZE; member++) {
+        for (int member = 0; member < size; member++) {
             if (!processes.get(member).isAlive()) {
                 throw CliException.failure("a member of etcd has ended with exit code "
                         + processes.get(member).exitValue() + ": " + lastLogLine(member));

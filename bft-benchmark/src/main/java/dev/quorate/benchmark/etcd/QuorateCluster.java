@@ -1,18 +1,23 @@
 package dev.quorate.benchmark.etcd;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.View;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.ProtocolName;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
+import dev.quorate.sample.kv.cli.local.Wiring;
 import dev.quorate.sample.kv.cli.shared.Connections;
+import dev.quorate.sample.kv.cli.shared.KvFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +26,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** The smallest cluster of the sample store that tolerates a fault, with all defaults: TLS, signed, synced and monitored. */
+/** A cluster of the sample store, with all defaults: TLS, signed, synced and monitored. */
 final class QuorateCluster implements Contender, AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -39,6 +44,15 @@ final class QuorateCluster implements Contender, AutoCloseable {
     private volatile long lastPutNanos = System.nanoTime();
     private volatile Optional<IOException> scrapeFailure = Optional.empty();
 
+    /** By replica id. */
+    private List<KvFolder> folders;
+
+    /** Takes over a cluster that has not started. */
+    QuorateCluster(LocalCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Creates the smallest cluster that tolerates a fault. */
     QuorateCluster(Protocol protocol, boolean hasProbes) throws IOException {
         LocalCluster.Plan plan = LocalCluster.Plan.of(
                 protocol, ProtocolName.smallestCluster(protocol), CONNECTIONS, ReplicaProcess.FULL_SPEED);
@@ -46,27 +60,50 @@ final class QuorateCluster implements Contender, AutoCloseable {
     }
 
     void start(SyncTracer tracer) throws IOException, InterruptedException {
-        ClusterConfig config = Connections.withTimeout(cluster.config(), TIMEOUT);
+        folders = Collections.nCopies(cluster.config().n(), cluster.folder());
+        launch(tracer, Connections.withTimeout(cluster.config(), TIMEOUT));
+        if (cluster.plan().hasProbes()) {
+            scheduleScrapes();
+        }
+    }
+
+    /** Starts each replica at a site of its own. Clients keep the cluster's timeout. */
+    void start(ShapedLinks links) throws IOException, InterruptedException {
+        folders = Wiring.reroute(
+                cluster.folder(),
+                (from, to) -> links.route(from.id().value(), to.id().value(), to.port()));
+        List<ReplicaInfo> routed = new ArrayList<>();
+        for (ReplicaInfo replica : cluster.config().replicas()) {
+            int port = links.route(ShapedLinks.CLIENTS, replica.id().value(), replica.port());
+            routed.add(new ReplicaInfo(replica.id(), replica.host(), port, replica.key()));
+        }
+        launch(SyncTracer.OFF, cluster.config().toBuilder().replicas(routed).build());
+    }
+
+    private void launch(SyncTracer tracer, ClusterConfig config) throws IOException, InterruptedException {
         for (int number = 0; number < config.n(); number++) {
             ReplicaId id = new ReplicaId(number);
             Path trace = cluster.folder().path().resolve("syncs-" + number);
-            cluster.start(id, cluster.folder(), tracer.prefix(trace));
+            cluster.start(id, folders.get(number), tracer.prefix(trace));
             members.add(new Member(cluster.replica(id).pid(), trace));
         }
-        while (clients.size() < CONNECTIONS) {
+        for (ReplicaProcess replica : cluster.all()) {
+            replica.awaitListening();
+        }
+        while (clients.size() < cluster.plan().clients()) {
             KvClient client = cluster.folder().connect(config, clients.size());
             clients.add(client);
             cluster.awaitReady(client.bft());
         }
-        if (cluster.plan().hasProbes()) {
-            for (ReplicaProcess replica : cluster.all()) {
-                replica.awaitListening();
-                scrapes.add(monitor.scheduleAtFixedRate(
-                        () -> scrape(replica),
-                        scrapes.size() * SCRAPE_MILLIS / config.n(),
-                        SCRAPE_MILLIS,
-                        TimeUnit.MILLISECONDS));
-            }
+    }
+
+    private void scheduleScrapes() {
+        for (ReplicaProcess replica : cluster.all()) {
+            scrapes.add(monitor.scheduleAtFixedRate(
+                    () -> scrape(replica),
+                    scrapes.size() * SCRAPE_MILLIS / members.size(),
+                    SCRAPE_MILLIS,
+                    TimeUnit.MILLISECONDS));
         }
     }
 
@@ -80,6 +117,51 @@ final class QuorateCluster implements Contender, AutoCloseable {
         } catch (IOException e) {
             scrapeFailure = Optional.of(e);
         }
+    }
+
+    KvClient client(int number) {
+        return clients.get(number);
+    }
+
+    /** The metrics of the running replicas. */
+    List<Scrape> metrics() throws IOException {
+        List<Scrape> all = new ArrayList<>();
+        for (ReplicaProcess replica : cluster.all()) {
+            if (replica.isAlive()) {
+                all.add(new Scrape(replica.get("metrics")));
+            }
+        }
+        return all;
+    }
+
+    @Override
+    public Gauges gauges() throws IOException {
+        List<Scrape> all = metrics();
+        return new Gauges(
+                Scrape.highest(all, "quorate_view "),
+                Scrape.highest(all, "jvm_memory_committed_bytes{area=\"heap\""),
+                Scrape.highest(all, "quorate_link_busy_ratio "));
+    }
+
+    /** Kills the primary of the view that most replicas have reached, and returns its id. */
+    ReplicaId killPrimary() throws IOException, InterruptedException {
+        long[] views = metrics().stream()
+                .mapToLong(replica -> (long) replica.sum("quorate_view "))
+                .sorted()
+                .toArray();
+        ReplicaId primary = new View(views[(views.length - 1) / 2]).primary(members.size());
+        cluster.replica(primary).kill();
+        cluster.replica(primary).awaitEnd();
+        return primary;
+    }
+
+    /** Stops a replica with SIGTERM if it runs, and starts it again. */
+    void restart(ReplicaId id) throws IOException, InterruptedException {
+        ProcessHandle process = cluster.replica(id).handle();
+        process.destroy();
+        process.onExit().join();
+        cluster.start(id, folders.get(id.value()));
+        cluster.replica(id).awaitListening();
     }
 
     @Override

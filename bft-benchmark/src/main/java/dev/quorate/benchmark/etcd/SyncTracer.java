@@ -9,6 +9,8 @@ import java.util.stream.Stream;
 
 /** Counts and delays the syncs of a process with strace. That works alike for Java, and for Go, which bypasses the C library. */
 record SyncTracer(boolean isOn, int delayMillis) {
+    static final SyncTracer OFF = new SyncTracer(false, 0);
+
     private static final String SYNCS = "fsync,fdatasync,msync";
 
     /**

@@ -35,11 +35,9 @@ class CompareCommandTest {
                 "-Djava.io.tmpdir=" + stores,
                 "-cp",
                 System.getProperty("java.class.path"),
-                CompareCommand.class.getName(),
-                "--warmup=0",
-                "--rounds=1",
-                "--seconds=0.5"));
+                CompareCommand.class.getName()));
         words.addAll(List.of(options));
+        words.addAll(List.of("--warmup=0", "--rounds=1", "--seconds=0.5"));
         return new ProcessBuilder(words).redirectErrorStream(true);
     }
 
@@ -89,6 +87,19 @@ class CompareCommandTest {
 
         assertThat(members).hasSize(10).noneMatch(ProcessHandle::isAlive);
         assertThat(stores).isEmptyDirectory();
+    }
+
+    @Test
+    void bothSystemsSendThroughTheShapedLinks() throws Exception {
+        assumeInstalled("etcd");
+
+        assertThat(run(command("links", "--protocol=minbft", "--replicas=3", "--clients=1"), 0)
+                        .lines())
+                .filteredOn(line -> line.matches("(minbft|etcd) +3 .*"))
+                .hasSize(2)
+                .allSatisfy(line -> assertThat(Double.parseDouble(line.split(" +", -1)[6]))
+                        .as("copies")
+                        .isGreaterThan(0.5));
     }
 
     @Test

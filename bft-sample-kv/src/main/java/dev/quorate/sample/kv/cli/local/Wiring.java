@@ -7,7 +7,6 @@ import dev.quorate.crypto.DurableWrite;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -18,34 +17,47 @@ import java.util.concurrent.ConcurrentHashMap;
  * Clients still reach every replica. Thread-safe.
  */
 public final class Wiring implements AutoCloseable {
-    private final KvFolder folder;
+    private final List<KvFolder> folders;
     private final List<Wire> wires = new ArrayList<>();
     private final Set<ReplicaId> isolated = ConcurrentHashMap.newKeySet();
 
+    /** Chooses the port at which one replica dials another. */
+    public interface Router {
+        int port(ReplicaInfo from, ReplicaInfo to) throws IOException;
+    }
+
     /** Takes the replicas' files out of a folder of which none has started yet. */
     public Wiring(KvFolder folder) throws IOException {
-        this.folder = folder;
+        this.folders = reroute(folder, (from, to) -> {
+            Wire wire = new Wire(to.port(), () -> !isIsolated(from.id()) && !isIsolated(to.id()));
+            wires.add(wire);
+            return wire.port();
+        });
+    }
+
+    /** Moves each replica's files to a folder in which its peers have the router's ports. Returns these folders, by id. */
+    public static List<KvFolder> reroute(KvFolder folder, Router router) throws IOException {
         ClusterConfig config = folder.config();
+        List<KvFolder> folders = new ArrayList<>();
         for (ReplicaInfo replica : config.replicas()) {
             String yaml = Files.readString(folder.files().configFile());
             for (ReplicaInfo peer : config.replicas()) {
                 // Of two replicas, the one with the lower id connects to the other.
                 if (peer.id().value() > replica.id().value()) {
-                    Wire wire = new Wire(peer.port(), () -> !isIsolated(replica.id()) && !isIsolated(peer.id()));
-                    wires.add(wire);
-                    yaml = yaml.replace(address(peer.port()), address(wire.port()));
+                    yaml = yaml.replace(address(peer.port()), address(router.port(replica, peer)));
                 }
             }
-            moveFiles(replica.id().value(), yaml);
+            folders.add(moveFiles(folder, replica.id().value(), yaml));
         }
+        return folders;
     }
 
     private static String address(int port) {
         return KvFolder.HOST + ":" + port;
     }
 
-    private void moveFiles(int id, String yaml) throws IOException {
-        KvFolder own = folder(id);
+    private static KvFolder moveFiles(KvFolder folder, int id, String yaml) throws IOException {
+        KvFolder own = new KvFolder(folder.path().resolve("wired-" + id));
         Files.createDirectory(own.path());
         DurableWrite.FOLDER_FILE.replace(own.files().configFile(), yaml);
         Files.copy(folder.storeFile(), own.storeFile());
@@ -54,12 +66,12 @@ public final class Wiring implements AutoCloseable {
         if (Files.exists(folder.files().usigDirectory(id))) {
             Files.move(folder.files().usigDirectory(id), own.files().usigDirectory(id));
         }
+        return own;
     }
 
     /** From which to start that replica. */
     public KvFolder folder(int id) {
-        Path path = folder.path().resolve("wired-" + id);
-        return new KvFolder(path);
+        return folders.get(id);
     }
 
     public boolean isIsolated(ReplicaId id) {
