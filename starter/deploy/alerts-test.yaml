@@ -249,7 +249,7 @@ tests:
   - name: a link stays full
     interval: 1m
     input_series:
-      - {series: 'quorate_link_busy_ratio{job="quorate", instance="a"}', values: 0.6x14 1x5}
+      - {series: 'quorate_link_busy_ratio{job="quorate", instance="a"}', values: 0.5x14 1x5}
       - {series: 'quorate_link_busy_ratio{job="quorate", instance="b"}', values: 0.9x14 0.2 0.9x4}
     promql_expr_test:
       - expr: count by (alertname, instance) (ALERTS{alertstate="firing", instance!=""})

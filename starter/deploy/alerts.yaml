@@ -109,7 +109,7 @@ groups:
           description: "Make room, or have clients delete data. The other replicas have the same data, so check them, too."
 
       - alert: QuorateLinkFull
-        expr: max by (job, instance) (avg_over_time(quorate_link_busy_ratio[5m])) > 0.7
+        expr: max by (job, instance) (avg_over_time(quorate_link_busy_ratio[5m])) > 0.6
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -100,9 +100,9 @@ class FullLinksTest {
             List<Scrape> all = cluster.metrics();
             int primary = ((int) Scrape.highest(all, "quorate_view ")) % all.size();
             int backup = (primary + 1) % all.size();
-            assertThat(all.get(backup).sum("quorate_link_busy_ratio ")).isGreaterThan(0.7);
+            assertThat(all.get(backup).sum("quorate_link_busy_ratio ")).isGreaterThan(0.6);
             assertThat(all.get(backup).sum("quorate_link_busiest_peer ")).isEqualTo(primary);
-            assertThat(all.get(primary).sum("quorate_link_busy_ratio ")).isLessThan(0.7);
+            assertThat(all.get(primary).sum("quorate_link_busy_ratio ")).isLessThan(0.6);
             assertThat(processes.all().get(backup).output()).contains("is limited by the link from replica " + primary);
         });
     }

@@ -14,7 +14,7 @@ final class LinkMeter extends ChannelInboundHandlerAdapter {
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** The alert {@code QuorateLinkFull} has the same threshold. */
-    private static final double FULL = 0.7;
+    private static final double FULL = 0.6;
 
     /** A full link delivers a few packets at a time. If so much comes at once, the pause was due to a busy sender or receiver. */
     private static final int BURST_BYTES = 64 << 10;
