@@ -1,5 +1,6 @@
 package dev.quorate.core.client;
 
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Digest;
@@ -25,8 +26,14 @@ final class AcceptedResults {
         this.size = size;
     }
 
-    void add(long number, Digest result) {
+    /** Remembers a result, and reports the replicas that answered differently. */
+    void add(Outstanding request, Digest result, List<ClientEffect> effects) {
+        if (request.id().isQuestion()) {
+            return;
+        }
+        long number = request.id().number();
         results.put(number, result);
+        request.replies.forEach((replica, answer) -> nameIfWrong(replica, number, answer, effects));
         if (results.size() > size) {
             results.pollFirstEntry();
         }
@@ -37,8 +44,14 @@ final class AcceptedResults {
         results.clear();
     }
 
+    void nameIfWrong(ReplicaId replica, long number, Answer answer, List<ClientEffect> effects) {
+        if (contradict(number, answer)) {
+            effects.add(new ClientEffect.Contradicted(replica));
+        }
+    }
+
     /** Whether a request is known to have had another result than this. */
-    boolean contradict(long number, Answer answer) {
+    private boolean contradict(long number, Answer answer) {
         Digest accepted = results.get(number);
         return accepted != null
                 && !accepted.equals(answer.digest())

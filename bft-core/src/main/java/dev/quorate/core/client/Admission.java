@@ -19,6 +19,8 @@ import java.util.TreeSet;
  * executed, even after its caller has given up. A call that waits here costs the cluster nothing. All times are in nanoseconds.
  *
  * <p>The primary's answer admits the session, and so do those of {@code f+1} replicas. It stays admitted while its bulk is served quickly.
+ *
+ * <p>After a large answer that was slow, any call needs a turn. The primary does not see that queue, so its answer alone is not enough.
  */
 final class Admission {
     /** More bytes of operations than this are <i>bulk</i>. TCP sends about as much before it waits for a round trip. */
@@ -35,6 +37,10 @@ final class Admission {
 
     private boolean isAdmitted;
     private boolean wasSlow;
+
+    /** What the next turn costs at least, after a slow answer; otherwise 0. */
+    private int surcharge;
+
     private long admittedAt;
     private long usedAt;
 
@@ -60,14 +66,23 @@ final class Admission {
     }
 
     boolean isBulk(long bytes) {
-        return bytes > (wasSlow ? BULK_BYTES_AFTER_SLOW_CALL : BULK_BYTES)
-                && config.limits().get(Limit.MAX_OPERATION_BYTES) >= Reservation.LENGTH;
+        return bytes > (wasSlow ? BULK_BYTES_AFTER_SLOW_CALL : BULK_BYTES) && canReserve();
+    }
+
+    private boolean canReserve() {
+        return config.limits().get(Limit.MAX_OPERATION_BYTES) >= Reservation.LENGTH;
     }
 
     /** Whether the session may have so many bytes of operations outstanding. */
     boolean permits(long bytes) {
         isAdmitted &= times.now() - usedAt < times.longestBackOff();
-        return isAdmitted || !isBulk(bytes);
+        return surcharge == 0 && (isAdmitted || !isBulk(bytes));
+    }
+
+    /** A large answer has arrived. If it was slow, {@code bytes} is its mean load on a replica's link; otherwise 0. */
+    void onTransferred(int bytes) {
+        // Backups admit what fills half of the thinnest link when it is sent n-1 times.
+        surcharge = canReserve() ? bytes / (2 * Math.max(1, config.n() - 1)) : 0;
     }
 
     /** A request was executed while so many bytes were outstanding. Those from before the last turn do not end it. */
@@ -84,8 +99,9 @@ final class Admission {
     /** A call waits for the session's turn. Asks for that, unless it has just done so. */
     void reserve(Reservation wanted, List<ClientEffect> effects) {
         if (reservation == null || !reservation.request().equals(wanted.request())) {
-            reservation = wanted;
             reservedAt = times.now();
+            reservation = new Reservation(wanted.request(), Math.max(wanted.bytes(), surcharge));
+
             answered.clear();
             backOff = times.configuredRetry();
         } else if (isTimerRunning) {
@@ -123,7 +139,8 @@ final class Admission {
         if (answer.request().equals(Question.ADMISSION.beside(reservation.request()))) {
             answered.add(answer.replica());
         }
-        if (answered.size() > config.f() || answered.contains(view.primary(config.n()))) {
+        if (answered.size() > config.f() || (surcharge == 0 && answered.contains(view.primary(config.n())))) {
+            surcharge = 0;
             reservation = null;
             isAdmitted = true;
             admittedAt = times.now();

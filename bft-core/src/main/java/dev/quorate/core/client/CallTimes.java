@@ -2,13 +2,8 @@ package dev.quorate.core.client;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
-import dev.quorate.core.ReplicaId;
 import dev.quorate.core.smr.Recent;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.Map;
-import java.util.OptionalLong;
-import java.util.TreeMap;
 
 /**
  * The clock of a session, what the session has measured, and the timeouts that follow from that. Every estimate expires, and none
@@ -22,6 +17,8 @@ final class CallTimes {
     private static final int BYTES_OF_A_STEP = 16 << 10;
 
     private static final int MOST_STEPS = 8;
+
+    private static final int POLLS_IN_A_RETRY = 10;
 
     /** The time between two retransmissions doubles up to this many times {@code clientRetryMillis}. */
     private static final int MAX_BACK_OFF = 8;
@@ -45,8 +42,6 @@ final class CallTimes {
     private long confirmedWait;
     /** Until {@code n-f} replicas had answered a question, which no primary can delay. */
     private Recent roundTrip;
-    /** How long each replica has taken to deliver a large result. */
-    private final Map<ReplicaId, Recent> deliveries = new TreeMap<>();
 
     /** Forgets all estimates: the replicas may be in other places now. */
     void configure(ClusterConfig config) {
@@ -58,7 +53,6 @@ final class CallTimes {
         lastWait = 0;
         confirmedWait = 0;
         roundTrip = Recent.highest(2 * retry);
-        deliveries.clear();
     }
 
     /** The time of the current event. */
@@ -90,10 +84,6 @@ final class CallTimes {
         roundTrip.add(nanos, now);
     }
 
-    void onDelivery(ReplicaId replica, long nanos) {
-        deliveries.computeIfAbsent(replica, absent -> Recent.highest(EXPIRY)).add(nanos, now);
-    }
-
     /** The smoothed time of an ordered call; 0 if there was none lately. */
     private long usual() {
         return now - usualAt > EXPIRY ? 0 : usual;
@@ -121,6 +111,16 @@ final class CallTimes {
         return MAX_BACK_OFF * retry;
     }
 
+    /** How often a timer checks whether probes have been answered. */
+    long pollInterval() {
+        return retry / POLLS_IN_A_RETRY;
+    }
+
+    /** No timeout is longer, so a call has time for a second attempt. */
+    long longestRetry() {
+        return longestRetry;
+    }
+
     /** Caps a timeout that follows from samples. A sample may have measured an outage, so a long timeout takes two slow calls in a row. */
     private long credible(long timeout) {
         return Math.min(timeout, Math.max(longestBackOff(), 2 * confirmedWait));
@@ -135,18 +135,11 @@ final class CallTimes {
 
     /**
      * How long a single replica is waited for, if the others have answered after {@code elapsed}: as long again, or as long as it
-     * would take to order a call, or twice what a correct replica has needed for a large result.
+     * would take to order a call.
      */
     Duration hedge(long elapsed) {
-        long delivery = deliveries.values().stream()
-                .map(recent -> recent.value(now))
-                .filter(OptionalLong::isPresent)
-                .map(OptionalLong::getAsLong)
-                .sorted(Comparator.reverseOrder())
-                .skip(f)
-                .findFirst()
-                .orElse(0L);
+
         long ordering = Math.min(usual(), retry); // The last call may have waited for the end of an outage.
-        return Duration.ofNanos(Math.min(longestRetry, Math.max(Math.max(credible(elapsed), ordering), 2 * delivery)));
+        return Duration.ofNanos(Math.min(longestRetry, Math.max(credible(elapsed), ordering)));
     }
 }

@@ -32,8 +32,15 @@ final class Outstanding {
     /** For a receipt: each replica's latest reply with a valid signature. */
     final Map<ReplicaId, Reply> signed = new TreeMap<>();
 
-    /** From which replicas the whole result is awaited, and since when. */
-    final Map<ReplicaId, Long> wholeAwaited = new TreeMap<>();
+    /** The latest attempt to get the whole result from each replica. */
+    final Map<ReplicaId, WholeResults.Attempt> attempts = new TreeMap<>();
+
+    /** When the first attempt began. */
+    long missingSince;
+
+    /** Whether its caller has given up. */
+    boolean isAbandoned;
+
     /** The replicas that get another copy when they have room for it. */
     final Set<ReplicaId> owed = new TreeSet<>();
 
@@ -60,6 +67,11 @@ final class Outstanding {
         return request.message().operation().length();
     }
 
+    /** Whether a replica says that the result is large. */
+    boolean hasDigest() {
+        return replies.values().stream().anyMatch(answer -> answer.whole().isEmpty());
+    }
+
     /** Replaces the request with a newly sealed copy, and forgets the replies. */
     void startOver(Verified<Request> again) {
         request = again;
@@ -67,7 +79,7 @@ final class Outstanding {
         owed.clear();
         replies.clear();
         signed.clear();
-        wholeAwaited.clear();
+        attempts.clear();
     }
 
     /**

@@ -51,6 +51,7 @@ final class OutstandingRequests {
     private final CallTimes times;
 
     private final Admission admission;
+    private final QueuedReplies queued;
 
     private List<ReplicaId> replicas;
     private Sealer sealer;
@@ -65,7 +66,8 @@ final class OutstandingRequests {
 
     private long timerFiresAt;
 
-    OutstandingRequests(CallTimes times, Admission admission) {
+    OutstandingRequests(CallTimes times, Admission admission, QueuedReplies queued) {
+        this.queued = queued;
         this.admission = admission;
         this.times = times;
     }
@@ -74,6 +76,7 @@ final class OutstandingRequests {
         Limits limits = config.limits();
         replicas = config.replicas().stream().map(ClusterConfig.ReplicaInfo::id).toList();
         sealer = by;
+        queued.configure(config);
         window.configure(Math.min(
                         times.configuredRetry(),
                         limits.period(Limit.CLIENT_TIMEOUT).toNanos())
@@ -192,6 +195,8 @@ final class OutstandingRequests {
         }
         if (times.now() - expiresAt < 0) {
             startTimer(effects);
+        } else if (queued.mayArrive(this, timeout)) {
+            expireIn(times.pollInterval(), effects);
         } else {
             loseAll(effects);
             timeout = Math.max(timeout, Math.min(2 * timeout, times.longestBackOff()));
@@ -210,13 +215,11 @@ final class OutstandingRequests {
         }
     }
 
-    /** Counts all requests in flight as lost, and begins to send them again. Asks all replicas for the missing whole results. */
+    /** Counts all requests in flight as lost, and begins to send them again. */
     void loseAll(List<ClientEffect> effects) {
         lost.clear();
         for (Outstanding request : byNumber.values()) {
-            if (request.state == State.EXECUTED) {
-                resend(request, effects);
-            } else {
+            if (request.state != State.EXECUTED) {
                 request.state = State.LOST;
                 lost.add(request);
             }

@@ -32,7 +32,8 @@ import java.util.stream.IntStream;
 /**
  * The proofs that a client waits for. Each begins as an ordered request, whose result names a checkpoint. Then the client asks one
  * replica after the other for a proof at that checkpoint or a later one, until it has verified an answer. Each
- * replica gets twice the time of the one before, beginning with twice that of the ordered request.
+ * replica gets twice the time of the one before, beginning with twice that of the ordered request, or the {@linkplain Probes#patience
+ * time for a large answer}. At most {@code f+1} answers are in transit, and a replica is asked again only if its answer is lost.
  *
  * <p>The end of a round through all replicas settles what one answer cannot. A refusal counts if {@code f+1} replicas give it. A
  * proof that lacks old handovers counts if {@code n-f} replicas have answered, in any round, and no answer has more handovers. A new
@@ -41,6 +42,8 @@ import java.util.stream.IntStream;
  * <p>Bound: {@code W_c} proofs, each with one earlier proof and one refusal of each replica.
  */
 final class PendingProofs {
+
+    private record Sent(long at, long mark) {}
 
     private static final class Fetch {
         private final long invocation;
@@ -55,8 +58,11 @@ final class PendingProofs {
         /** Those that were asked in this round. */
         private final Set<ReplicaId> asked = new TreeSet<>();
 
-        /** Those whose answer would be looked at, even if it is late. */
-        private final Set<ReplicaId> unanswered = new TreeSet<>();
+        /** Those whose answer would be looked at, even if it is late, and when each was asked. */
+        private final Map<ReplicaId, Sent> unanswered = new TreeMap<>();
+
+        /** The latest question to any replica. A replica holds its answer until the checkpoint, so older probes prove nothing. */
+        private Sent latest;
 
         /** Those that have answered in this epoch. */
         private final Set<ReplicaId> answered = new TreeSet<>();
@@ -81,19 +87,28 @@ final class PendingProofs {
     private final Map<Long, Fetch> open = new TreeMap<>();
 
     private final CallTimes times;
+    private final Probes probes;
+    private final ResultWindow window;
     private final Set<ReplicaId> disconnected;
     private ClusterConfig config;
     private Sealer sealer;
 
     /** @param disconnected the replicas to which the channel broke; kept up to date by the caller */
-    PendingProofs(CallTimes times, Set<ReplicaId> disconnected) {
+    PendingProofs(CallTimes times, Probes probes, ResultWindow window, Set<ReplicaId> disconnected) {
         this.times = times;
+        this.probes = probes;
+        this.window = window;
         this.disconnected = disconnected;
     }
 
     void configure(ClusterConfig inForce, Sealer by) {
         config = inForce;
         sealer = by;
+    }
+
+    /** How many proofs are being fetched. */
+    int size() {
+        return open.isEmpty() ? 0 : fetching().size();
     }
 
     boolean mayAdd() {
@@ -148,22 +163,38 @@ final class PendingProofs {
     }
 
     private void askNext(Fetch fetch, List<ClientEffect> effects) {
-        fetch.current = fetch.order.stream()
+        List<ReplicaId> unasked = fetch.order.stream()
                 .filter(replica -> !fetch.asked.contains(replica) && !disconnected.contains(replica))
+                .toList();
+        long sending = fetch.unanswered.keySet().stream()
+                .filter(replica -> isInTransit(replica, fetch.latest))
+                .count();
+        if (!unasked.isEmpty() && sending > config.f()) {
+            effects.add(new ClientEffect.StartTimer(timer(fetch.invocation), Duration.ofNanos(times.pollInterval())));
+            return;
+        }
+        fetch.current = unasked.stream()
+                .filter(replica -> !isInTransit(replica, fetch.unanswered.get(replica)))
                 .findFirst()
                 .orElse(null);
         if (fetch.current != null) {
             fetch.asked.add(fetch.current);
-            fetch.unanswered.add(fetch.current);
+            fetch.latest = new Sent(times.now(), probes.mark());
+            fetch.unanswered.put(fetch.current, fetch.latest);
             effects.add(new ClientEffect.Send(fetch.current, sealer.seal(fetch.message)));
         }
         long retry = times.retry(0);
-        fetch.patience = fetch.current == null ? retry : Math.min(retry, 2 * fetch.patience);
+        fetch.patience =
+                fetch.current == null ? retry : Math.max(probes.patience(), Math.min(retry, 2 * fetch.patience));
         Optional<Result> settled = fetch.current == null ? settled(fetch) : Optional.empty();
         settled.ifPresentOrElse(
                 result -> complete(fetch, result, effects),
                 () -> effects.add(
                         new ClientEffect.StartTimer(timer(fetch.invocation), Duration.ofNanos(fetch.patience))));
+    }
+
+    private boolean isInTransit(ReplicaId replica, Sent question) {
+        return question != null && probes.isInTransit(replica, question.mark(), question.at());
     }
 
     /** What a whole round has shown, if anything. */
@@ -179,15 +210,26 @@ final class PendingProofs {
 
     void receive(ProofReply reply, List<ClientEffect> effects) {
         for (Fetch fetch : fetching()) {
-            if (fetch.message.id().equals(reply.fetch()) && fetch.unanswered.remove(reply.replica())) {
+            if (fetch.message.id().equals(reply.fetch()) && fetch.unanswered.containsKey(reply.replica())) {
+                long delay =
+                        times.now() - fetch.unanswered.remove(reply.replica()).at();
                 fetch.answered.add(reply.replica());
                 judge(fetch, reply, effects);
                 if (fetch.best != null && (fetch.wish.checker().isPresent() || fetch.best.oldestEpoch() == 0)) {
+                    measure(reply, delay);
                     complete(fetch, Result.ok(fetch.best.encode()), effects);
                 } else if (reply.replica().equals(fetch.current)) {
                     askNext(fetch, effects);
                 }
             }
+        }
+    }
+
+    private void measure(ProofReply reply, long delay) {
+        int bytes = reply.result().value().length();
+        window.onResult(0, bytes, delay, delay);
+        if (bytes > Admission.BULK_BYTES) {
+            probes.onDelivered(reply.replica(), delay);
         }
     }
 
@@ -248,7 +290,7 @@ final class PendingProofs {
     /** The channel to a replica has broken or come up. What it was asked may be lost. */
     void onChannelChanged(ReplicaId replica, List<ClientEffect> effects) {
         for (Fetch fetch : fetching()) {
-            if (fetch.unanswered.contains(replica)) {
+            if (fetch.unanswered.remove(replica) != null) {
                 fetch.asked.remove(replica);
             }
             boolean mayResume =

@@ -8,10 +8,12 @@ import dev.quorate.core.Versions;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Read;
 import dev.quorate.core.message.ReadReply;
+import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.wire.Sealer;
+import dev.quorate.core.wire.Verified;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,7 @@ import java.util.TreeSet;
  * cannot make them much slower than ordered ones.
  *
  * <p>While fewer have answered, the read may be slow or lost. From level 3 on it is then sent again, which makes no replica run it twice.
+ * Bulk goes only to the replicas that a {@linkplain Probes probe} shows to have lost it, or to be still reading.
  */
 final class PendingReads {
     /** While all fail, one read in this many tries the fast way. */
@@ -42,6 +45,21 @@ final class PendingReads {
         private final long sentAt;
         private final ClientEvent.Invoke invoke;
         private final Map<ReplicaId, ReadReply> replies = new TreeMap<>();
+
+        /** The {@linkplain Probes#mark mark} of the last copy for each replica, once the read is late. */
+        private final Map<ReplicaId, Long> marks = new TreeMap<>();
+
+        /** When {@code n-f} replicas had answered. */
+        private long answeredAt;
+
+        private boolean hasDigest() {
+            return replies.values().stream()
+                    .anyMatch(reply -> reply.answer().whole().isEmpty());
+        }
+
+        private int size() {
+            return invoke.operation().length();
+        }
 
         private Pending(long invocation, ClientEvent.Invoke invoke, long sentAt) {
             this.sentAt = sentAt;
@@ -62,6 +80,8 @@ final class PendingReads {
     private final long repeatNanos;
 
     private final CallTimes times;
+    private final Probes probes;
+    private final ResultWindow window;
     /** The replicas to which there is no channel, as the client keeps them. */
     private final Set<ReplicaId> disconnected;
 
@@ -79,6 +99,8 @@ final class PendingReads {
             Sealer sealer,
             ClientParts parts,
             CallTimes times,
+            Probes probes,
+            ResultWindow window,
             Set<ReplicaId> disconnected) {
         this.self = self;
         this.session = session;
@@ -92,7 +114,13 @@ final class PendingReads {
                 ? config.limits().period(Limit.CLIENT_TIMEOUT).toNanos()
                 : 0;
         this.times = times;
+        this.probes = probes;
+        this.window = window;
         this.disconnected = disconnected;
+    }
+
+    int size() {
+        return pending.size();
     }
 
     /** Decides whether the next read takes the fast way. Otherwise it is ordered. */
@@ -107,14 +135,35 @@ final class PendingReads {
     void start(long invocation, ClientEvent.Invoke invoke, List<ClientEffect> effects) {
         long number = ++lastNumber;
         pending.put(number, new Pending(invocation, invoke, times.now()));
-        send(number, invoke, effects);
+        window.addReadBytes(invoke.operation().length());
+        effects.add(new ClientEffect.SendToAll(message(number)));
+        startTimer(number, times.retry(invoke.operation().length()), effects);
     }
 
-    private void send(long number, ClientEvent.Invoke invoke, List<ClientEffect> effects) {
-        effects.add(new ClientEffect.SendToAll(
-                sealer.seal(new Read(new RequestId(self, session, number), invoke.operation()))));
-        effects.add(new ClientEffect.StartTimer(
-                timer(number), Duration.ofNanos(times.retry(invoke.operation().length()))));
+    private Verified<Read> message(long number) {
+        return sealer.seal(new Read(
+                new RequestId(self, session, number), pending.get(number).invoke.operation()));
+    }
+
+    private static void startTimer(long number, long nanos, List<ClientEffect> effects) {
+        effects.add(new ClientEffect.StartTimer(timer(number), Duration.ofNanos(nanos)));
+    }
+
+    /** A small read costs less than a probe, and no replica sends its result twice. */
+    private void repeat(long number, Pending read, List<ClientEffect> effects) {
+        if (window.readBytes() <= Admission.BULK_BYTES) {
+            effects.add(new ClientEffect.SendToAll(message(number)));
+        } else {
+            for (int i = 0; i < n; i++) {
+                ReplicaId replica = new ReplicaId(i);
+                read.marks.putIfAbsent(replica, probes.mark());
+                if (!read.replies.containsKey(replica) && !probes.isInTransit(replica, read.marks.get(replica))) {
+                    read.marks.remove(replica);
+                    effects.add(new ClientEffect.Send(replica, message(number)));
+                }
+            }
+        }
+        startTimer(number, times.retry(0), effects);
     }
 
     /** Whether that is a read of this client. Reads keep the first id: only requests need one that was not evicted. */
@@ -132,6 +181,9 @@ final class PendingReads {
         if (read == null || read.replies.putIfAbsent(reply.replica(), reply) != null) {
             return Optional.empty();
         }
+        if (read.replies.size() <= available) {
+            read.answeredAt = times.now();
+        }
         List<Answer> matching = matching(read, reply);
         Optional<Result> result =
                 matching.stream().flatMap(answer -> answer.whole().stream()).findFirst();
@@ -141,6 +193,11 @@ final class PendingReads {
             }
             return Optional.empty();
         }
+        if (read.hasDigest()) {
+            probes.onDelivered(Reply.chosen(reply.read(), n), times.now() - read.answeredAt);
+        }
+        long latency = times.now() - read.sentAt;
+        window.onResult(read.size(), result.get().value().length(), latency, latency);
         failures = 0;
         toSkip = 0;
         end(number, effects);
@@ -194,11 +251,25 @@ final class PendingReads {
     /** The read has timed out. Returns it if it has to be ordered instead. */
     Optional<Failed> expired(long number, List<ClientEffect> effects) {
         Pending read = pending.get(number);
-        if (read != null && read.replies.size() < available && times.now() - read.sentAt < repeatNanos) {
-            send(number, read.invoke, effects);
+        if (read == null) {
             return Optional.empty();
         }
-        return read == null ? Optional.empty() : Optional.of(fail(number, read, effects));
+        long latency = times.now() - read.sentAt;
+        if (read.replies.size() < available) {
+            if (latency < repeatNanos) {
+                repeat(number, read, effects);
+                return Optional.empty();
+            }
+            window.onResult(read.size(), 0, latency, latency);
+        } else if (read.hasDigest()) {
+            long left = read.answeredAt + probes.patience() - times.now();
+            if (left > 0) {
+                startTimer(number, left, effects);
+                return Optional.empty();
+            }
+            probes.probe(Reply.chosen(new RequestId(self, session, number), n));
+        }
+        return Optional.of(fail(number, read, effects));
     }
 
     /** The deadline of an invocation has passed. Returns the ticket of its read, which is still under way. */
@@ -217,7 +288,7 @@ final class PendingReads {
     }
 
     private void end(long number, List<ClientEffect> effects) {
-        pending.remove(number);
+        window.addReadBytes(-pending.remove(number).size());
         effects.add(new ClientEffect.StopTimer(timer(number)));
     }
 

@@ -36,6 +36,7 @@ import java.util.TreeSet;
  *       unless the call before it has shown that {@linkplain LateAnswers more will come}.
  *   <li>A refusal counts if {@code n-f} replicas refuse, since a replica that lags judges by an old state.
  *   <li>Each retry repeats the WATCH to the replicas that are not known to hold it. Now and then it goes to all, as a renewal.
+ *   <li>A replica whose answer is late gets no WATCH until it has answered a {@linkplain Probes probe}, because answers can be large.
  * </ol>
  *
  * <p>Bounds: {@value Watch#MAX_PER_SESSION} watches, with {@value #MAX_BYTES_PER_REPLICA} bytes of changes from each replica.
@@ -63,6 +64,9 @@ final class PendingWatches {
         /** The replicas that have reported since all were asked, and when that was. */
         private final Set<ReplicaId> answered = new TreeSet<>();
 
+        /** The replicas that owe an answer, and since when. */
+        private final Map<ReplicaId, Long> awaited = new TreeMap<>();
+
         private long askedAt;
         private Watch.Kind kind;
         private SequenceNumber cursor;
@@ -70,6 +74,7 @@ final class PendingWatches {
         /** The cursor at the last retry, if the watch was stuck then; otherwise null. */
         private SequenceNumber stuckAt;
 
+        private long openedAt;
         private long retries;
         private long silentRetries;
 
@@ -94,6 +99,10 @@ final class PendingWatches {
     private final ClientId self;
     private final long session;
     private final CallTimes times;
+    private final Probes probes;
+
+    /** The replicas whose answers are late, each with a {@linkplain Probes#mark mark} behind its last WATCH. */
+    private final Map<ReplicaId, Long> paused = new TreeMap<>();
 
     /** The replicas to which the channel broke. The client keeps this up to date. */
     private final Set<ReplicaId> disconnected;
@@ -109,8 +118,9 @@ final class PendingWatches {
     private long retriesPerRenewal;
     private long retriesUntilTimeout;
 
-    PendingWatches(ClientId self, long session, CallTimes times, Set<ReplicaId> disconnected) {
+    PendingWatches(ClientId self, long session, CallTimes times, Probes probes, Set<ReplicaId> disconnected) {
         this.times = times;
+        this.probes = probes;
         this.self = self;
         this.session = session;
         this.disconnected = disconnected;
@@ -123,6 +133,7 @@ final class PendingWatches {
     void configure(ClusterConfig inForce, Sealer by, int witnessQuorum, int replyQuorum) {
         config = inForce;
         sealer = by;
+        paused.clear();
         witnesses = witnessQuorum;
         executors = replyQuorum;
         long timeoutMillis = config.limits().get(Limit.CLIENT_TIMEOUT);
@@ -144,6 +155,7 @@ final class PendingWatches {
         }
         Open watch = new Open(wish);
         watch.isPatient = late.take(wish, available());
+        watch.openedAt = times.now();
         open.put(wish.ticket(), watch);
         if (watch.kind == Watch.Kind.HOLD) {
             effects.add(new ClientEffect.StartTimer(timer(ClientTimer.Kind.WATCH_END, watch), wish.longest()));
@@ -155,8 +167,31 @@ final class PendingWatches {
         watch.quiet.clear();
         watch.answered.clear();
         watch.askedAt = times.now();
-        effects.add(new ClientEffect.SendToAll(message(watch, watch.kind)));
+        if (paused.isEmpty()) {
+            config.replicas().forEach(replica -> watch.awaited.put(replica.id(), times.now()));
+            effects.add(new ClientEffect.SendToAll(message(watch, watch.kind)));
+        } else {
+            config.replicas().forEach(replica -> ask(watch, replica.id(), effects));
+        }
         startRetry(watch, effects);
+    }
+
+    private void ask(Open watch, ReplicaId replica, List<ClientEffect> effects) {
+        watch.awaited.putIfAbsent(replica, times.now());
+        if (!paused.containsKey(replica) || !probes.isInTransit(replica, paused.get(replica))) {
+            watch.awaited.put(replica, times.now());
+            effects.add(new ClientEffect.Send(replica, message(watch, watch.kind)));
+        }
+    }
+
+    /** A replica has answered a probe. What it still owes was lost, or has not been asked yet. */
+    void onProbed(ReplicaId replica, List<ClientEffect> effects) {
+        if (paused.containsKey(replica) && !probes.isInTransit(replica, paused.get(replica))) {
+            paused.remove(replica);
+            open.values().stream()
+                    .filter(watch -> watch.awaited.containsKey(replica))
+                    .forEach(watch -> ask(watch, replica, effects));
+        }
     }
 
     private void startRetry(Open watch, List<ClientEffect> effects) {
@@ -189,6 +224,7 @@ final class PendingWatches {
     private void receive(Open watch, WatchReply reply, List<ClientEffect> effects) {
         ReplicaId from = reply.replica();
         watch.quiet.remove(from);
+        Long since = watch.awaited.remove(from);
         if (!(reply.content() instanceof WatchReply.Report report)) {
             watch.reports.remove(from);
             watch.refusals.put(from, reply.content());
@@ -197,6 +233,9 @@ final class PendingWatches {
         }
         watch.refusals.remove(from);
         watch.reports.put(from, report);
+        if (since != null && isBulk(watch, from)) {
+            probes.onDelivered(from, times.now() - since);
+        }
         if (watch.heard.add(from) && watch.heard.size() >= available()) {
             watch.heard.clear();
             watch.silentRetries = 0;
@@ -216,6 +255,10 @@ final class PendingWatches {
             effects.add(new ClientEffect.StartTimer(
                     timer(ClientTimer.Kind.WATCH_HEDGE, watch), times.hedge(times.now() - watch.askedAt)));
         }
+    }
+
+    private static boolean isBulk(Open watch, ReplicaId replica) {
+        return watch.reports.weight(replica) > Admission.BULK_BYTES;
     }
 
     /** Drops the replica's reports that exceed its room, which it is asked for again. Those of the oldest watches stay. */
@@ -311,13 +354,14 @@ final class PendingWatches {
     void onHedge(long ticket, List<ClientEffect> effects) {
         Open watch = open.get(ticket);
         if (watch != null && (watch.quiet.size() < available() || !endQuietly(watch, effects))) {
-            watch.quiet.forEach(replica -> effects.add(new ClientEffect.Send(replica, message(watch, watch.kind))));
+            watch.quiet.forEach(replica -> ask(watch, replica, effects));
         }
     }
 
     /** Ends a call that does not wait, with what is known. Returns whether it could. */
     private boolean endQuietly(Open watch, List<ClientEffect> effects) {
-        if (watch.kind == Watch.Kind.POLL && mayEndQuietly(watch) && (watch.isAnswered || !watch.isPatient)) {
+        boolean isPatient = watch.isPatient || times.now() - watch.openedAt < probes.patience();
+        if (watch.kind == Watch.Kind.POLL && mayEndQuietly(watch) && (watch.isAnswered || !isPatient)) {
             if (!watch.isAnswered) {
                 late.expect(watch.wish, watch.cursor, watch.heard);
             }
@@ -333,12 +377,18 @@ final class PendingWatches {
         if (watch == null) {
             return;
         }
+        watch.awaited.keySet().forEach(this::pause);
         boolean isStuck = isStuck(watch);
         if (isStuck && watch.cursor.equals(watch.stuckAt)) {
             tellGap(watch, effects);
         } else if (!endQuietly(watch, effects)) {
             repeat(watch, isStuck, effects);
         }
+    }
+
+    private void pause(ReplicaId replica) {
+        paused.putIfAbsent(replica, probes.mark());
+        probes.probe(replica);
     }
 
     private void repeat(Open watch, boolean isStuck, List<ClientEffect> effects) {
@@ -356,16 +406,17 @@ final class PendingWatches {
 
     private void askOthers(Open watch, List<ClientEffect> effects) {
         config.replicas().stream()
-                .filter(replica -> !watch.quiet.contains(replica.id()))
-                .forEach(replica -> effects.add(new ClientEffect.Send(replica.id(), message(watch, watch.kind))));
+                .filter(replica -> !watch.quiet.contains(replica.id()) && !isBulk(watch, replica.id()))
+                .forEach(replica -> ask(watch, replica.id(), effects));
         startRetry(watch, effects);
     }
 
     /** A channel has come up. The replica may have lost the watches, or its answers. */
     void onConnected(ReplicaId replica, List<ClientEffect> effects) {
+        paused.remove(replica);
         for (Open watch : open.values()) {
             watch.quiet.remove(replica);
-            effects.add(new ClientEffect.Send(replica, message(watch, watch.kind)));
+            ask(watch, replica, effects);
         }
     }
 
@@ -374,6 +425,7 @@ final class PendingWatches {
         for (Open watch : open.values()) {
             watch.reports.clear();
             watch.refusals.clear();
+            watch.awaited.clear();
             watch.heard.clear();
             watch.stuckAt = null;
             askAll(watch, effects);

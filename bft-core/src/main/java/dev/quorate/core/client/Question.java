@@ -11,7 +11,9 @@ enum Question {
     /** A {@link Reservation} for requests that were sent before. */
     REPETITION(18),
     /** The answers name the replicas' views. */
-    VIEW(19);
+    VIEW(19),
+    /** The first id of {@link Probes}, which also use those above it. */
+    PROBE(32);
 
     /** Above those of {@link Complaints}. */
     private final int steps;

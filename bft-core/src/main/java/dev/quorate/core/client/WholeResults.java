@@ -1,31 +1,60 @@
 package dev.quorate.core.client;
 
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.Reply;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 
 /**
- * Gets a large result that enough replicas vouch for by its digest. The {@linkplain Reply#chosen chosen replica} sends it unasked. If
- * that one is {@linkplain CallTimes#hedge late}, the client asks those that vouch, one after the other: one of them is correct.
+ * Gets a large result that enough replicas vouch for by its digest. The {@linkplain Reply#chosen chosen replica} sends it unasked. The
+ * client asks another one when every copy is {@linkplain Probes lost or overdue}. But it has at most {@code f+1} copies in transit,
+ * because one of those comes from a correct replica. All times are in nanoseconds.
  */
 final class WholeResults {
+    /** A replica should send the result. It gets at least {@code hedge} for that, unless it has answered without it. */
+    record Attempt(long since, long mark, long hedge, boolean hasFailed) {
+        private Attempt failed() {
+            return new Attempt(since, mark, hedge, true);
+        }
+    }
+
     private final CallTimes times;
+    private final Probes probes;
     private final Set<ReplicaId> disconnected;
+    private final BiConsumer<Outstanding, List<ClientEffect>> forget;
+
     /** The replicas that were late, and have sent nothing since. Nobody waits for them. */
     private final Set<ReplicaId> silent = new TreeSet<>();
 
     private int n;
+    private int f;
 
-    /** @param disconnected the replicas to which the channel broke; kept up to date by the caller */
-    WholeResults(CallTimes times, Set<ReplicaId> disconnected) {
+    /**
+     * @param disconnected the replicas to which the channel broke; kept up to date by the caller
+     * @param forget ends a request whose result nobody wants any more
+     */
+    WholeResults(
+            CallTimes times,
+            Probes probes,
+            Set<ReplicaId> disconnected,
+            BiConsumer<Outstanding, List<ClientEffect>> forget) {
         this.times = times;
+        this.probes = probes;
         this.disconnected = disconnected;
+        this.forget = forget;
     }
 
-    void configure(int replicas) {
-        n = replicas;
+    void configure(ClusterConfig config) {
+        n = config.n();
+        f = config.f();
         silent.clear();
     }
 
@@ -34,65 +63,136 @@ final class WholeResults {
         silent.remove(replica);
     }
 
-    /** Enough replicas vouch for the result, and another reply has not brought it. */
-    void onMissing(Outstanding request, List<ClientEffect> effects) {
+    /**
+     * A reply has not completed an executed request.
+     *
+     * @param retracts whether its sender has changed its answer, for example because it no longer keeps the result
+     */
+    void onMissing(Outstanding request, Reply reply, boolean retracts, List<ClientEffect> effects) {
         ReplicaId chosen = Reply.chosen(request.id(), n);
-        boolean hasAsked = request.wholeAwaited.keySet().stream().anyMatch(replica -> !replica.equals(chosen));
-        if (hasAsked) {
-            return;
-        }
-        if (request.replies.containsKey(chosen) || disconnected.contains(chosen) || silent.contains(chosen)) {
-            askNext(request, effects);
-        } else if (request.wholeAwaited.isEmpty()) {
-            await(request, chosen, effects);
+        Attempt attempt = request.attempts.get(reply.replica());
+        if (request.attempts.isEmpty()) {
+            request.missingSince = times.now();
+            Attempt first = attempt(request);
+            request.attempts.put(chosen, request.replies.containsKey(chosen) ? first.failed() : first);
+            if (request.replies.containsKey(chosen) || disconnected.contains(chosen) || silent.contains(chosen)) {
+                review(request, effects);
+            } else {
+                reviewIn(untilOverdue(first), request, effects);
+            }
+        } else if (attempt != null
+                && !attempt.hasFailed()
+                && (retracts
+                        || reply.replica().equals(chosen)
+                        || reply.answer().whole().isPresent())) {
+            request.attempts.put(reply.replica(), attempt.failed());
+            review(request, effects);
         }
     }
 
-    /** A replica has changed its answer, for example because it no longer keeps the result. Waiting for it is pointless. */
-    void onRetracted(Outstanding request, ReplicaId replica, List<ClientEffect> effects) {
-        if (request.wholeAwaited.containsKey(replica)) {
-            askNext(request, effects);
-        }
+    private Attempt attempt(Outstanding request) {
+        return new Attempt(
+                times.now(),
+                probes.mark(),
+                times.hedge(times.now() - request.sentAt).toNanos(),
+                false);
+    }
+
+    /** A replica has answered a probe, or its channel has broken. */
+    void onPassed(ReplicaId replica, Collection<Outstanding> requests, List<ClientEffect> effects) {
+        requests.stream()
+                .filter(request -> request.attempts.containsKey(replica))
+                .toList()
+                .forEach(request -> review(request, effects));
     }
 
     /** @param request null if it is not outstanding any more */
     void onTimer(Outstanding request, List<ClientEffect> effects) {
-        if (request != null && !request.wholeAwaited.isEmpty()) {
-            ReplicaId chosen = Reply.chosen(request.id(), n);
-            if (!request.replies.containsKey(chosen)) {
-                silent.add(chosen);
-            }
-            askNext(request, effects);
+        if (request != null && !request.attempts.isEmpty()) {
+            review(request, effects);
         }
     }
 
-    /** When all have been asked, the session's retransmission timer takes over. */
-    private void askNext(Outstanding request, List<ClientEffect> effects) {
+    private void review(Outstanding request, List<ClientEffect> effects) {
+        List<ReplicaId> sending = request.attempts.keySet().stream()
+                .filter(replica -> isSending(replica, request.attempts.get(replica)))
+                .toList();
+        long wait = sending.stream()
+                .filter(replica -> !silent.contains(replica))
+                .mapToLong(replica -> untilOverdue(request.attempts.get(replica)))
+                .max()
+                .orElse(0);
+        if (wait <= 0 && request.isAbandoned && sending.size() <= f) {
+            effects.add(new ClientEffect.StopTimer(timer(request)));
+            forget.accept(request, effects);
+            return;
+        }
+        if (wait <= 0) {
+            sending.forEach(probes::probe);
+            request.attempts.keySet().stream()
+                    .filter(replica -> !request.replies.containsKey(replica))
+                    .forEach(silent::add);
+            wait = next(request, sending)
+                    .map(replica -> ask(request, replica, effects))
+                    .orElse(Long.MAX_VALUE);
+        }
+        reviewIn(wait, request, effects);
+    }
+
+    private void reviewIn(long wait, Outstanding request, List<ClientEffect> effects) {
+        effects.add(
+                new ClientEffect.StartTimer(timer(request), Duration.ofNanos(Math.min(wait, times.configuredRetry()))));
+    }
+
+    private boolean isSending(ReplicaId replica, Attempt attempt) {
+        return !attempt.hasFailed() && probes.isInTransit(replica, attempt.mark(), attempt.since());
+    }
+
+    private long untilOverdue(Attempt attempt) {
+        return attempt.since() + Math.max(attempt.hedge(), probes.patience()) - times.now();
+    }
+
+    /** Replicas take turns, beginning with those that have replied. None is asked twice within a retry. */
+    private Optional<ReplicaId> next(Outstanding request, List<ReplicaId> sending) {
+        if (sending.size() > f) {
+            return Optional.empty();
+        }
         int chosen = Reply.chosen(request.id(), n).value();
-        for (int i = 1; i < n; i++) {
-            ReplicaId next = new ReplicaId((chosen + i) % n);
-            if (request.replies.containsKey(next)
-                    && !disconnected.contains(next)
-                    && !request.wholeAwaited.containsKey(next)) {
-                effects.add(new ClientEffect.Send(next, request.request));
-                await(request, next, effects);
-                return;
-            }
-        }
+        return IntStream.rangeClosed(1, n)
+                .mapToObj(i -> new ReplicaId((chosen + i) % n))
+                .filter(replica -> !sending.contains(replica) && !disconnected.contains(replica))
+                .filter(replica -> sinceAsked(request, replica) >= times.configuredRetry())
+                .max(Comparator.<ReplicaId>comparingLong(replica -> sinceAsked(request, replica))
+                        .thenComparing(request.replies::containsKey));
     }
 
-    private void await(Outstanding request, ReplicaId from, List<ClientEffect> effects) {
-        request.wholeAwaited.put(from, times.now());
-        effects.add(new ClientEffect.StartTimer(timer(request), times.hedge(times.now() - request.sentAt)));
+    private long sinceAsked(Outstanding request, ReplicaId replica) {
+        Attempt attempt = request.attempts.get(replica);
+        return attempt == null ? Long.MAX_VALUE : times.now() - attempt.since();
+    }
+
+    /** Returns how long the replica may take. */
+    private long ask(Outstanding request, ReplicaId replica, List<ClientEffect> effects) {
+        Attempt attempt = attempt(request);
+        request.attempts.put(replica, attempt);
+        effects.add(new ClientEffect.Send(replica, request.request));
+        return untilOverdue(attempt);
+    }
+
+    /** For how long a request has lacked only its whole result. */
+    long missingFor(Outstanding request) {
+        return request.attempts.isEmpty() ? 0 : times.now() - request.missingSince;
     }
 
     /** A replica's reply has completed the request. */
     void onComplete(Outstanding request, ReplicaId replica, List<ClientEffect> effects) {
-        if (request.wholeAwaited.containsKey(replica)) {
-            times.onDelivery(replica, times.now() - request.wholeAwaited.get(replica));
+        if (request.attempts.containsKey(replica)) {
+            probes.onDelivered(replica, sinceAsked(request, replica));
         }
-        if (!request.wholeAwaited.isEmpty()) {
+        if (!request.attempts.isEmpty()) {
             effects.add(new ClientEffect.StopTimer(timer(request)));
+        } else if (request.hasDigest()) {
+            probes.onDelivered(Reply.chosen(request.id(), n), 0);
         }
     }
 

@@ -49,17 +49,22 @@ public final class CongestionWindow {
         baseNanos = bytes == MIN_BYTES ? recent.value(now).orElseThrow() : Math.min(baseNanos, latencyNanos);
     }
 
-    /** A request in flight has its result. In one round trip, the window doubles or halves at most. */
+    /** A request in flight has its result. */
     public void onResult(int size, long latencyNanos) {
+        resize(size, latencyNanos, inFlight);
+        inFlight -= size;
+    }
+
+    /** Adapts the window to a result that came while {@code used} bytes were in flight. In one round trip, it doubles or halves at most. */
+    public void resize(int size, long latencyNanos, long used) {
         long queuedNanos = Math.max(0, latencyNanos - baseNanos);
         double offTarget = Math.max(-0.5, 1 - (double) queuedNanos / targetNanos);
         // A window that is hardly used says nothing about a larger one (RFC 7661), beyond what the measured rate
         // carries in the target.
-        long proven = (long) (inFlight * Math.max(2, (double) targetNanos / Math.max(1, latencyNanos)));
+        long proven = (long) (used * Math.max(2, (double) targetNanos / Math.max(1, latencyNanos)));
         if (offTarget < 0 || proven >= bytes) {
             bytes = Math.max(MIN_BYTES, Math.min(bytes, proven) + (long) (offTarget * size));
         }
-        inFlight -= size;
     }
 
     /** Everything in flight counts as lost. */

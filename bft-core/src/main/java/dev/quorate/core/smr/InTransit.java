@@ -74,6 +74,16 @@ public class InTransit {
         return link(peer).probed + 1;
     }
 
+    /** Whether a probe of this time or a later one was answered. This sends no probe. */
+    public boolean hasAnswered(ReplicaId peer, long time) {
+        return link(peer).answered >= time;
+    }
+
+    /** An answer to something other than a probe has taken so long. */
+    public void onRoundTrip(ReplicaId peer, long duration) {
+        link(peer).roundTrips.add(duration, clock.getAsLong());
+    }
+
     /** Whether all messages before a {@link #mark} have arrived or are lost. If that is unknown, a probe finds out. */
     public boolean hasPassed(ReplicaId peer, long mark) {
         if (link(peer).answered >= mark) {

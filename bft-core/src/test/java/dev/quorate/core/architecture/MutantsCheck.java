@@ -32,7 +32,7 @@ class MutantsCheck {
             "minbft.(Ordering|Sender|Streams|ViewChanges|NewViewOutcome|StreamStarts)",
             "quorum.*",
             "smr.*[.](Checkpoints|CatchUp|EpochEnd|Rejoins|SessionTable|FastReads)",
-            "client.(ClientProtocol|PendingReads)"));
+            "client.(ClientProtocol|ClientSession|PendingReads)"));
 
     private static final List<Mutant> MUTANTS = new ArrayList<>();
 

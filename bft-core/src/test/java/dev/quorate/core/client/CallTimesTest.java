@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.wire.Sealer;
 import java.time.Duration;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class CallTimesTest {
@@ -23,13 +25,14 @@ class CallTimesTest {
         ClusterConfig config = ClientSteps.ofFourReplicas().cluster().config();
         CallTimes times = new CallTimes();
         times.configure(config);
-        times.onDelivery(new ReplicaId(0), Duration.ofSeconds(4).toNanos());
-        times.onDelivery(new ReplicaId(1), Duration.ofSeconds(4).toNanos());
-        assertThat(times.hedge(0)).hasSeconds(5);
-
-        times.configure(config);
-
-        assertThat(times.hedge(0)).isZero();
+        Probes probes = new Probes(times, Set.of());
+        Sealer sealer = ClientSteps.ofFourReplicas().cluster().clientSealer(2);
+        probes.configure(config, sealer);
+        probes.onDelivered(new ReplicaId(0), Duration.ofSeconds(4).toNanos());
+        probes.onDelivered(new ReplicaId(1), Duration.ofSeconds(4).toNanos());
+        assertThat(Duration.ofNanos(probes.patience())).hasSeconds(5);
+        probes.configure(config, sealer);
+        assertThat(probes.patience()).isZero();
     }
 
     @Test

@@ -34,8 +34,10 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -63,6 +65,9 @@ final class ClientSteps {
 
     private final NavigableSet<Long> sentSinceTimeout = new TreeSet<>();
     private boolean grantsReservations = true;
+    /** The latest unanswered probe to each replica. */
+    private final Map<Integer, RequestId> probes = new TreeMap<>();
+
     private int retryTimers;
 
     /** What it is to use. */
@@ -275,6 +280,12 @@ final class ClientSteps {
         effects.addAll(grantsReservations ? granted(caused) : caused);
         noteSent(event);
         effects.removeIf(effect -> {
+            if (effect instanceof ClientEffect.Send send
+                    && send.message().message() instanceof Request request
+                    && isProbe(request.id())) {
+                probes.put(send.to().value(), request.id());
+                return true;
+            }
             if (effect instanceof ClientEffect.Contradicted lie) {
                 liars.add(lie.replica());
                 return true;
@@ -349,6 +360,28 @@ final class ClientSteps {
                 new ClientEvent.ReplyReceived(
                         cluster.replicaSealer(replica.value()).seal(answer)),
                 nanos);
+    }
+
+    private boolean isProbe(RequestId id) {
+        return id.isQuestion()
+                && id.session()
+                        >= Question.PROBE
+                                .beside(new RequestId(SELF, session, 1))
+                                .session();
+    }
+
+    /** The replicas that have a probe to answer. */
+    List<Integer> probed() {
+        return List.copyOf(probes.keySet());
+    }
+
+    ClientSteps answersProbe(int replica) {
+        assertThat(probes).containsKey(replica);
+        return repliesTo(replica, 0, probes.remove(replica), Result.ok(Bytes.EMPTY));
+    }
+
+    ClientSteps fires(ClientTimer.Kind kind, long number) {
+        return on(new ClientEvent.TimerFired(new ClientTimer(kind, number)));
     }
 
     /** A read's timer is a hedge if it is shorter than a retry. */

@@ -396,4 +396,16 @@ class FastReadTest {
                 .as("with its rule taken out")
                 .isInstanceOf(AssertionError.class);
     }
+
+    @Test
+    void aLargeReadIsRepeatedOnlyToAReplicaThatHasAnsweredAProbe() {
+        ClientSteps repeating = ClientSteps.withRepeatedReads();
+        repeating.reads(11, "r".repeat(20_000)).whatever().repliesToRead(0, 1, 5, "v");
+        repeating.readTimerFires(1).startsReadTimer(1, 100).nothingElse();
+        assertThat(repeating.probed()).containsExactly(1, 2, 3);
+        assertThat(repeating.answersProbe(2).readTimerFires(1).take())
+                .filteredOn(ClientEffect.Send.class::isInstance)
+                .extracting(effect -> ((ClientEffect.Send) effect).to().value())
+                .containsExactly(2);
+    }
 }

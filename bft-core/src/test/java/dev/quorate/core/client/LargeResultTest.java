@@ -1,5 +1,7 @@
 package dev.quorate.core.client;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,16 +45,18 @@ class LargeResultTest {
 
     @Test
     @DisplayName(
-            "L4 a silent replica gets as long again as the others took; then these are asked in turn, and at last all")
+            "L4 a silent replica gets as long again as the others took; then these are asked in turn, as their copies prove lost")
     void l4TheChosenReplicaIsSilent() {
         client.waits(5)
                 .repliesByDigest(1, 1, "large")
                 .repliesByDigest(2, 1, "large")
                 .nothingElse();
         client.hedgeEndsAfter(5).sends(1, 1, "a").nothingElse();
-        client.hedgeEndsAfter(10).sends(2, 1, "a").nothingElse();
-        client.hedgeEndsAfter(20).nothingElse();
-        client.retryTimerFires().sendsToAll(1, "a").nothingElse();
+        client.hedgeEndsAfter(10).nothingElse();
+        client.hedgeEndsAfter(100).nothingElse();
+        client.answersProbe(1).sends(2, 1, "a").nothingElse();
+        client.hedgeEndsAfter(100).answersProbe(2).sends(3, 1, "a").nothingElse();
+        client.loses(3).sends(1, 1, "a").nothingElse();
         completes(client.replies(2, 1, "large"));
     }
 
@@ -192,5 +196,31 @@ class LargeResultTest {
 
         client.repliesByDigest(1, 1, "large").repliesByDigest(2, 1, "large").nothingElse();
         client.hedgeEndsAfter(0).sends(1, 1, "a").nothingElse();
+    }
+
+    @Test
+    void aResultInTimeCostsNoProbe() {
+        client.waits(5).repliesByDigest(1, 1, "large").repliesByDigest(2, 1, "large");
+        completes(client.waits(4).replies(0, 1, "large"));
+        assertThat(client.probed()).isEmpty();
+    }
+
+    @Test
+    void aLostResultIsNotFetchedForACallerThatHasGivenUp() {
+        client.waits(5).repliesByDigest(1, 1, "large").repliesByDigest(2, 1, "large");
+        client.invokes(12, "b")
+                .whatever()
+                .invokes(13, "c")
+                .whatever()
+                .timerFires(-1)
+                .whatever();
+        client.hedgeEndsAfter(5).sends(0, 3, "c").nothingElse();
+    }
+
+    @Test
+    void aRequestWhoseRepliesMayBeQueuedIsRepeatedOnlyAfterProbes() {
+        client.repliesByDigest(1, 1, "large").waits(900).nothingElse();
+        client.answersProbe(1).answersProbe(2).waits(100).nothingElse();
+        client.answersProbe(3).waits(10).sendsToAll(1, "a").nothingElse();
     }
 }

@@ -114,8 +114,8 @@ class OverloadTest {
         }
         assertThat(withheld).hasSize(16);
 
-        client.waits(900);
-        assertThat(sent()).isEqualTo(withheld);
+        client.waits(900).nothingElse();
+        withheld.forEach(number -> client.fires(ClientTimer.Kind.WHOLE, number).sends(1, number, LARGE));
         withheld.forEach(number -> client.replies(1, number, "A").whatever());
         invokesLarge(64);
         assertThat(sent()).hasSizeGreaterThan(16);

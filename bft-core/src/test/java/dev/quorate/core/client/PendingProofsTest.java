@@ -18,6 +18,7 @@ import dev.quorate.core.message.Result;
 import dev.quorate.core.proof.Prover;
 import dev.quorate.crypto.Bytes;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -52,8 +53,26 @@ class PendingProofsTest {
                 .take();
     }
 
+    /** The timer fires, and probes have shown that no answer is in transit. */
     private List<ClientEffect> timerFires() {
-        return client.on(new ClientEvent.TimerFired(TIMER)).take();
+        List<ClientEffect> effects =
+                client.waits(100).on(new ClientEvent.TimerFired(TIMER)).take();
+        client.probed().forEach(client::answersProbe);
+        boolean waitsForProbes = effects.equals(List.of(new ClientEffect.StartTimer(TIMER, Duration.ofMillis(10))));
+        return waitsForProbes ? client.on(new ClientEvent.TimerFired(TIMER)).take() : effects;
+    }
+
+    @Test
+    void atMostTwoAnswersAreInTransit() {
+        begin();
+        assertThat(asked(client.on(new ClientEvent.TimerFired(TIMER)).take())).containsExactly(3);
+        assertThat(client.probed()).isEmpty();
+        assertThat(asked(client.waits(900).on(new ClientEvent.TimerFired(TIMER)).take()))
+                .isEmpty();
+        assertThat(asked(client.answersProbe(3)
+                        .on(new ClientEvent.TimerFired(TIMER))
+                        .take()))
+                .containsExactly(0);
     }
 
     private Result proof() {

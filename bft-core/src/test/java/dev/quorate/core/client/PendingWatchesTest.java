@@ -12,6 +12,9 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestCluster;
+import dev.quorate.core.View;
+import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Watch;
@@ -42,6 +45,23 @@ class PendingWatchesTest {
 
     /** The timers of watch 1 that run. */
     private final Set<ClientTimer.Kind> timers = EnumSet.noneOf(ClientTimer.Kind.class);
+
+    private RequestId probe;
+
+    private void answersProbe(int replica) {
+        Reply reply = new Reply(new ReplicaId(replica), View.ZERO, probe, Result.ok(Bytes.EMPTY));
+        on(new ClientEvent.ReplyReceived(cluster.replicaSealer(replica).seal(reply)));
+    }
+
+    @Test
+    void aLargeReportIsNotAskedForAgainWhileTheOthersAreInTransit() {
+        openPbft();
+        reports(0, 10, 12, new Change(at(12), key(1), Optional.of(Bytes.wrap(new byte[20_000]))));
+        retries(1);
+        assertThat(sent).isEmpty();
+        watch(2);
+        assertThat(sent).containsExactly("HOLD 10 to 0");
+    }
 
     private void open(Protocol protocol, int replicas, boolean fastReads) {
         cluster = TestCluster.of(protocol, replicas, 1, Limits.defaults(), fastReads);
@@ -124,7 +144,10 @@ class PendingWatchesTest {
         reports(1, 10, 31);
         reports(3, 10, 999);
         retries(4);
+        assertThat(sent).isEmpty();
+        answersProbe(2);
         assertThat(sent).containsExactly("HOLD 31 to 2");
+        reports(2, 31, 31);
         retries(1);
         assertThat(sent).containsExactly("HOLD 31 to all");
 
@@ -162,7 +185,7 @@ class PendingWatchesTest {
         answers(0, new Report(at(10), List.of(change(12, 1)), at(12), at(50)));
         reports(1, 50, 50);
         retries(1);
-        assertThat(sent).containsExactly("HOLD 10 to all");
+        assertThat(sent).containsExactly("HOLD 10 to 0", "HOLD 10 to 1");
         assertThat(outcomes).isEmpty();
         retries(1);
         assertThat(outcomes).containsExactly(gap(50));
@@ -435,6 +458,9 @@ class PendingWatchesTest {
             } else if (effect instanceof ClientEffect.SendToAll send
                     && send.message().message() instanceof Watch watch) {
                 sent.add(watch.kind() + " " + watch.after().value() + " to all");
+            } else if (effect instanceof ClientEffect.Send send
+                    && send.message().message() instanceof Request question) {
+                probe = question.id();
             } else if (effect instanceof ClientEffect.StartTimer start
                     && start.timer().number() == 1) {
                 timers.add(start.timer().kind());

@@ -311,6 +311,11 @@ public final class LoopbackCluster {
         replicas.get(to).deliver(from, message);
     }
 
+    /** A replica passes a request on to another. */
+    public void forward(int from, int to, Verified<Request> request) {
+        replicas.get(to).deliver(new Peer.OfReplica(new ReplicaId(from)), request);
+    }
+
     /** Every replica ends its round, so the primary proposes what waits. Nothing is delivered. */
     public void drain() {
         for (int i = 0; i < replicas.size(); i++) {

@@ -1,6 +1,5 @@
 package dev.quorate.simulator.steady;
 
-import java.util.function.Consumer;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.message.Result;
@@ -14,22 +13,23 @@ import dev.quorate.simulator.node.client.SessionRun;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** A correct client that calls in a closed loop, and counts how it is served. */
 final class Caller implements SimNetwork.Node {
     private static final long PAUSE_AROUND_PROOFS_NANOS = Testbed.SECOND;
 
     /** A call that has just ended. */
-record Call(int bytes, long waitNanos, boolean isOk) {}
+    record Call(int bytes, long waitNanos, boolean isOk) {}
 
-private final World world;
+    private final World world;
     private final Workload workload;
     private final LinkModel links;
     private final Randomness random;
     private final SessionRun driver;
     private Bytes operation;
-private Consumer<Call> listener = call -> {};
-private boolean isStopped;
+    private Consumer<Call> listener = call -> {};
+    private boolean isStopped;
 
     /** When the calls that are under way began, by ticket. */
     private final NavigableMap<Long, Long> began = new TreeMap<>();
@@ -44,7 +44,8 @@ private boolean isStopped;
         this.workload = workload;
         this.links = links;
         this.random = world.seed().stream("caller", id.value());
-        this.driver = new SessionRun(world, id, 1, this::ended);
+        // With equal session ids, all clients would get their large results from the same replica.
+        this.driver = new SessionRun(world, id, 1L + id.value(), this::ended);
         this.operation = Bytes.wrap(new byte[workload.requestBytes()]);
     }
 
@@ -54,16 +55,27 @@ private boolean isStopped;
         world.scheduler().after(pause + random.between(0, 2 * links.delayNanos()), this::call);
     }
 
-    int requestBytes() { return operation.length(); }
+    int requestBytes() {
+        return operation.length();
+    }
 
-void setRequestBytes(int bytes) { operation = Bytes.wrap(new byte[bytes]); }
+    void setRequestBytes(int bytes) {
+        operation = Bytes.wrap(new byte[bytes]);
+    }
 
-void onEnded(Consumer<Call> next) { listener = next; }
+    void onEnded(Consumer<Call> next) {
+        listener = next;
+    }
 
-/** Begins no more calls. */
-void stop() { isStopped = true; }
+    /** Begins no more calls. */
+    void stop() {
+        isStopped = true;
+    }
 
-private void call() { if (isStopped) { return; }
+    private void call() {
+        if (isStopped) {
+            return;
+        }
         long ticket = ++lastTicket;
         began.put(ticket, world.now());
         if (workload.calls() == Workload.Calls.FAST_READS) {
@@ -76,10 +88,13 @@ private void call() { if (isStopped) { return; }
     }
 
     private void ended(long ticket, Optional<Result> result) {
-        Call call = new Call(operation.length(), world.now() - began.remove(ticket), result.filter(its -> its.outcome() == Result.Outcome.OK).isPresent());
-listener.accept(call);
-longestWaitNanos = Math.max(longestWaitNanos, call.waitNanos());
-if (!call.isOk()) {
+        Call call = new Call(
+                operation.length(),
+                world.now() - began.remove(ticket),
+                result.filter(its -> its.outcome() == Result.Outcome.OK).isPresent());
+        listener.accept(call);
+        longestWaitNanos = Math.max(longestWaitNanos, call.waitNanos());
+        if (!call.isOk()) {
             failed++;
         } else if (world.now() >= Testbed.WARM_NANOS) {
             completed++;

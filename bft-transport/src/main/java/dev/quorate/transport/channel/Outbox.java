@@ -21,6 +21,9 @@ final class Outbox {
     /** How much is written at once: small enough to stop soon when the peer does not read. */
     private static final int CHUNK_BYTES = 64 << 10;
 
+    /** A frame above a chunk leaves so much free. A client that missed the digests behind large results would ask all replicas again. */
+    static final int HEADROOM_BYTES = 32 << 10;
+
     private final Channel channel;
     private final ChannelLimits limits;
     private final Traffic traffic;
@@ -52,7 +55,7 @@ final class Outbox {
     boolean offer(Bytes frame) {
         int size = Integer.BYTES + frame.length();
         boolean fits = frames.incrementAndGet() <= limits.outgoingFrames();
-        fits &= bytes.addAndGet(size) <= limits.outgoingBytes();
+        fits &= bytes.addAndGet(size) <= limits.outgoingBytes() - (size > CHUNK_BYTES ? HEADROOM_BYTES : 0);
         if (!fits || !room.take(size)) {
             taken(size);
             traffic.dropped();

@@ -120,7 +120,14 @@ public record TransportLimits(
                         6L * ordinary + 2L * largest,
                         REPLICA_FRAMES,
                         3L * ordinary + largest),
-                new ChannelLimits(request, request, reply, outgoing, queue(reply), frames, queue(request)),
+                new ChannelLimits(
+                        request,
+                        request,
+                        reply,
+                        outgoing,
+                        queue(reply) + Outbox.HEADROOM_BYTES,
+                        frames,
+                        queue(request)),
                 new ChannelLimits(reply, reply, request, outgoing, underWay + watches, frames, queue(reply)));
     }
 

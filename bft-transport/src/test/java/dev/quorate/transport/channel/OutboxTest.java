@@ -77,4 +77,12 @@ class OutboxTest {
             chunk.release();
         }
     }
+
+    @Test
+    void largeFramesLeaveRoomForSmallOnes() {
+        Outbox outbox = outbox(100, 200_008);
+        assertThat(outbox.offer(frame(100_000))).isTrue();
+        assertThat(outbox.offer(frame(100_000))).isFalse();
+        assertThat(outbox.offer(frame(100))).isTrue();
+    }
 }

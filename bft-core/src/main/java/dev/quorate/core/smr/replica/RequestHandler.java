@@ -72,7 +72,7 @@ final class RequestHandler {
                     .ifPresentOrElse(wish -> onReservation(request, wish), () -> answerQuestion(id));
             return;
         }
-        boolean hasResult = answerAgain(id);
+        boolean hasResult = answerAgain(id, request.isForwarded());
         boolean isNew = !hasResult && offer(request);
         parts.budget.onRequest(request.message());
         // A faulty replica can replay any request. And clients send each one to the primary first.
@@ -83,13 +83,13 @@ final class RequestHandler {
     }
 
     /** Returns whether the request has a result. */
-    private boolean answerAgain(RequestId id) {
-        if (parts.replies.hasAnsweredAgain(id)) {
+    private boolean answerAgain(RequestId id, boolean isForwarded) {
+        if (parts.replies.hasAnsweredAgain(id, isForwarded)) {
             return true; // Before the result is looked up, which copies a large one.
         }
         Optional<Result> answer = parts.sessions.answer(id);
         if (answer.isPresent()) {
-            parts.replies.again(id, answer.get(), parts.view());
+            parts.replies.again(id, answer.get(), parts.view(), isForwarded);
             if (fastReads) {
                 // The primary may have left out a replica whose reply the client needs: show it that it is behind.
                 announce.run();

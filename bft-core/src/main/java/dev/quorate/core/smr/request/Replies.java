@@ -23,7 +23,7 @@ import java.util.Set;
 /**
  * What a replica sends to clients (Castro and Liskov 1999, section 5.1, "reducing communication"): one replica, chosen
  * by the request's number, sends a large result in full, and the others send its digest. A client that does not get the
- * full result asks again, and then all replicas send it.
+ * full result asks again, and each replica that it asks sends it. A forwarded request gets no large result.
  *
  * <p>Under a correct primary of PBFT, enough backups are correct to convince a client. So the primary spares its reply, unless a backup is
  * disconnected, or a client has lately had to repeat a request. It never spares the reply that begins or closes a session: a short
@@ -47,6 +47,9 @@ public final class Replies {
      * and one for each request executed in the interval.
      */
     private final Set<RequestId> answeredAgain = new LinkedHashSet<>();
+
+    /** The same for forwarded requests with large results, which must not use up their clients' budget. */
+    private final Set<RequestId> withheld = new LinkedHashSet<>();
 
     public Replies(ReplicaId self, ClusterConfig config, Sealer sealer, Effects effects) {
         Limits limits = config.limits();
@@ -80,15 +83,17 @@ public final class Replies {
      * Answers a repeat of an executed request. Without a value the answer is no longer than the question, and needs no
      * budget.
      */
-    public void again(RequestId request, Result result, View view) {
-        if (result.value().isEmpty() || answeredAgain.add(request)) {
+    public void again(RequestId request, Result result, View view, boolean isForwarded) {
+        if (isForwarded && isLarge(result)) {
+            withheld.add(request);
+        } else if (result.value().isEmpty() || answeredAgain.add(request)) {
             send(request, reply(request, result, Answer.whole(result), view));
         }
     }
 
     /** Whether the budget for this request is used up in this interval. */
-    public boolean hasAnsweredAgain(RequestId request) {
-        return answeredAgain.contains(request);
+    public boolean hasAnsweredAgain(RequestId request, boolean isForwarded) {
+        return answeredAgain.contains(request) || (isForwarded && withheld.contains(request));
     }
 
     /** A client asks which session it may use: needs no budget, since the answer is no longer than the question. */
@@ -101,6 +106,7 @@ public final class Replies {
     /** A status interval has passed. */
     public void onTick() {
         answeredAgain.clear();
+        withheld.clear();
         ticksNeeded = Math.max(0, ticksNeeded - 1);
     }
 

@@ -2,12 +2,19 @@ package dev.quorate.core.smr.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.TestCluster;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.pbft.LoopbackCluster;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -49,5 +56,22 @@ class RepliesTest {
         }
         cluster.replies().clear();
         return cluster;
+    }
+
+    @Test
+    void aForwardedRequestGetsNoLargeResultAndLeavesTheClientsBudget() {
+        TestCluster keys = TestCluster.of(Protocol.PBFT, 4, 1, Limits.defaults());
+        LoopbackCluster cluster = new LoopbackCluster(keys);
+        String large = "a".repeat(2000);
+        cluster.request(0, large, 0);
+        cluster.run();
+        cluster.replies().clear();
+        Verified<Request> request = keys.clientSealer(0)
+                .seal(new Request(
+                        new RequestId(new ClientId(0), 1, 1), Bytes.wrap(large.getBytes(StandardCharsets.US_ASCII))));
+        cluster.forward(1, 0, request);
+        assertThat(cluster.replies()).isEmpty();
+        cluster.requestAgain(0, large, 0);
+        assertThat(cluster.replies()).containsExactly("0:" + large);
     }
 }

@@ -238,7 +238,7 @@ final class LocalFaults {
             new PlantedFault(
                     Invariant.REPLY_QUORUM,
                     "a client believes one reply",
-                    new Edit("client/ClientProtocol", "request.agreed([[replyQuorum]])", "1"),
+                    new Edit("client/ClientSession", "request.agreed([[replyQuorum]])", "1"),
                     pbft()));
 
     private LocalFaults() {}

@@ -1,0 +1,333 @@
+package dev.quorate.core.client;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.View;
+import dev.quorate.core.message.Answer;
+import dev.quorate.core.message.ProofReply;
+import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.wire.Sealer;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The ordered requests of a client: numbers and sends them, and counts their replies. A request goes to the presumed primary, and
+ * {@linkplain OutstandingRequests to all replicas} if the session makes no progress. A result counts when {@code f+1} replicas sent the
+ * same. With fast reads it takes a certificate quorum, so that every later read reaches a replica that has executed it.
+ *
+ * <p>Before its first request, and after an eviction, the session asks the replicas which id it may use: see {@link RequestId}.
+ * While its calls are slow, it {@linkplain Complaints complains}.
+ */
+final class ClientSession {
+    /** Whoever starts requests. */
+    interface Caller {
+        /** A request has its result. {@code outcome} tells the application of it. */
+        void onResult(Outstanding request, Result result, ClientEffect outcome, List<ClientEffect> effects);
+
+        /** There may be room for more requests. */
+        void onRoom(List<ClientEffect> effects);
+    }
+
+    /** Placeholder for the invocation and the ticket of a request that the client makes for itself. */
+    private static final long NO_INVOCATION = 0;
+
+    /** An id that has not been used for so long is confirmed first: sessions with higher ids may have come and gone meanwhile. */
+    private static final long FRESH_ID_NANOS = Duration.ofMillis(50).toNanos();
+
+    /** An invocation that has become a request. */
+    private record Started(long invocation, ClientEvent.Invoke invoke, Request request) {}
+
+    private final ClientId self;
+    private final CallTimes times;
+    private final OutstandingRequests outstanding;
+    private final ResultWindow results;
+    private final Set<ReplicaId> disconnected;
+    private final Caller caller;
+    private final WholeResults wholes;
+    private final Complaints complaints;
+    private AcceptedResults accepted;
+    /** What this event has started: its requests have the last numbers, and are sealed together. */
+    private final List<Started> started = new ArrayList<>();
+
+    /** {@code w}: how many replicas have to send the same result. */
+    private int replyQuorum;
+
+    private int maxOutstanding;
+    private Sealer sealer;
+    private PendingReceipts receipts;
+    /** The id that the client proposes, or the one that it uses. */
+    private long session;
+
+    /** Whether replicas were asked which id it may use. */
+    private boolean asked;
+
+    /** Whether they have answered, and the session was not evicted since. */
+    private boolean open;
+
+    private long openedAt;
+    private boolean isClosing;
+    private long lastNumber;
+    private PresumedView view;
+    /** The view when a probe was last answered. */
+    private View viewAtProbe;
+
+    ClientSession(
+            ClientId self,
+            long session,
+            CallTimes times,
+            Probes probes,
+            OutstandingRequests outstanding,
+            ResultWindow results,
+            Set<ReplicaId> disconnected,
+            Caller caller) {
+        this.self = self;
+        this.session = session;
+        this.times = times;
+        this.outstanding = outstanding;
+        this.results = results;
+        this.disconnected = disconnected;
+        this.caller = caller;
+        this.wholes = new WholeResults(times, probes, disconnected, this::forget);
+        this.complaints = new Complaints(self, times, outstanding);
+    }
+
+    void configure(ClusterConfig config, Sealer by, int quorum) {
+        sealer = by;
+        replyQuorum = quorum;
+        maxOutstanding = config.limits().get(Limit.REQUESTS_PER_SESSION);
+        view = new PresumedView(config);
+        viewAtProbe = view.get();
+        receipts = new PendingReceipts(config, by);
+        complaints.configure(config, by);
+        wholes.configure(config);
+        if (accepted == null) {
+            accepted = new AcceptedResults(maxOutstanding);
+        }
+    }
+
+    long id() {
+        return session;
+    }
+
+    View view() {
+        return view.get();
+    }
+
+    boolean isOpen() {
+        return open;
+    }
+
+    boolean isClosing() {
+        return isClosing;
+    }
+
+    /** Returns whether the replicas have the session, so that a last request can free it. */
+    boolean close() {
+        isClosing = true;
+        return open && lastNumber > 0;
+    }
+
+    RequestId nextRequest() {
+        return new RequestId(self, session, lastNumber + 1);
+    }
+
+    /** How many requests have no result yet. */
+    int size() {
+        return outstanding.size() + started.size();
+    }
+
+    boolean awaitsSlowResult() {
+        return !outstanding.isEmpty() && results.isSlow(wholes.missingFor(outstanding.get(outstanding.oldest())));
+    }
+
+    void askOnce(List<ClientEffect> effects) {
+        if (!asked) {
+            ask(effects);
+        }
+    }
+
+    /** Asks all replicas which id the session may use. */
+    private void ask(List<ClientEffect> effects) {
+        asked = true;
+        open = false;
+        Verified<Request> question =
+                sealer.seal(new Request(new RequestId(self, session, RequestId.QUESTION), Bytes.EMPTY));
+        effects.add(new ClientEffect.SendToAll(question));
+        outstanding.add(
+                new Outstanding(NO_INVOCATION, new ClientEvent.Invoke(NO_INVOCATION, Bytes.EMPTY), question), effects);
+    }
+
+    void confirmIdIfStale(List<ClientEffect> effects) {
+        if (open && lastNumber == 0 && times.now() - openedAt > FRESH_ID_NANOS) {
+            ask(effects);
+        }
+    }
+
+    /** How many more requests may start: replicas keep the results of a session's last W_c requests. */
+    long room() {
+        long underWay = outstanding.isEmpty() ? started.size() : lastNumber - outstanding.oldest() + 1;
+        return maxOutstanding - underWay;
+    }
+
+    /** Makes an invocation the next request, and returns its number. */
+    long start(long invocation, ClientEvent.Invoke invoke) {
+        outstanding.reserve(invoke.operation().length());
+        started.add(new Started(invocation, invoke, new Request(nextRequest(), invoke.operation(), invoke.kind())));
+        return ++lastNumber;
+    }
+
+    /** At the end of an event. */
+    void sendStarted(List<ClientEffect> effects) {
+        if (started.isEmpty()) {
+            return;
+        }
+        List<Verified<Request>> sealed =
+                sealer.sealAll(started.stream().map(Started::request).toList());
+        for (int i = 0; i < sealed.size(); i++) {
+            send(started.get(i), sealed.get(i), effects);
+        }
+        started.clear();
+    }
+
+    private void send(Started invocation, Verified<Request> request, List<ClientEffect> effects) {
+        if (request.message().kind() == Request.Kind.RECEIPT) {
+            receipts.beforeSending(request.message().id(), effects);
+        }
+        Outstanding sent = new Outstanding(invocation.invocation(), invocation.invoke(), request);
+        if (!disconnected.contains(view.primary())) {
+            effects.add(new ClientEffect.Send(view.primary(), request));
+        } else if (!outstanding.defers(sent)) {
+            effects.add(new ClientEffect.SendToAll(request)); // Waiting for the timer would only lose time.
+        }
+        outstanding.add(sent, effects);
+        complaints.watch(effects);
+    }
+
+    void receive(Reply reply, List<ClientEffect> effects) {
+        RequestId id = reply.request();
+
+        if (complaints.isProbe(id)) {
+            // Calls are late, and the last primary may have kept any of them to itself.
+            if (!view.get().equals(viewAtProbe)) {
+                viewAtProbe = view.get();
+                outstanding.redirect(view.primary(), effects);
+            }
+            complaints.onAnswer(reply.replica(), effects);
+        }
+        if (!isOwn(id)) {
+            return;
+        }
+        view.onReply(reply);
+        wholes.onReply(reply.replica());
+        Outstanding request = outstanding.get(id.number());
+        if (request == null) {
+            accepted.nameIfWrong(reply.replica(), id.number(), reply.answer(), effects);
+            return;
+        }
+        if (request.invoke.kind() == Request.Kind.RECEIPT && !receipts.admits(request, reply, effects)) {
+            return;
+        }
+        boolean retracts = request.keep(reply);
+        Answer agreed = request.agreed(replyQuorum);
+        if (agreed == null) {
+            if (request.state == Outstanding.State.EXECUTED) {
+                wholes.onMissing(request, reply, retracts, effects);
+            }
+            return;
+        }
+        if (request.state != Outstanding.State.EXECUTED && !id.isQuestion()) {
+            complaints.onExecuted(request, view.primary());
+        }
+        outstanding.onExecuted(request, effects);
+        if (agreed.whole().isPresent()) {
+            wholes.onComplete(request, reply.replica(), effects);
+            accepted.add(request, agreed.digest(), effects);
+            complete(id.number(), request, agreed, effects);
+        } else {
+            wholes.onMissing(request, reply, retracts, effects);
+        }
+        caller.onRoom(effects);
+    }
+
+    private boolean isOwn(RequestId id) {
+        return id.client().equals(self) && id.session() == session;
+    }
+
+    private void complete(long number, Outstanding request, Answer agreed, List<ClientEffect> effects) {
+        Result result = agreed.whole().orElseThrow();
+        if (request.invoke.kind().isForService() && number != RequestId.QUESTION) {
+            results.onResult(0, result.value().length(), times.now() - request.sentAt, wholes.missingFor(request));
+        }
+        outstanding.remove(request, effects);
+        caller.onResult(request, result, receipts.forCaller(request, agreed), effects);
+        if (number == RequestId.QUESTION) {
+            session = ByteBuffer.wrap(result.value().unsafeArray()).getLong();
+            lastNumber = 0;
+            accepted.clear();
+            open = true;
+            openedAt = times.now();
+        } else if (result.outcome() == Result.Outcome.SESSION_EVICTED) {
+            open = false;
+        }
+        reopenIfEvicted(effects);
+    }
+
+    /** Ends an executed request without its result. */
+    private void forget(Outstanding request, List<ClientEffect> effects) {
+        outstanding.remove(request, effects);
+        reopenIfEvicted(effects);
+        caller.onRoom(effects);
+    }
+
+    private void reopenIfEvicted(List<ClientEffect> effects) {
+        if (!open && !isClosing && outstanding.isEmpty()) {
+            // Never reuse the id: lagging replicas might accept it, and answer with the old session's results.
+            session += RequestId.SESSION_STEP;
+            ask(effects);
+        }
+    }
+
+    /** A replica has answered a question. */
+    void onAnswer(Reply answer, List<ClientEffect> effects) {
+        view.onReply(answer);
+        outstanding.onAnswer(answer, effects);
+    }
+
+    void onOffer(ProofReply offer, List<ClientEffect> effects) {
+        receipts.onOffer(offer, outstanding.all()).forEach(signed -> receive(signed, effects));
+    }
+
+    void onProbed(ReplicaId replica, List<ClientEffect> effects) {
+        wholes.onPassed(replica, outstanding.all(), effects);
+    }
+
+    void onConnected(ReplicaId replica, List<ClientEffect> effects) {
+        receipts.onConnected(replica, new RequestId(self, session, RequestId.QUESTION), effects);
+    }
+
+    /** What only the primary may have heard of is sent to all. */
+    void onDisconnected(ReplicaId replica, List<ClientEffect> effects) {
+        if (replica.equals(view.primary())) {
+            outstanding.loseAll(effects);
+        }
+        wholes.onPassed(replica, outstanding.all(), effects);
+    }
+
+    void onWholeTimer(long number, List<ClientEffect> effects) {
+        wholes.onTimer(outstanding.get(number), effects);
+    }
+
+    void onComplaintTimer(List<ClientEffect> effects) {
+        complaints.onTimer(session, effects);
+    }
+}

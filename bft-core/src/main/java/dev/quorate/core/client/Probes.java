@@ -1,0 +1,151 @@
+package dev.quorate.core.client;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.smr.InTransit;
+import dev.quorate.core.wire.Sealer;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Tells a session whether an answer is late or lost, with {@link InTransit}. Its probe is a question, which a replica answers at once.
+ * Questions are signed, so a session probes only for answers that are late. All times are in nanoseconds.
+ */
+final class Probes {
+    private static final long MEMORY = Duration.ofSeconds(5).toNanos();
+
+    /** An answer counts until so many further probes were sent. */
+    private static final int REMEMBERED = 256;
+
+    private final CallTimes times;
+    private final Set<ReplicaId> disconnected;
+
+    /** The time of each recent probe, oldest first. */
+    private final Map<RequestId, Long> sent = new LinkedHashMap<>();
+
+    private final Map<ReplicaId, Long> lastProbe = new TreeMap<>();
+
+    /** Never expires, or a session that calls rarely would fetch each large answer twice. */
+    private final Map<ReplicaId, Long> lastDelay = new TreeMap<>();
+
+    private ClusterConfig config;
+    private Sealer sealer;
+    private InTransit inTransit;
+    private long origin;
+    private long clock = -1;
+    private long count;
+
+    /** @param disconnected the replicas to which the channel broke; kept up to date by the caller */
+    Probes(CallTimes times, Set<ReplicaId> disconnected) {
+        this.times = times;
+        this.disconnected = disconnected;
+    }
+
+    /** Forgets all measurements: the replicas may be in other places now. */
+    void configure(ClusterConfig inForce, Sealer by) {
+        config = inForce;
+        sealer = by;
+        inTransit = new InTransit(this::mark, MEMORY);
+        sent.clear();
+        lastProbe.clear();
+        lastDelay.clear();
+    }
+
+    /** An event begins. Each gets a time of its own, so that times order messages and probes even on a coarse clock. */
+    void onEvent() {
+        origin = clock < 0 ? times.now() : origin;
+        clock = Math.max(clock + 1, times.now() - origin);
+    }
+
+    /** Names all that was sent up to the end of this event. */
+    long mark() {
+        return clock;
+    }
+
+    /** Whether all that was sent to and by a replica before a {@link #mark} has arrived or is lost. */
+    boolean hasPassed(ReplicaId replica, long mark) {
+        return disconnected.contains(replica) || inTransit.hasAnswered(replica, mark);
+    }
+
+    /** The opposite of {@link #hasPassed}. While it holds, a probe finds out more. */
+    boolean isInTransit(ReplicaId replica, long mark) {
+        if (hasPassed(replica, mark)) {
+            return false;
+        }
+        Long last = lastProbe.get(replica);
+        if (last == null || inTransit.hasAnswered(replica, last) || clock - last >= times.configuredRetry() / 2) {
+            inTransit.mark(replica);
+        }
+        return true;
+    }
+
+    /** Like {@link #isInTransit}, but probes begin only {@code clientRetryMillis} after {@code since}. */
+    boolean isInTransit(ReplicaId replica, long mark, long since) {
+        return times.now() - since < times.configuredRetry() ? !hasPassed(replica, mark) : isInTransit(replica, mark);
+    }
+
+    /** Measures how long a late replica takes. */
+    void probe(ReplicaId replica) {
+        isInTransit(replica, clock);
+    }
+
+    /** How long to wait for a large answer: twice what {@code f+1} replicas have needed, so that faulty ones cannot raise it. */
+    long patience() {
+        long delay = lastDelay.entrySet().stream()
+                .map(last -> Math.max(last.getValue(), inTransit.roundTrip(last.getKey())))
+                .sorted(Comparator.reverseOrder())
+                .skip(config.f())
+                .findFirst()
+                .orElse(0L);
+        return Math.min(times.longestRetry(), 2 * delay);
+    }
+
+    /** A large answer was awaited for so long. That measures what a probe behind it would. */
+    void onDelivered(ReplicaId replica, long delay) {
+        inTransit.onRoundTrip(replica, delay);
+        lastDelay.put(replica, delay);
+    }
+
+    /** Returns whether this answers a probe. */
+    boolean onAnswer(Reply answer) {
+        Long time = sent.get(answer.request());
+        if (time == null || inTransit.hasAnswered(answer.replica(), time)) {
+            return false;
+        }
+        inTransit.onAnswer(answer.replica(), time);
+        lastDelay.putIfAbsent(answer.replica(), clock - time);
+        return true;
+    }
+
+    /** Sends the probes that this event needs, behind its other messages. They share one signature. */
+    void send(ClientId self, long session, List<ClientEffect> effects) {
+        List<ReplicaId> replicas = new ArrayList<>();
+        inTransit.probe((replica, time) -> replicas.add(replica));
+        if (replicas.isEmpty()) {
+            return;
+        }
+        RequestId id = Question.PROBE.beside(
+                new RequestId(self, session + count++ % (2 * REMEMBERED) * RequestId.SESSION_STEP, RequestId.QUESTION));
+        sent.putIfAbsent(id, clock);
+        if (sent.size() > REMEMBERED) {
+            sent.remove(sent.keySet().iterator().next());
+        }
+        Verified<Request> question = sealer.seal(new Request(id, Bytes.EMPTY));
+        for (ReplicaId replica : replicas) {
+            lastProbe.put(replica, clock);
+            effects.add(new ClientEffect.Send(replica, question));
+        }
+    }
+}
