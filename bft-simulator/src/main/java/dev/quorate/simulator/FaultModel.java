@@ -8,9 +8,11 @@ import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.FaultInjector;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
+import dev.quorate.simulator.node.client.SimClient;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Decides whether a run is still within the faults that its cluster tolerates. */
 record FaultModel(World world, SimCluster cluster, FaultInjector injector, Set<Capability> capabilities)
@@ -28,6 +30,15 @@ record FaultModel(World world, SimCluster cluster, FaultInjector injector, Set<C
     @Override
     public long calmSinceNanos() {
         return injector.calmSinceNanos();
+    }
+
+    @Override
+    public long queueNanos() {
+        return world.network()
+                .queueNanos(Stream.concat(
+                                correctReplicas().stream().map(SimReplica::peer),
+                                cluster.activeClients().stream().map(SimClient::peer))
+                        .toList());
     }
 
     @Override

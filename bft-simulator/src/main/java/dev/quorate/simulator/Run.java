@@ -6,9 +6,11 @@ import dev.quorate.simulator.check.Exemption;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.PrimaryReplacementChecker;
+import dev.quorate.simulator.check.RepeatsChecker;
 import dev.quorate.simulator.check.TenureChecker;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.FaultInjector;
+import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.node.client.SimClient;
@@ -34,8 +36,8 @@ final class Run {
 
     private static final int OPERATIONS_IN_LAST_ROUND = 5;
 
-    /** Enough for several windows, and for a slow primary to outlast its tenure. */
-    private static final int OPERATIONS_UNDER_SLOWDOWNS = 20;
+    /** Enough for several windows, for bulk to queue up, and for a slow primary to outlast its tenure. */
+    private static final int OPERATIONS_IN_LONG_ROUND = 20;
     /** So many of the runs without strategies end with an idle cluster. */
     private static final double SHARE_LEFT_IDLE = 0.25;
 
@@ -47,6 +49,7 @@ final class Run {
     private final FaultInjector injector;
     private final Optional<Backups> backups;
     private final TenureChecker tenures;
+    private final RepeatsChecker repeats;
     private final TimerWatch timers;
 
     /** How many results correct clients have accepted since the last round began. */
@@ -68,9 +71,12 @@ final class Run {
         this.convergence = new Convergence(model, this::runUntil);
         this.backups = cluster.backupClient().map(client -> new Backups(world, cluster, client, this::runUntil));
         this.tenures = new TenureChecker(world, plan, model);
+        this.repeats = new RepeatsChecker(world, plan, model);
         this.timers = new TimerWatch(world);
         world.observe(new PrimaryReplacementChecker(world, plan, model)::observe);
         world.observe(tenures::observe);
+        world.journal().listen(repeats::journaled);
+        world.observe(repeats::observe);
         world.observe(observation -> results += observation instanceof Observation.Completed ? 1 : 0);
     }
 
@@ -96,6 +102,7 @@ final class Run {
         convergence.sampleStatuses();
         world.finish();
         tenures.stop();
+        repeats.stop();
         model.exemption().ifPresentOrElse(world::exempt, () -> run(probesHealth ? operatingPhases(probes) : List.of()));
     }
 
@@ -153,7 +160,10 @@ final class Run {
         world.note("heal", "the network", "is timely from now on");
         injector.heal();
         world.network().setConditions(plan.healed());
-        startLastRound(plan.hasSlowdowns() ? OPERATIONS_UNDER_SLOWDOWNS : OPERATIONS_IN_LAST_ROUND);
+        startLastRound(
+                plan.hasSlowdowns() || plan.has(Feature.BULK_CALLS)
+                        ? OPERATIONS_IN_LONG_ROUND
+                        : OPERATIONS_IN_LAST_ROUND);
     }
 
     private Optional<Violation> serveClients() {

@@ -24,6 +24,7 @@ import dev.quorate.simulator.byzantine.Twins;
 import dev.quorate.simulator.byzantine.WatchLies;
 import dev.quorate.simulator.crypto.SimulatedUsigs;
 import dev.quorate.simulator.fault.FaultyReplica;
+import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.fault.MapPlan;
 import dev.quorate.simulator.fault.PlannedChange;
 import dev.quorate.simulator.fault.RunPlan;
@@ -91,7 +92,7 @@ final class SimCluster implements Operator.Machines {
         this.keyring = keyring;
         this.plan = plan;
         this.inForce = world.members().config();
-        this.generator = generator;
+        this.generator = plan.has(Feature.BULK_CALLS) ? SimService.withBulk(generator) : generator;
         this.reads = reads;
         this.faultyGenerator = plan.hasLargeRequests() ? large(faultyGenerator) : faultyGenerator;
         for (int i = 0; i < plan.replicas(); i++) {

@@ -10,6 +10,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.kernel.Randomness;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,7 @@ public final class SimService implements ReplicatedService {
     private static final int VALUES = 3;
 
     private static final int MAX_DIGITS = 20;
+    private static final double SHARE_OF_BULK = 0.25;
 
     private final SortedMap<String, Long> registers = new TreeMap<>();
     /** The position at which each register was last written. */
@@ -69,6 +71,19 @@ public final class SimService implements ReplicatedService {
                     default -> "add " + key + " 1";
                 };
         return Bytes.wrap(text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Gives some operations a last word that the service ignores, and which is so long that a client reserves a turn for it. */
+    static OperationGenerator withBulk(OperationGenerator operations) {
+        return random -> {
+            Bytes operation = operations.next(random);
+            if (!random.chance(SHARE_OF_BULK)) {
+                return operation;
+            }
+            byte[] padded = Arrays.copyOf(operation.toArray(), random.between(17 << 10, 40 << 10));
+            padded[operation.length()] = ' ';
+            return Bytes.wrap(padded);
+        };
     }
 
     /** An operation of a faulty client: on a register that correct clients do not use, or no operation at all. */

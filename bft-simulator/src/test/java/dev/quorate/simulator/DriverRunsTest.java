@@ -119,4 +119,12 @@ final class DriverRunsTest {
                         .runs())
                 .allMatch(SimulationResult::holds);
     }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void bulkOnThinLinksMeetsFlowControl(Protocol protocol) {
+        Seeds.of(only(protocol, Feature.BULK_CALLS, Feature.THIN_LINKS).reduced(Reduction.NONE))
+                .reach(Situation.RESERVATION_HELD, Situation.REPEAT_AFTER_PROBE, Situation.PROPOSALS_FILL_WINDOW);
+    }
 }

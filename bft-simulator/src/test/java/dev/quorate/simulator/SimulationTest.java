@@ -6,7 +6,6 @@ import dev.quorate.core.Protocol;
 import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.RunPlan;
-import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -69,8 +68,7 @@ final class SimulationTest {
                     .requireHolds()
                     .coverage());
         }
-        // Only flags force the other two: see DriverRunsTest.
-        for (Fault.Kind kind : EnumSet.complementOf(EnumSet.of(Fault.Kind.THIN_LINKS, Fault.Kind.SLOW_MACHINE))) {
+        for (Fault.Kind kind : Fault.Kind.values()) {
             requireCounted(
                     all,
                     "fault: " + kind.words(),

@@ -10,6 +10,7 @@ import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Reservation;
 import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.core.runtime.Handovers;
 import dev.quorate.core.smr.Notice;
@@ -164,6 +165,7 @@ public final class ByzantineClient implements SimNetwork.Node {
                         .filter(replica -> random.chance(0.5))
                         .forEach(replica -> send(frame, replica));
             }
+            case RESERVES -> reserve();
             case COMPLAINS -> toAll(sealer.seal(new Complaint(id, Limit.CLIENT_TIMEOUT.max(), 0)));
             case COMPARES -> compare();
             case FLOODS_BACKUPS -> floodBackups();
@@ -214,7 +216,7 @@ public final class ByzantineClient implements SimNetwork.Node {
             });
             return;
         }
-        switch (random.below(9)) {
+        switch (random.below(10)) {
             case 0, 1 -> differentPayloads();
             case 2 -> toAll(request(number++));
             case 3 -> jump();
@@ -222,6 +224,7 @@ public final class ByzantineClient implements SimNetwork.Node {
             case 5 -> flood();
             case 6 -> toAll(forge());
             case 7 -> conspire();
+            case 8 -> reserve();
             default -> garbage();
         }
     }
@@ -264,6 +267,17 @@ public final class ByzantineClient implements SimNetwork.Node {
         toAll(request(number++));
         session++;
         number = 1;
+    }
+
+    /** For requests that are old, pending or never sent, in more sessions than a client may have. */
+    private void reserve() {
+        world.coverage().count("byzantine client: reserves");
+        for (int i = 0; i < 4; i++) {
+            RequestId request = new RequestId(id, session, Math.max(1, number + random.between(-2, 2)));
+            Reservation wish = new Reservation(request, (int) random.skewed(1, Integer.MAX_VALUE));
+            toAll(sealer.seal(
+                    new Request(new RequestId(id, random.between(1, 20), RequestId.QUESTION), wish.encode())));
+        }
     }
 
     private void flood() {

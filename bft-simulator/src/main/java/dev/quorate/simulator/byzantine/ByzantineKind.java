@@ -31,6 +31,7 @@ public enum ByzantineKind {
     VOTES_FOR_ALL(20, PBFT, LIES),
     WITHHOLDS(15, LIES, STRATEGIES),
     DELAYS(20, LIES),
+    DELAYS_ANSWERS(30, LIES, STRATEGIES, SLOWDOWNS, PLAYING_FOR_TIME),
     REPEATS(20, LIES),
     REPLAYS(20, LIES),
     /** Sends lies of the same type beside or instead of its messages. */
@@ -172,6 +173,7 @@ public enum ByzantineKind {
             case VOTES_FOR_ALL -> new VoteForAll();
             case WITHHOLDS -> new Meddling.Withhold(random.pick(List.of(0.3, 0.6, 1.0)));
             case DELAYS -> new Meddling.Delay(random.skewed(1_000_000, 2_000_000_000));
+            case DELAYS_ANSWERS -> new DelayAnswers(random.pick(List.of(0.0, 0.5, 1.0)), random.between(1, 4));
             case REPEATS -> new Meddling.Repeat(random.between(2, 4));
             case REPLAYS -> new Meddling.Replay();
             case MUTATES -> new Improvise(random.chance(0.5) ? 0.1 : 0.7, false);

@@ -8,6 +8,8 @@ public enum ClientStrategy {
     OPENS_SESSIONS,
     /** Sends each request to some replicas only. */
     ASKS_SOME,
+    /** Reserves turns for bulk that it never sends. */
+    RESERVES,
     /** Repeats one request for ever, as if it lacked replies. */
     KEEPS_ASKING,
     /** Complains of every primary. This and the following ones are only in runs with slowdowns. */

@@ -13,6 +13,9 @@ public interface ClusterView {
     /** Since when the network has been timely, and no fault has struck. */
     long calmSinceNanos();
 
+    /** The longest that a frame between correct members has waited for a thin link or a slow machine since the faults healed. */
+    long queueNanos();
+
     /** Fails the run, unless it has exceeded the fault model and an {@link Exemption} waives the invariant for that reason. */
     void failUnlessExempt(Violation violation);
 }

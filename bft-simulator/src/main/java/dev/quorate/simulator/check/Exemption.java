@@ -2,6 +2,7 @@ package dev.quorate.simulator.check;
 
 import static dev.quorate.simulator.check.Invariant.ACKNOWLEDGED_SURVIVES;
 import static dev.quorate.simulator.check.Invariant.BOUNDED_MEMORY;
+import static dev.quorate.simulator.check.Invariant.BOUNDED_REPEATS;
 import static dev.quorate.simulator.check.Invariant.BOUNDED_STORE;
 import static dev.quorate.simulator.check.Invariant.CHECKPOINT_ROOTS;
 import static dev.quorate.simulator.check.Invariant.CROSS_CHECKS;
@@ -57,6 +58,9 @@ public enum Exemption {
     ARBITRARY_HEURISTICS(
             "Arbitrary heuristics may ignore complaints, so a slow primary may stay for longer", REPLACES_PRIMARY),
     DISTURBED_VIEW("A view may end early after a fault or a rejoin, or if its timeout is too short", KEEPS_TENURE),
+    PROVOKED_REPEATS(
+            "Faulty members can make a receiver ask several peers, so only the copies in transit are bounded",
+            BOUNDED_REPEATS),
     REPEATING_TIMERS("A user's service whose timers keep firing is not idle", QUIET),
     UNSETTLED_IDLE_CLUSTER("An idle cluster may not have noticed yet that its primary is gone", USIG_BUDGET),
 

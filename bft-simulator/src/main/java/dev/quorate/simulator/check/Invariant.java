@@ -19,6 +19,7 @@ public enum Invariant {
     BOUNDED_MEMORY,
     BOUNDED_WORK,
     BOUNDED_STORE,
+    BOUNDED_REPEATS,
     QUIET,
     NO_HALT,
     SURVIVES_INPUT,

@@ -9,6 +9,7 @@ import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Reservation;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
@@ -44,8 +45,10 @@ public final class PrimaryReplacementChecker {
     /** A client allows another half retry for so many bytes in flight. */
     private static final long BYTES_PER_HALF_RETRY = 16 << 10;
 
-    /** Replicas allow one retry for so many bytes of other clients. */
-    private static final long BYTES_PER_RETRY = 320_000;
+    /** Replicas allow one retry for so many bytes on the primary's uplink. */
+    private static final long UPLINK_BYTES_PER_RETRY = 500_000;
+    /** On a full uplink, a call waits for two batches and its own. */
+    private static final int BATCHES_AHEAD = 3;
 
     private final World world;
     private final RunPlan plan;
@@ -110,11 +113,20 @@ public final class PrimaryReplacementChecker {
         Message message = effect instanceof ClientEffect.SendToAll all
                 ? all.message().message()
                 : effect instanceof ClientEffect.Send one ? one.message().message() : null;
-        if (!(message instanceof Request request) || request.id().isQuestion()) {
-            return;
+        if (message instanceof Request question && question.id().isQuestion()) {
+            // A client repeats bulk by a reservation.
+            Reservation.in(question)
+                    .map(Reservation::request)
+                    .filter(sent::containsKey)
+                    .ifPresent(id -> onSent(id, known));
+        } else if (message instanceof Request request) {
+            heaviestBytes = Math.max(heaviestBytes, request.weight());
+            onSent(request.id(), known);
         }
-        heaviestBytes = Math.max(heaviestBytes, request.weight());
-        long first = sent.computeIfAbsent(request.id(), id -> world.now());
+    }
+
+    private void onSent(RequestId request, ClusterConfig known) {
+        long first = sent.computeIfAbsent(request, id -> world.now());
         long waited = world.now() - Math.max(first, Math.max(sinceNanos, cluster.calmSinceNanos()));
         if (waited <= 0) {
             return;
@@ -127,8 +139,8 @@ public final class PrimaryReplacementChecker {
         }
         world.judged(Invariant.REPLACES_PRIMARY);
         if (waited > boundNanos(known)) {
-            cluster.failUnlessExempt(Invariant.REPLACES_PRIMARY.violated("A correct client still sends "
-                    + request.id() + ". It has waited for " + waited / 1_000_000
+            cluster.failUnlessExempt(Invariant.REPLACES_PRIMARY.violated("A correct client still sends " + request
+                    + ". It has waited for " + waited / 1_000_000
                     + " ms on a timely network, and the bound is "
                     + boundNanos(known) / 1_000_000 + " ms. But no " + (known.f() + 1) + " correct replicas have left "
                     + view + "."));
@@ -158,11 +170,14 @@ public final class PrimaryReplacementChecker {
         long inFlight = heaviestBytes * limits.get(Limit.REQUESTS_PER_SESSION);
         long halfRetries = 2 * RETRIES_TO_COMPLAIN + inFlight / BYTES_PER_HALF_RETRY;
         long complaint = halfRetries * limits.period(Limit.CLIENT_RETRY).toNanos() / 2;
-        long turns = config.clients().size()
-                * inFlight
-                * (limits.period(Limit.CLIENT_RETRY).toNanos() / BYTES_PER_RETRY);
+        long nanosPerByte = limits.period(Limit.CLIENT_RETRY).toNanos() * (config.n() - 1) / UPLINK_BYTES_PER_RETRY;
+        long turns = config.clients().size() * inFlight * nanosPerByte;
+        if (plan.has(Feature.BULK_CALLS) || (plan.hasLargeRequests() && plan.byzantineClients() > 0)) {
+            long largest = plan.hasLargeRequests() ? limits.get(Limit.MAX_OPERATION_BYTES) : heaviestBytes;
+            turns += configured / 2 + BATCHES_AHEAD * largest * nanosPerByte;
+        }
         long ticks = 2 * limits.period(Limit.STATUS_INTERVAL).toNanos();
-        long links = HOPS * (plan.healed().minDelayNanos() + plan.healed().spreadNanos());
+        long links = HOPS * (plan.healed().minDelayNanos() + plan.healed().spreadNanos() + cluster.queueNanos());
         double slowestClock = plan.clockRates().stream().reduce(1.0, Math::max);
         return (long) (slowestClock * (tenure + timeout + complaint + ticks))
                 + links

@@ -172,6 +172,7 @@ public final class TenureChecker {
                 + plan.healed().spreadNanos()
                 + timing.maxDrainNanos()
                 + timing.maxSyncNanos()
+                + cluster.queueNanos()
                 + ui;
         return atSlowestClock(TICKS_TO_FETCH * nanos(Limit.STATUS_INTERVAL))
                 + HOPS * hop

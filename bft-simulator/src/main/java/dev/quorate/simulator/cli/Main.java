@@ -31,7 +31,13 @@ import picocli.CommandLine.Spec;
         name = "simulate",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        subcommands = {CampaignCommand.class, ExploreCommand.class, SitesCommand.class, StallsCommand.class, SteadyCommand.class},
+        subcommands = {
+            CampaignCommand.class,
+            ExploreCommand.class,
+            SitesCommand.class,
+            StallsCommand.class,
+            SteadyCommand.class
+        },
         description = "Runs clusters on virtual time under faults drawn from a seed, and checks every invariant.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {

@@ -8,9 +8,7 @@ import dev.quorate.simulator.steady.Steady;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.OptionalInt;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
@@ -76,8 +74,6 @@ final class SteadyCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    
-
     @Override
     public Integer call() throws InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
@@ -107,26 +103,26 @@ final class SteadyCommand implements Callable<Integer> {
                     "no case of these protocols matches " + cases + ": see simulate steady --list");
         }
         return new GoalTable(spec.commandLine(), table.size()).print(HEAD, jobs, index -> line(table.measure(index)));
-}
+    }
 
-private static GoalTable.Line line(Steady.Row row) {
+    private static GoalTable.Line line(Steady.Row row) {
         Measurement run = row.run();
         String text = String.format(
-                        Locale.ROOT,
-                        "| %s | %s | %d | %d | %d | %.1f | %.1f | %.1f | %d | %d | %d | %s%s |",
-                        row.name(),
-                        row.setting().protocol().configName(),
-                        row.setting().f(),
-                        row.linkMillis(),
-                        run.seconds(),
-                        run.callsPerSecond(),
-                        run.percentOf(row.reference()),
-                        run.leastPercentOf(row.reference()),
-                        run.longestWaitMillis(),
-                        run.failed(),
-                        run.viewChanges(),
-                        row.goal(),
-                        row.isMet() ? "" : ": **missed**");
-return new GoalTable.Line(text, row.isMet());
+                Locale.ROOT,
+                "| %s | %s | %d | %d | %d | %.1f | %.1f | %.1f | %d | %d | %d | %s%s |",
+                row.name(),
+                row.setting().protocol().configName(),
+                row.setting().f(),
+                row.linkMillis(),
+                run.seconds(),
+                run.callsPerSecond(),
+                run.percentOf(row.reference()),
+                run.leastPercentOf(row.reference()),
+                run.longestWaitMillis(),
+                run.failed(),
+                run.viewChanges(),
+                row.goal(),
+                row.isMet() ? "" : ": **missed**");
+        return new GoalTable.Line(text, row.isMet());
     }
 }

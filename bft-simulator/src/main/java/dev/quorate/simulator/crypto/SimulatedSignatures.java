@@ -1,6 +1,5 @@
 package dev.quorate.simulator.crypto;
 
-import java.util.Arrays;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.InvalidKeyException;
@@ -12,6 +11,7 @@ import dev.quorate.crypto.SignatureVerifier;
 import dev.quorate.crypto.Signer;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -30,14 +30,20 @@ public sealed class SimulatedSignatures implements SignatureScheme {
     private static final byte[] PUBLIC = "public key".getBytes(StandardCharsets.US_ASCII);
     private static final int KEY_BYTES = 32;
 
-/** Pads each signature to the length of Ed25519's, for runs that measure bytes. */
-public static final class Padded extends SimulatedSignatures {
-public static final String PADDED_NAME = "simulated-padded";
+    /** Pads each signature to the length of Ed25519's, for runs that measure bytes. */
+    public static final class Padded extends SimulatedSignatures {
+        public static final String PADDED_NAME = "simulated-padded";
 
-@Override public String name() { return PADDED_NAME; }
+        @Override
+        public String name() {
+            return PADDED_NAME;
+        }
 
-@Override public int signatureLength() { return 2 * Digest.LENGTH; }
-}
+        @Override
+        public int signatureLength() {
+            return 2 * Digest.LENGTH;
+        }
+    }
 
     @Override
     public String name() {

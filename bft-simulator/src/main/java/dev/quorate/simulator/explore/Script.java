@@ -280,6 +280,16 @@ final class Script {
         return this;
     }
 
+    /** Replicas find out that what they lack is not just late: by probes, or by the view timeout if the liar answers none. */
+    Script awaitProbes() {
+        for (int i = 0; i < LIMITS.get(Limit.VIEW_TIMEOUT) / LIMITS.get(Limit.STATUS_INTERVAL); i++) {
+            tick();
+        }
+        deliver(replicas(), MessageType.FETCH_COMMITTED);
+        deliver(replicas(), MessageType.COMMITTED);
+        return tick();
+    }
+
     Script tick() {
         act(client(Cast.CLIENTS) - 1, new Input.Tick(++ticks));
         return this;

@@ -149,17 +149,14 @@ public final class SmallWorlds {
         Script script = withTwoRequests().withCrash();
         int others = script.replicas() & ~(1 << behind);
         script.without(behind, steps -> steps.request(0).order());
+        script.calmly(steps -> steps.tick()
+                .tick()
+                .exchange(1 << behind, protocol == Protocol.PBFT ? STATUS : MIN_STATUS)
+                .awaitProbes());
         if (protocol == Protocol.MINBFT) {
-            return script.calmly(steps -> steps.tick()
-                            .tick()
-                            .exchange(1 << behind, MIN_STATUS)
-                            .tick())
-                    .exchange(others, FETCH_LOG, MIN_STATUS)
-                    .vote();
+            return script.exchange(others, FETCH_LOG, MIN_STATUS).vote();
         }
-        return script.calmly(steps ->
-                        steps.tick().tick().exchange(1 << behind, STATUS).tick())
-                .calmly(steps -> steps.exchange(others, FETCH_COMMITTED))
+        return script.calmly(steps -> steps.exchange(others, FETCH_COMMITTED))
                 .exchange(1 << behind, COMMITTED)
                 .calmly(steps -> steps.exchange(others, FETCH_BATCH))
                 .exchange(1 << behind, BATCH_BODY);

@@ -77,8 +77,9 @@ public enum Feature {
     RARE_LIMITS(percent(85)),
     ARBITRARY_HEURISTICS(percent(10).builtIn()),
 
-    THIN_LINKS(onlyIfForced("a cluster can still collapse under more load than its links carry")),
-    SLOW_MACHINES(onlyIfForced("a cluster can still collapse under more load than its machines handle"));
+    BULK_CALLS(percent(18).ofRegisters()),
+    THIN_LINKS(percent(15)),
+    SLOW_MACHINES(percent(10));
 
     /** What the replicas of a simulation run. Each has all features of those before it. */
     public enum Service {
@@ -116,13 +117,8 @@ public enum Feature {
         return withNeeds().allMatch(feature -> service.compareTo(feature.row.service) >= 0);
     }
 
-    /** Why no run of the campaign has both features; empty if some run must have both. */
+    /** Why no run can have both features, even if they are forced; empty if some run of the campaign must have both. */
     public Optional<String> whyNotWith(Feature other) {
-        return row.whyOnlyForced.or(() -> other.row.whyOnlyForced).or(() -> exclusion(other));
-    }
-
-    /** Why no run can have both features, even if they are forced. */
-    Optional<String> exclusion(Feature other) {
         return withNeeds()
                 .flatMap(one -> other.withNeeds()
                         .flatMap(two -> Stream.of(one.row.exclusions.get(two), two.row.exclusions.get(one))))
@@ -145,17 +141,12 @@ public enum Feature {
     }
 
     private static Row percent(int percent) {
-        return new Row(percent, Optional.empty());
-    }
-
-    private static Row onlyIfForced(String reason) {
-        return new Row(0, Optional.of(reason));
+        return new Row(percent);
     }
 
     /** The columns of the table. The percentage is of the runs that meet the row's conditions. */
     static final class Row {
         final int percent;
-        final Optional<String> whyOnlyForced;
         final Map<Feature, String> exclusions = new LinkedHashMap<>();
         List<Feature> needs = List.of();
         List<Protocol> protocols = List.of(Protocol.values());
@@ -163,9 +154,8 @@ public enum Feature {
         int level = 1;
         boolean isMild;
 
-        private Row(int percent, Optional<String> whyOnlyForced) {
+        private Row(int percent) {
             this.percent = percent;
-            this.whyOnlyForced = whyOnlyForced;
         }
 
         private Row of(Feature... needed) {

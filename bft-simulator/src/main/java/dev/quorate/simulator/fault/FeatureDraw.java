@@ -37,7 +37,7 @@ public record FeatureDraw(
             EXCLUDED.put(
                     feature,
                     Stream.of(Feature.values())
-                            .filter(other -> feature.exclusion(other).isPresent())
+                            .filter(other -> feature.whyNotWith(other).isPresent())
                             .toList());
         }
     }

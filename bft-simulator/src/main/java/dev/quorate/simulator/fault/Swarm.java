@@ -7,6 +7,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Versions;
 import dev.quorate.core.driver.Host;
+import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.network.LinkConditions;
@@ -67,6 +68,7 @@ public final class Swarm {
             case SLOW_NETWORK -> LastingFaults::slowNetwork;
             case SLOW_USIGS -> LastingFaults::slowUsigs;
             case USIG_BUDGETS -> LastingFaults::shortBudgets;
+            case BULK_CALLS -> Swarm::bulkCalls;
             case THIN_LINKS -> LastingFaults::thinLinks;
             case SLOW_MACHINES -> LastingFaults::slowMachines;
             case MAP_TRANSFERS -> MapFaults::transfers;
@@ -151,6 +153,11 @@ public final class Swarm {
                     random.chance(0.5),
                     random.chance(0.5)));
         }
+    }
+
+    private static void bulkCalls(PlanBuilder plan, Randomness random) {
+        plan.addLie(ByzantineKind.DELAYS_ANSWERS, random);
+        LimitDraws.patientClients(plan);
     }
 
     /** The first client makes the bad call, and keeps one session open beyond the fault phase. */

@@ -17,9 +17,11 @@ final class Connection {
 
     private static final class Frame {
         private final Runnable deliver;
+        private final long queuedAt;
         private int left;
 
-        private Frame(int bytes, Runnable deliver) {
+        private Frame(int bytes, long queuedAt, Runnable deliver) {
+            this.queuedAt = queuedAt;
             this.left = bytes;
             this.deliver = deliver;
         }
@@ -35,6 +37,8 @@ final class Connection {
     private long queuedBytes;
     private long unreadBytes;
     private boolean isSending;
+    private long longestWaitNanos;
+    private long measuredSince;
 
     Connection(Site source, Site target) {
         this.source = source;
@@ -51,10 +55,26 @@ final class Connection {
             deliver.run();
             return;
         }
-        Frame frame = new Frame(LENGTH_BYTES + bytes, deliver);
+        Frame frame = new Frame(LENGTH_BYTES + bytes, source.now(), deliver);
         waiting.add(frame);
         queuedBytes += frame.left;
         send();
+    }
+
+    /** The longest that a frame has spent here since {@link #forgetWaits}; 0 unless a site is limited. */
+    long longestWaitNanos() {
+        return source.isLimited() || target.isLimited()
+                ? Math.max(longestWaitNanos, waiting.isEmpty() ? 0 : waitNanos(waiting.element()))
+                : 0;
+    }
+
+    void forgetWaits() {
+        longestWaitNanos = 0;
+        measuredSince = source.now();
+    }
+
+    private long waitNanos(Frame frame) {
+        return source.now() - Math.max(measuredSince, frame.queuedAt);
     }
 
     /** Drops the frames that have not left the sender. */
@@ -99,7 +119,10 @@ final class Connection {
         target.receive(slice.bytes(), slice.ending().size(), () -> {
             arrived.remove();
             unreadBytes -= slice.bytes();
-            slice.ending().forEach(frame -> frame.deliver.run());
+            slice.ending().forEach(frame -> {
+                longestWaitNanos = Math.max(longestWaitNanos, waitNanos(frame));
+                frame.deliver.run();
+            });
             if (!arrived.isEmpty()) {
                 read();
             }

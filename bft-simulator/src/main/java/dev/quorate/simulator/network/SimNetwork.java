@@ -104,6 +104,17 @@ public final class SimNetwork {
         return settledNanos;
     }
 
+    /** The longest that a frame between these members has waited for finite resources, since the conditions were last set. */
+    public long queueNanos(List<Peer> members) {
+        long longest = 0;
+        for (Peer from : members) {
+            for (Peer to : members) {
+                longest = Math.max(longest, link(from, to).connection().longestWaitNanos());
+            }
+        }
+        return longest;
+    }
+
     /** Notes that a packet did not arrive. */
     public void lose(Packet packet, Peer to, String why) {
         journal.add(new SimEvent.Lost(scheduler.now(), packet.from(), to, packet.frame(), why));
@@ -120,6 +131,7 @@ public final class SimNetwork {
     public void setConditions(LinkConditions conditions) {
         settledNanos = conditions.equals(this.conditions) ? settledNanos : lastArrivalNanos;
         this.conditions = conditions;
+        links.forEach(link -> link.connection().forgetWaits());
     }
 
     /** Loses whatever is sent from one to the other, until as many {@link #mend} undo it. */
@@ -128,9 +140,12 @@ public final class SimNetwork {
     }
 
     /** Cuts a link, and also loses what waits in its sender's queue. */
-public void sever(Peer from, Peer to) { cut(from, to); link(from, to).connection().reset(); }
+    public void sever(Peer from, Peer to) {
+        cut(from, to);
+        link(from, to).connection().reset();
+    }
 
-/** Undoes one {@link #cut} or {@link #sever}. */
+    /** Undoes one {@link #cut} or {@link #sever}. */
     public void mend(Peer from, Peer to) {
         link(from, to).changeDrops(-1);
     }
@@ -190,9 +205,11 @@ public void sever(Peer from, Peer to) { cut(from, to); link(from, to).connection
     }
 
     /** Lets each connection queue as much as the transport does for a peer. */
-public void boundQueues(ClusterConfig config) { setMaxQueuedBytes(6L * config.limits().maxBatchMessageBytes() + 2L * config.maxMessageBytes()); }
+    public void boundQueues(ClusterConfig config) {
+        setMaxQueuedBytes(6L * config.limits().maxBatchMessageBytes() + 2L * config.maxMessageBytes());
+    }
 
-/** Tells both ends that they are connected again. */
+    /** Tells both ends that they are connected again. */
     public void reconnect(Peer one, Peer other) {
         node(one).reconnected(other);
         node(other).reconnected(one);

@@ -37,6 +37,10 @@ final class Site {
         frameNanos = nanos;
     }
 
+    long now() {
+        return scheduler.now();
+    }
+
     boolean isLimited() {
         return !widths.isEmpty() || frameNanos > 0;
     }

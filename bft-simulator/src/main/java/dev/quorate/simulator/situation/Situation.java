@@ -56,6 +56,11 @@ public enum Situation {
     LARGE_STATE_FETCHED("replica has fetched a state of many parts"),
     LONG_BACKLOG("replica resumes when much has piled up"),
 
+    // --- flow control
+    RESERVATION_HELD("replica holds a reservation, and answers it later"),
+    REPEAT_AFTER_PROBE("replica repeats a message after its peer has answered a probe"),
+    PROPOSALS_FILL_WINDOW("primary's open proposals fill its initial congestion window"),
+
     // --- divergence
     DIVERGENCE_REPAIRED("replica repairs its diverged state"),
     PRIMARY_DIVERGES("primary notices that it has diverged"),

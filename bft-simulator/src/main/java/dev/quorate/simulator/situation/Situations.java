@@ -106,6 +106,15 @@ public final class Situations {
         } else {
             observeMap(observation);
             observeSpared(observation);
+            observeFlow(observation);
+        }
+    }
+
+    private void observeFlow(Observation observation) {
+        if (observation instanceof Observation.Handled handled) {
+            at(handled.replica()).flow.handled(handled.event());
+        } else if (observation instanceof Observation.Applied applied) {
+            at(applied.replica()).flow.applied(applied.effect());
         }
     }
 

@@ -14,6 +14,7 @@ final class Standing {
 
     final MapSituations map = new MapSituations(this);
     final SparedWork spared = new SparedWork(this);
+    final FlowSituations flow = new FlowSituations(this);
 
     ClusterConfig config;
 

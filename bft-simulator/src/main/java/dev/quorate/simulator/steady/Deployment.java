@@ -1,7 +1,8 @@
 package dev.quorate.simulator.steady;
 
-import dev.quorate.core.Limits;
 import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+
 /**
  * Replicas at separate sites, and their load. Clients call in a closed loop, and have unlimited links.
  *
@@ -9,30 +10,45 @@ import dev.quorate.core.Limit;
  * @param delayMillis between any two members, one way
  * @param depth how many calls each client keeps under way
  */
-public record Deployment(int replicas, int mbit, int delayMillis, int clients, int depth, int requestBytes, int resultBytes) {
-public Deployment {
-require("replicas", replicas, 3, 64);
-require("Mbit/s", mbit, 1, 100_000);
-require("the delay", delayMillis, 0, 1_000);
-require("clients", clients, 1, 512);
-require("the depth", depth, 1, Limit.REQUESTS_PER_SESSION.defaultValue());
-require("a request's bytes", requestBytes, 1, Limit.MAX_OPERATION_BYTES.defaultValue());
-require("a result's bytes", resultBytes, 0, Limit.MAX_RESULT_BYTES.defaultValue());
-}
+public record Deployment(
+        int replicas, int mbit, int delayMillis, int clients, int depth, int requestBytes, int resultBytes) {
+    public Deployment {
+        require("replicas", replicas, 3, 64);
+        require("Mbit/s", mbit, 1, 100_000);
+        require("the delay", delayMillis, 0, 1_000);
+        require("clients", clients, 1, 512);
+        require("the depth", depth, 1, Limit.REQUESTS_PER_SESSION.defaultValue());
+        require("a request's bytes", requestBytes, 1, Limit.MAX_OPERATION_BYTES.defaultValue());
+        require("a result's bytes", resultBytes, 0, Limit.MAX_RESULT_BYTES.defaultValue());
+    }
 
-private static void require(String what, int value, int min, int max) {
-if (value < min || value > max) { throw new IllegalArgumentException(what + " must be from " + min + " to " + max + ", not " + value); }
-}
+    private static void require(String what, int value, int min, int max) {
+        if (value < min || value > max) {
+            throw new IllegalArgumentException(what + " must be from " + min + " to " + max + ", not " + value);
+        }
+    }
 
-/** On links of 20 Mbit/s and 25 ms, with small results. */
-static Deployment of(int replicas, int clients, int requestBytes) { return new Deployment(replicas, 20, 25, clients, 1, requestBytes, 8); }
+    /** On links of 20 Mbit/s and 25 ms, with small results. */
+    static Deployment of(int replicas, int clients, int requestBytes) {
+        return new Deployment(replicas, 20, 25, clients, 1, requestBytes, 8);
+    }
 
-Deployment withLinks(int newMbit, int newDelayMillis) { return new Deployment(replicas, newMbit, newDelayMillis, clients, depth, requestBytes, resultBytes); }
+    Deployment withLinks(int newMbit, int newDelayMillis) {
+        return new Deployment(replicas, newMbit, newDelayMillis, clients, depth, requestBytes, resultBytes);
+    }
 
-Deployment withDepth(int calls) { return new Deployment(replicas, mbit, delayMillis, clients, calls, requestBytes, resultBytes); }
+    Deployment withDepth(int calls) {
+        return new Deployment(replicas, mbit, delayMillis, clients, calls, requestBytes, resultBytes);
+    }
 
-Deployment withResults(int bytes) { return new Deployment(replicas, mbit, delayMillis, clients, depth, requestBytes, bytes); }
+    Deployment withResults(int bytes) {
+        return new Deployment(replicas, mbit, delayMillis, clients, depth, requestBytes, bytes);
+    }
 
-/** Those of a new cluster file. */
-Limits limits() { return replicas > 4 ? Limits.defaults() : Limits.defaults().with(Limit.CHECKPOINT_INTERVAL, 128).with(Limit.WINDOW, 384); }
+    /** Those of a new cluster file. */
+    Limits limits() {
+        return replicas > 4
+                ? Limits.defaults()
+                : Limits.defaults().with(Limit.CHECKPOINT_INTERVAL, 128).with(Limit.WINDOW, 384);
+    }
 }

@@ -1,115 +1,233 @@
 package dev.quorate.simulator.steady;
 
+import static dev.quorate.simulator.steady.Figure.CATCH_UP;
+import static dev.quorate.simulator.steady.Figure.COPIES;
+import static dev.quorate.simulator.steady.Figure.FAILED;
+import static dev.quorate.simulator.steady.Figure.GAP;
+import static dev.quorate.simulator.steady.Figure.MESSAGES;
+import static dev.quorate.simulator.steady.Figure.SHARE;
+import static dev.quorate.simulator.steady.Figure.VIEWS;
+import static dev.quorate.simulator.steady.Figure.WAIT;
+
+import dev.quorate.core.ReplicatedService;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import dev.quorate.core.ReplicatedService;
 import java.util.stream.Stream;
-import static dev.quorate.simulator.steady.Figure.CATCH_UP;
-import static dev.quorate.simulator.steady.Figure.COPIES;
-import static dev.quorate.simulator.steady.Figure.MESSAGES;
-import static dev.quorate.simulator.steady.Figure.VIEWS;
-import static dev.quorate.simulator.steady.Figure.GAP;
-import static dev.quorate.simulator.steady.Figure.WAIT;
-import static dev.quorate.simulator.steady.Figure.SHARE;
-import static dev.quorate.simulator.steady.Figure.FAILED;
+
 /** The cases of {@code simulate sites}. */
 public final class SiteCases {
-private static final int KIB = 1 << 10;
-private static final int BULK = 100 * KIB;
-private static final Figure.Bound NO_FAILURE = FAILED.atMost(0);
-/** Three seconds of work for the primary's uplink. */
-private static final Deployment FULL = Deployment.of(4, 24, BULK);
+    private static final int KIB = 1 << 10;
+    private static final int BULK = 100 * KIB;
+    private static final Figure.Bound NO_FAILURE = FAILED.atMost(0);
+    /** Three seconds of work for the primary's uplink. */
+    private static final Deployment FULL = Deployment.of(4, 24, BULK);
 
-private SiteCases() {}
+    private SiteCases() {}
 
-/** The cases that hold Quorate to its goals. */
-public static List<SiteCase> standard() { return Stream.of(loads(), changingLoads(), outages(), transfers()).flatMap(List::stream).toList(); }
+    /** The cases that hold Quorate to its goals. */
+    public static List<SiteCase> standard() {
+        return Stream.of(loads(), changingLoads(), outages(), transfers())
+                .flatMap(List::stream)
+                .toList();
+    }
 
-/** The rate of a user's deployment, and its failover under the same load. */
-public static List<SiteCase> of(Deployment deployment, int seconds) {
-if (seconds < 1) { throw new IllegalArgumentException("a case must last at least 1 second, not " + seconds); }
-return List.of(new SiteCase("load", deployment, steady(seconds), NO_FAILURE), new SiteCase("failover", deployment, run -> { killPrimary(run); run.pass(seconds); }, NO_FAILURE));
-}
+    /** The rate of a user's deployment, and its failover under the same load. */
+    public static List<SiteCase> of(Deployment deployment, int seconds) {
+        if (seconds < 1) {
+            throw new IllegalArgumentException("a case must last at least 1 second, not " + seconds);
+        }
+        return List.of(
+                new SiteCase("load", deployment, steady(seconds), NO_FAILURE),
+                new SiteCase(
+                        "failover",
+                        deployment,
+                        run -> {
+                            killPrimary(run);
+                            run.pass(seconds);
+                        },
+                        NO_FAILURE));
+    }
 
-private static List<SiteCase> loads() { return List.of(
-full("bulk-4-clients", Deployment.of(4, 4, BULK), 5, 0.9),
-full("bulk-24-clients", FULL, 15, 0.9),
-full("bulk-32-clients", Deployment.of(4, 32, BULK), 15, 0.9),
-full("bulk-7-replicas", Deployment.of(7, 10, BULK), 15, 0.9),
-full("bulk-10-replicas", Deployment.of(10, 8, BULK), 15, 0.9),
-full("small-calls", Deployment.of(10, 4, KIB).withDepth(64), 15, 0.75),
-full("largest-calls", Deployment.of(4, 3, KIB * KIB), 30, 0.7),
-full("large-results", Deployment.of(4, 32, 16).withResults(BULK), 10, 0.7),
-new SiteCase("small-beside-bulk", FULL, run -> { run.testbed().callers().get(0).setRequestBytes(16); steady(15).accept(run); }, NO_FAILURE, SHARE.atLeast(0.85), WAIT.atMost(1_000)),
-new SiteCase("long-links", Deployment.of(10, 1, KIB).withLinks(200, 150), steady(10), NO_FAILURE, MESSAGES.atMost(700)),
-new SiteCase("overload-64-clients", Deployment.of(4, 64, BULK), steady(30), SHARE.atLeast(0.7)),
-new SiteCase("overload-256-clients", Deployment.of(4, 256, BULK), steady(30), SHARE.atLeast(0.7)));
-}
+    private static List<SiteCase> loads() {
+        return List.of(
+                full("bulk-4-clients", Deployment.of(4, 4, BULK), 5, 0.9),
+                full("bulk-24-clients", FULL, 15, 0.9),
+                full("bulk-32-clients", Deployment.of(4, 32, BULK), 15, 0.9),
+                full("bulk-7-replicas", Deployment.of(7, 10, BULK), 15, 0.9),
+                full("bulk-10-replicas", Deployment.of(10, 8, BULK), 15, 0.9),
+                full("small-calls", Deployment.of(10, 4, KIB).withDepth(64), 15, 0.75),
+                full("largest-calls", Deployment.of(4, 3, KIB * KIB), 30, 0.7),
+                full("large-results", Deployment.of(4, 32, 16).withResults(BULK), 10, 0.7),
+                new SiteCase(
+                        "small-beside-bulk",
+                        FULL,
+                        run -> {
+                            run.testbed().callers().get(0).setRequestBytes(16);
+                            steady(15).accept(run);
+                        },
+                        NO_FAILURE,
+                        SHARE.atLeast(0.85),
+                        WAIT.atMost(1_000)),
+                new SiteCase(
+                        "long-links",
+                        Deployment.of(10, 1, KIB).withLinks(200, 150),
+                        steady(10),
+                        NO_FAILURE,
+                        MESSAGES.atMost(700)),
+                new SiteCase("overload-64-clients", Deployment.of(4, 64, BULK), steady(30), SHARE.atLeast(0.7)),
+                new SiteCase("overload-256-clients", Deployment.of(4, 256, BULK), steady(30), SHARE.atLeast(0.7)));
+    }
 
-private static List<SiteCase> changingLoads() { return List.of(
-new SiteCase("overload-ends", Deployment.of(4, 128, BULK), SiteCases::endOverload, NO_FAILURE, SHARE.atLeast(0.9)),
-new SiteCase("links-narrow", Deployment.of(4, 16, BULK).withLinks(100, 25), run -> { run.settle(); run.setMbit(10); steady(20).accept(run); }, NO_FAILURE, SHARE.atLeast(0.85)),
-new SiteCase("trial-on-full-links", FULL, SiteCases::tryPrimaries, NO_FAILURE, VIEWS.atLeast(1)),
-new SiteCase("trial-on-slow-machines", Deployment.of(4, 16, KIB).withDepth(4).withLinks(1_000, 1), run -> { run.setFrameMillis(10); tryPrimaries(run); }, NO_FAILURE, VIEWS.atLeast(1)));
-}
+    private static List<SiteCase> changingLoads() {
+        return List.of(
+                new SiteCase(
+                        "overload-ends",
+                        Deployment.of(4, 128, BULK),
+                        SiteCases::endOverload,
+                        NO_FAILURE,
+                        SHARE.atLeast(0.9)),
+                new SiteCase(
+                        "links-narrow",
+                        Deployment.of(4, 16, BULK).withLinks(100, 25),
+                        run -> {
+                            run.settle();
+                            run.setMbit(10);
+                            steady(20).accept(run);
+                        },
+                        NO_FAILURE,
+                        SHARE.atLeast(0.85)),
+                new SiteCase("trial-on-full-links", FULL, SiteCases::tryPrimaries, NO_FAILURE, SHARE.atLeast(0.7)),
+                new SiteCase(
+                        "complaints-on-full-links",
+                        FULL,
+                        run -> {
+                            run.testbed().faultyClient().complainOf(primary -> primary == 0);
+                            run.pass(20);
+                        },
+                        NO_FAILURE,
+                        VIEWS.atLeast(1)),
+                new SiteCase(
+                        "trial-on-slow-machines",
+                        Deployment.of(4, 16, KIB).withDepth(4).withLinks(1_000, 1),
+                        run -> {
+                            run.setFrameMillis(10);
+                            tryPrimaries(run);
+                        },
+                        NO_FAILURE,
+                        VIEWS.atLeast(1)));
+    }
 
-private static List<SiteCase> outages() { return List.of(
-failover(4, 20, 1_000), failover(7, 20, 1_000), failover(10, 20, 1_000), failover(16, 20, 1_500), failover(31, 200, 1_500),
-new SiteCase("failover-on-full-links", FULL, run -> { killPrimary(run); run.pass(15); }, NO_FAILURE, SHARE.atLeast(0.7)),
-new SiteCase("restart-on-full-links", FULL, SiteCases::restartBackup, NO_FAILURE, SHARE.atLeast(0.7), CATCH_UP.atMost(10_000)));
-}
+    private static List<SiteCase> outages() {
+        return List.of(
+                failover(4, 20, 1_000),
+                failover(7, 20, 1_000),
+                failover(10, 20, 1_000),
+                failover(16, 20, 1_500),
+                failover(31, 200, 1_500),
+                new SiteCase(
+                        "failover-on-full-links",
+                        FULL,
+                        run -> {
+                            killPrimary(run);
+                            run.pass(15);
+                        },
+                        NO_FAILURE,
+                        SHARE.atLeast(0.7)),
+                new SiteCase(
+                        "restart-on-full-links",
+                        FULL,
+                        SiteCases::restartBackup,
+                        NO_FAILURE,
+                        SHARE.atLeast(0.7),
+                        CATCH_UP.atMost(10_000)));
+    }
 
-private static List<SiteCase> transfers() { return List.of(
-transfer("transfer-idle", FilledState::new, 0), transfer("transfer-beside-writes", FilledState::new, 4),
-transfer("transfer-map-idle", FilledState.OnMap::new, 0), transfer("transfer-map-beside-writes", FilledState.OnMap::new, 4));
-}
+    private static List<SiteCase> transfers() {
+        return List.of(
+                transfer("transfer-idle", FilledState::new, 0), transfer("transfer-beside-writes", FilledState::new, 4),
+                transfer("transfer-map-idle", FilledState.OnMap::new, 0),
+                        transfer("transfer-map-beside-writes", FilledState.OnMap::new, 4));
+    }
 
-private static SiteCase full(String name, Deployment deployment, int seconds, double share) { return new SiteCase(name, deployment, steady(seconds), NO_FAILURE, SHARE.atLeast(share)); }
+    private static SiteCase full(String name, Deployment deployment, int seconds, double share) {
+        return new SiteCase(name, deployment, steady(seconds), NO_FAILURE, SHARE.atLeast(share));
+    }
 
-private static SiteCase failover(int replicas, int mbit, int millis) {
-return new SiteCase("failover-" + replicas + "-replicas", Deployment.of(replicas, 1, KIB).withLinks(mbit, 25), run -> { killPrimary(run); run.awaitResults(5); }, NO_FAILURE, GAP.atMost(millis));
-}
+    private static SiteCase failover(int replicas, int mbit, int millis) {
+        return new SiteCase(
+                "failover-" + replicas + "-replicas",
+                Deployment.of(replicas, 1, KIB).withLinks(mbit, 25),
+                run -> {
+                    killPrimary(run);
+                    run.awaitResults(5);
+                },
+                NO_FAILURE,
+                GAP.atMost(millis));
+    }
 
-private static SiteCase transfer(String name, Supplier<ReplicatedService> services, int writers) {
-return new SiteCase(name, Deployment.of(4, 4, 10 * KIB).withLinks(10, 25), services, run -> fetchState(run, writers), NO_FAILURE, COPIES.atMost(1.2), CATCH_UP.atMost(20_000));
-}
+    private static SiteCase transfer(String name, Supplier<ReplicatedService> services, int writers) {
+        return new SiteCase(
+                name,
+                Deployment.of(4, 4, 10 * KIB).withLinks(10, 25),
+                services,
+                run -> fetchState(run, writers),
+                NO_FAILURE,
+                COPIES.atMost(1.2),
+                CATCH_UP.atMost(20_000));
+    }
 
-private static Consumer<SiteRun> steady(int seconds) { return run -> { run.settle(); run.pass(seconds); }; }
+    private static Consumer<SiteRun> steady(int seconds) {
+        return run -> {
+            run.settle();
+            run.pass(seconds);
+        };
+    }
 
-/** Just before a checkpoint, a view change has most to prove. */
-private static void killPrimary(SiteRun run) { run.awaitCheckpoint(-4); run.beginMeasurement(); run.kill(run.testbed().primary()); }
+    /** Just before a checkpoint, a view change has most to prove. */
+    private static void killPrimary(SiteRun run) {
+        run.awaitCheckpoint(-4);
+        run.beginMeasurement();
+        run.kill(run.testbed().primary());
+    }
 
-private static void endOverload(SiteRun run) {
-run.pass(15);
-run.keepClients(8);
-run.pass(11); // The calls that are under way end within the clients' timeout.
-run.forgetFailures();
-run.beginMeasurement();
-run.pass(12);
-}
+    private static void endOverload(SiteRun run) {
+        run.pass(15);
+        run.keepClients(8);
+        run.pass(11); // The calls that are under way end within the clients' timeout.
+        run.forgetFailures();
+        run.beginMeasurement();
+        run.pass(12);
+    }
 
-private static void tryPrimaries(SiteRun run) { run.testbed().faultyClient().askForTrials(); run.pass(20); }
+    private static void tryPrimaries(SiteRun run) {
+        run.testbed().faultyClient().askForTrials();
+        run.pass(20);
+    }
 
-private static void restartBackup(SiteRun run) {
-run.settle();
-int backup = run.testbed().primary() == 2 ? 1 : 2;
-run.kill(backup); run.pass(3); run.restart(backup); run.awaitCatchUp(backup); run.pass(10);
-}
+    private static void restartBackup(SiteRun run) {
+        run.settle();
+        int backup = run.testbed().primary() == 2 ? 1 : 2;
+        run.kill(backup);
+        run.pass(3);
+        run.restart(backup);
+        run.awaitCatchUp(backup);
+        run.pass(10);
+    }
 
-/** Replica 2 misses all calls. Its peers restart, which empties their history of batches, so it needs their state. */
-private static void fetchState(SiteRun run, int writers) {
-run.testbed().runUntil(Testbed.STARTED_NANOS, () -> false);
-run.kill(2);
-run.awaitCheckpoint(16);
-run.keepClients(writers);
-List<Integer> peers = List.of(0, 1, 3);
-peers.forEach(run::kill);
-run.pass(1);
-peers.forEach(run::restart);
-run.settle();
-run.restart(2);
-run.awaitCatchUp(2);
-run.measureCopiesOfState(FilledState.BYTES);
-}
+    /** Replica 2 misses all calls. Its peers restart, which empties their history of batches, so it needs their state. */
+    private static void fetchState(SiteRun run, int writers) {
+        run.testbed().runUntil(Testbed.STARTED_NANOS, () -> false);
+        run.kill(2);
+        run.awaitCheckpoint(16);
+        run.keepClients(writers);
+        List<Integer> peers = List.of(0, 1, 3);
+        peers.forEach(run::kill);
+        run.pass(1);
+        peers.forEach(run::restart);
+        run.settle();
+        run.restart(2);
+        run.awaitCatchUp(2);
+        run.measureCopiesOfState(FilledState.BYTES);
+    }
 }

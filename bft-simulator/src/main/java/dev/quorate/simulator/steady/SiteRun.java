@@ -1,198 +1,237 @@
 package dev.quorate.simulator.steady;
 
-import dev.quorate.core.message.StatePart;
-import dev.quorate.core.Limits;
-import dev.quorate.core.ReplicatedService;
-import java.util.function.BooleanSupplier;
-import dev.quorate.simulator.node.SimReplica;
-import dev.quorate.simulator.network.SimNetwork;
-import dev.quorate.core.wire.Validation;
-import java.util.List;
-import java.util.function.Supplier;
+import static dev.quorate.simulator.steady.Testbed.MILLI;
+import static dev.quorate.simulator.steady.Testbed.SECOND;
+
 import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.message.StatePart;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Validation;
+import dev.quorate.simulator.crypto.SimulatedSignatures;
+import dev.quorate.simulator.journal.SimEvent;
+import dev.quorate.simulator.kernel.Seed;
+import dev.quorate.simulator.network.LinkConditions;
+import dev.quorate.simulator.network.Packet;
+import dev.quorate.simulator.network.SimNetwork;
 import dev.quorate.simulator.node.Ending;
+import dev.quorate.simulator.node.Members;
+import dev.quorate.simulator.node.SimReplica;
+import dev.quorate.simulator.node.World;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import dev.quorate.simulator.network.Packet;
-import dev.quorate.simulator.journal.SimEvent;
-import dev.quorate.simulator.node.Members;
+import java.util.List;
 import java.util.Map;
-import dev.quorate.simulator.kernel.Seed;
-import dev.quorate.core.wire.Peer;
-import dev.quorate.simulator.node.World;
-import dev.quorate.simulator.crypto.SimulatedSignatures;
-import dev.quorate.simulator.network.LinkConditions;
-import dev.quorate.core.Protocol;
-import static dev.quorate.simulator.steady.Testbed.SECOND;
-import static dev.quorate.simulator.steady.Testbed.MILLI;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
 /** A {@link Testbed} whose replicas each have one uplink and one downlink, and the steps of which cases are made. */
 final class SiteRun {
-private static final int BYTES_PER_MILLI_OF_A_MBIT = 125;
-/** What the headers of TCP and IP leave of a link. */
-private static final double PAYLOAD_SHARE = 1_448 / 1_500.0;
-private static final int SETTLING_SECONDS = 5;
-private static final long LONGEST_WAIT_NANOS = 120 * SECOND;
+    private static final int BYTES_PER_MILLI_OF_A_MBIT = 125;
+    /** What the headers of TCP and IP leave of a link. */
+    private static final double PAYLOAD_SHARE = 1_448 / 1_500.0;
 
-private final Deployment deployment;
-private final Testbed testbed;
-private final World world;
-private final SimNetwork network;
-private final Map<Figure, Double> stated = new EnumMap<>(Figure.class);
-private int mbit;
-private long failed;
+    private static final int SETTLING_SECONDS = 5;
+    private static final long LONGEST_WAIT_NANOS = 120 * SECOND;
 
-// Since the measurement began.
-private final List<Caller.Call> served = new ArrayList<>();
-private long beganNanos;
-private long lastResultNanos;
-private long gapNanos;
-private long frames;
-private long bytesOfReplicas;
-private long stateBytes;
-private long lastStatePartNanos;
+    private final Deployment deployment;
+    private final Testbed testbed;
+    private final World world;
+    private final SimNetwork network;
+    private final Map<Figure, Double> stated = new EnumMap<>(Figure.class);
+    private int mbit;
+    private long failed;
 
-SiteRun(Protocol protocol, Seed seed, Deployment deployment, Supplier<ReplicatedService> services) {
-this.deployment = deployment;
-Limits limits = deployment.limits();
-Members members = Members.create(seed, protocol, SimulatedSignatures.Padded.PADDED_NAME, deployment.replicas(), deployment.clients() + 1, limits);
-Workload calls = Workload.of(1, 0).withClients(deployment.clients(), 1).withCalls(Workload.Calls.WRITES, deployment.requestBytes(), deployment.resultBytes());
-testbed = new Testbed(seed, members, calls, services);
-world = testbed.world();
-network = world.network();
-network.intercept(this::count); // Replaces the testbed's own model of links.
-network.setConditions(new LinkConditions(deployment.delayMillis() * MILLI, 0, 0, 1, 0, 0, 0));
-network.boundQueues(members.config());
-world.journal().listen(this::countState);
-setMbit(deployment.mbit());
-testbed.start();
-for (Caller caller : testbed.callers()) {
-caller.onEnded(this::onEnded);
-for (int loop = 1; loop < deployment.depth(); loop++) { testbed.after(Testbed.WARM_NANOS, caller::callLater); }
-}
-}
+    // Since the measurement began.
+    private final List<Caller.Call> served = new ArrayList<>();
+    private long beganNanos;
+    private long lastResultNanos;
+    private long gapNanos;
+    private long frames;
+    private long bytesOfReplicas;
+    private long stateBytes;
+    private long lastStatePartNanos;
 
-private boolean count(Packet packet, Peer to) {
-if (network.reach(packet.from(), to).isPresent()) {
-frames++;
-bytesOfReplicas += packet.from() instanceof Peer.OfReplica ? packet.frame().length() : 0;
-}
-return false;
-}
+    SiteRun(Protocol protocol, Seed seed, Deployment deployment, Supplier<ReplicatedService> services) {
+        this.deployment = deployment;
+        Limits limits = deployment.limits();
+        Members members = Members.create(
+                seed,
+                protocol,
+                SimulatedSignatures.Padded.PADDED_NAME,
+                deployment.replicas(),
+                deployment.clients() + 1,
+                limits);
+        Workload calls = Workload.of(1, 0)
+                .withClients(deployment.clients(), 1)
+                .withCalls(Workload.Calls.WRITES, deployment.requestBytes(), deployment.resultBytes());
+        testbed = new Testbed(seed, members, calls, services);
+        world = testbed.world();
+        network = world.network();
+        network.intercept(this::count); // Replaces the testbed's own model of links.
+        network.setConditions(new LinkConditions(deployment.delayMillis() * MILLI, 0, 0, 1, 0, 0, 0));
+        network.boundQueues(members.config());
+        world.journal().listen(this::countState);
+        setMbit(deployment.mbit());
+        testbed.start();
+        for (Caller caller : testbed.callers()) {
+            caller.onEnded(this::onEnded);
+            for (int loop = 1; loop < deployment.depth(); loop++) {
+                testbed.after(Testbed.WARM_NANOS, caller::callLater);
+            }
+        }
+    }
 
-private void countState(SimEvent event) {
-if (event instanceof SimEvent.Delivered delivered && delivered.validation() instanceof Validation.Accepted accepted && accepted.message().message() instanceof StatePart) {
-stateBytes += delivered.frame().length();
-lastStatePartNanos = world.now();
-}
-}
+    private boolean count(Packet packet, Peer to) {
+        if (network.reach(packet.from(), to).isPresent()) {
+            frames++;
+            bytesOfReplicas +=
+                    packet.from() instanceof Peer.OfReplica ? packet.frame().length() : 0;
+        }
+        return false;
+    }
 
-private void onEnded(Caller.Call call) {
-if (call.isOk()) {
-served.add(call);
-gapNanos = Math.max(gapNanos, world.now() - lastResultNanos);
-lastResultNanos = world.now();
-} else { failed++; }
-}
+    private void countState(SimEvent event) {
+        if (event instanceof SimEvent.Delivered delivered
+                && delivered.validation() instanceof Validation.Accepted accepted
+                && accepted.message().message() instanceof StatePart) {
+            stateBytes += delivered.frame().length();
+            lastStatePartNanos = world.now();
+        }
+    }
 
-Testbed testbed() { return testbed; }
+    private void onEnded(Caller.Call call) {
+        if (call.isOk()) {
+            served.add(call);
+            gapNanos = Math.max(gapNanos, world.now() - lastResultNanos);
+            lastResultNanos = world.now();
+        } else {
+            failed++;
+        }
+    }
 
-void setMbit(int next) {
-for (SimReplica replica : testbed.replicas()) {
-network.widen(replica.peer(), mbit * BYTES_PER_MILLI_OF_A_MBIT);
-network.narrow(replica.peer(), next * BYTES_PER_MILLI_OF_A_MBIT);
-}
-mbit = next;
-}
+    Testbed testbed() {
+        return testbed;
+    }
 
-void setFrameMillis(int millis) { testbed.replicas().forEach(replica -> network.setFrameNanos(replica.peer(), millis * MILLI)); }
+    void setMbit(int next) {
+        for (SimReplica replica : testbed.replicas()) {
+            network.widen(replica.peer(), mbit * BYTES_PER_MILLI_OF_A_MBIT);
+            network.narrow(replica.peer(), next * BYTES_PER_MILLI_OF_A_MBIT);
+        }
+        mbit = next;
+    }
 
-/** All other clients stop. */
-void keepClients(int count) { testbed.callers().stream().skip(count).forEach(Caller::stop); }
+    void setFrameMillis(int millis) {
+        testbed.replicas().forEach(replica -> network.setFrameNanos(replica.peer(), millis * MILLI));
+    }
 
-void kill(int id) {
-SimReplica replica = testbed.replicas().get(id);
-replica.crash(Ending.KILLED);
-for (Peer other : testbed.othersThan(replica.peer())) {
-network.sever(replica.peer(), other);
-network.sever(other, replica.peer());
-testbed.after(deployment.delayMillis() * MILLI, () -> network.disconnect(replica.peer(), other));
-}
-}
+    /** All other clients stop. */
+    void keepClients(int count) {
+        testbed.callers().stream().skip(count).forEach(Caller::stop);
+    }
 
-void restart(int id) {
-SimReplica replica = testbed.replicas().get(id);
-replica.restart(true);
-for (Peer other : testbed.othersThan(replica.peer())) {
-network.mend(replica.peer(), other);
-network.mend(other, replica.peer());
-network.reach(replica.peer(), other).ifPresent(node -> network.reconnect(replica.peer(), other));
-}
-}
+    void kill(int id) {
+        SimReplica replica = testbed.replicas().get(id);
+        replica.crash(Ending.KILLED);
+        for (Peer other : testbed.othersThan(replica.peer())) {
+            network.sever(replica.peer(), other);
+            network.sever(other, replica.peer());
+            testbed.after(deployment.delayMillis() * MILLI, () -> network.disconnect(replica.peer(), other));
+        }
+    }
 
-void pass(int seconds) { testbed.runUntil(world.now() + seconds * SECOND, () -> false); }
+    void restart(int id) {
+        SimReplica replica = testbed.replicas().get(id);
+        replica.restart(true);
+        for (Peer other : testbed.othersThan(replica.peer())) {
+            network.mend(replica.peer(), other);
+            network.mend(other, replica.peer());
+            network.reach(replica.peer(), other).ifPresent(node -> network.reconnect(replica.peer(), other));
+        }
+    }
 
-private boolean await(BooleanSupplier condition) {
-testbed.runUntil(world.now() + LONGEST_WAIT_NANOS, condition);
-return condition.getAsBoolean();
-}
+    void pass(int seconds) {
+        testbed.runUntil(world.now() + seconds * SECOND, () -> false);
+    }
 
-/** Waits until so many positions after the first checkpoint are executed, or before it if negative. */
-void awaitCheckpoint(int offset) {
-int position = deployment.limits().get(Limit.CHECKPOINT_INTERVAL) + offset;
-await(() -> testbed.witness().executed() >= position);
-}
+    private boolean await(BooleanSupplier condition) {
+        testbed.runUntil(world.now() + LONGEST_WAIT_NANOS, condition);
+        return condition.getAsBoolean();
+    }
 
-void awaitResults(int count) { await(() -> served.size() >= count); }
+    /** Waits until so many positions after the first checkpoint are executed, or before it if negative. */
+    void awaitCheckpoint(int offset) {
+        int position = deployment.limits().get(Limit.CHECKPOINT_INTERVAL) + offset;
+        await(() -> testbed.witness().executed() >= position);
+    }
 
-/** Measures how long a replica needs to execute what the others have now. */
-void awaitCatchUp(int id) {
-long since = world.now();
-long position = testbed.witness().executed();
-if (await(() -> testbed.replicas().get(id).executed() >= position)) { stated.put(Figure.CATCH_UP, (double) (world.now() - since) / MILLI); }
-}
+    void awaitResults(int count) {
+        await(() -> served.size() >= count);
+    }
 
-/** Counts the copies of a fetched state, including those that are still in queues. */
-void measureCopiesOfState(int neededBytes) {
-await(() -> world.now() > lastStatePartNanos + 2 * SECOND);
-stated.put(Figure.COPIES, stateBytes < neededBytes ? Double.NaN : (double) stateBytes / neededBytes);
-}
+    /** Measures how long a replica needs to execute what the others have now. */
+    void awaitCatchUp(int id) {
+        long since = world.now();
+        long position = testbed.witness().executed();
+        if (await(() -> testbed.replicas().get(id).executed() >= position)) {
+            stated.put(Figure.CATCH_UP, (double) (world.now() - since) / MILLI);
+        }
+    }
 
-/** Earlier calls count only if they have failed. */
-void beginMeasurement() {
-served.clear();
-beganNanos = world.now();
-lastResultNanos = beganNanos;
-gapNanos = 0;
-frames = 0;
-bytesOfReplicas = 0;
-}
+    /** Counts the copies of a fetched state, including those that are still in queues. */
+    void measureCopiesOfState(int neededBytes) {
+        await(() -> world.now() > lastStatePartNanos + 2 * SECOND);
+        stated.put(Figure.COPIES, stateBytes < neededBytes ? Double.NaN : (double) stateBytes / neededBytes);
+    }
 
-void forgetFailures() { failed = 0; }
+    /** Earlier calls count only if they have failed. */
+    void beginMeasurement() {
+        served.clear();
+        beganNanos = world.now();
+        lastResultNanos = beganNanos;
+        gapNanos = 0;
+        frames = 0;
+        bytesOfReplicas = 0;
+    }
 
-void settle() { pass(SETTLING_SECONDS); beginMeasurement(); }
+    void forgetFailures() {
+        failed = 0;
+    }
 
-Map<Figure, Double> figures() {
-double seconds = (double) (world.now() - beganNanos) / SECOND;
-double proposed = served.stream().mapToDouble(Caller.Call::bytes).sum() * (deployment.replicas() - 1);
-double replied = (double) served.size() * deployment.resultBytes();
-double uplink = seconds * 1_000 * mbit * BYTES_PER_MILLI_OF_A_MBIT * PAYLOAD_SHARE;
-Map<Figure, Double> figures = new EnumMap<>(Figure.class);
-figures.put(Figure.RATE, served.size() / seconds);
-figures.put(Figure.SHARE, (proposed + replied / deployment.replicas()) / uplink);
-figures.put(Figure.WAIT, medianMillis());
-figures.put(Figure.GAP, (double) Math.max(gapNanos, world.now() - lastResultNanos) / MILLI);
-figures.put(Figure.FAILED, (double) failed);
-figures.put(Figure.VIEWS, (double) testbed.viewChanges());
-figures.put(Figure.MESSAGES, (double) frames / served.size());
-figures.put(Figure.COPIES, bytesOfReplicas / (proposed + replied));
-figures.putAll(stated);
-return figures;
-}
+    void settle() {
+        pass(SETTLING_SECONDS);
+        beginMeasurement();
+    }
 
-/** Of the calls that are as large as those of the first client. */
-private double medianMillis() {
-int bytes = testbed.callers().get(0).requestBytes();
-long[] waits = served.stream().filter(call -> call.bytes() == bytes).mapToLong(Caller.Call::waitNanos).sorted().toArray();
-return waits.length == 0 ? Double.NaN : (double) waits[waits.length / 2] / MILLI;
-}
+    Map<Figure, Double> figures() {
+        double seconds = (double) (world.now() - beganNanos) / SECOND;
+        double proposed = served.stream().mapToDouble(Caller.Call::bytes).sum() * (deployment.replicas() - 1);
+        double replied = (double) served.size() * deployment.resultBytes();
+        double uplink = seconds * 1_000 * mbit * BYTES_PER_MILLI_OF_A_MBIT * PAYLOAD_SHARE;
+        Map<Figure, Double> figures = new EnumMap<>(Figure.class);
+        figures.put(Figure.RATE, served.size() / seconds);
+        figures.put(Figure.SHARE, (proposed + replied / deployment.replicas()) / uplink);
+        figures.put(Figure.WAIT, medianMillis());
+        figures.put(Figure.GAP, (double) Math.max(gapNanos, world.now() - lastResultNanos) / MILLI);
+        figures.put(Figure.FAILED, (double) failed);
+        figures.put(Figure.VIEWS, (double) testbed.viewChanges());
+        figures.put(Figure.MESSAGES, (double) frames / served.size());
+        figures.put(Figure.COPIES, bytesOfReplicas / (proposed + replied));
+        figures.putAll(stated);
+        return figures;
+    }
+
+    /** Of the calls that are as large as those of the first client. */
+    private double medianMillis() {
+        int bytes = testbed.callers().get(0).requestBytes();
+        long[] waits = served.stream()
+                .filter(call -> call.bytes() == bytes)
+                .mapToLong(Caller.Call::waitNanos)
+                .sorted()
+                .toArray();
+        return waits.length == 0 ? Double.NaN : (double) waits[waits.length / 2] / MILLI;
+    }
 }

@@ -1,6 +1,5 @@
 package dev.quorate.simulator.steady;
 
-import java.util.function.BooleanSupplier;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
@@ -34,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Production's replicas and clients at the newest level, for one measurement. No checker watches them, which saves time. */
@@ -49,7 +49,7 @@ final class Testbed {
 
     private final World world;
     private final Workload workload;
-        private final LinkModel links;
+    private final LinkModel links;
     private final List<SimReplica> replicas = new ArrayList<>();
     private final List<Caller> callers = new ArrayList<>();
     private final List<Peer> everybody = new ArrayList<>();
@@ -60,17 +60,19 @@ final class Testbed {
     private int viewChanges;
 
     Testbed(Setting setting, Workload workload) {
-this(new Seed(setting.seed()), members(setting, workload), workload, workload.calls() == Workload.Calls.PROOFS ? BlankResults.OnMap::new : () -> new BlankResults(workload.resultBytes()));
-}
+        this(
+                new Seed(setting.seed()),
+                members(setting, workload),
+                workload,
+                workload.calls() == Workload.Calls.PROOFS
+                        ? BlankResults.OnMap::new
+                        : () -> new BlankResults(workload.resultBytes()));
+    }
 
-/** The members include one more client than the workload has, which is the faulty one. */
-Testbed(Seed seed, Members members, Workload workload, Supplier<ReplicatedService> services) {
-this.workload = workload;
-this.world = new World(seed, members,
-                NodeTiming.usual(),
-                CoreFactory.PRODUCTION,
-                services,
-                new Journal(1));
+    /** The members include one more client than the workload has, which is the faulty one. */
+    Testbed(Seed seed, Members members, Workload workload, Supplier<ReplicatedService> services) {
+        this.workload = workload;
+        this.world = new World(seed, members, NodeTiming.usual(), CoreFactory.PRODUCTION, services, new Journal(1));
         this.links = new LinkModel(world, workload);
         for (int i = 0; i < members.config().n(); i++) {
             addReplica(new ReplicaId(i));
@@ -125,21 +127,25 @@ this.world = new World(seed, members,
                 callers.get(0).callLater();
             }
         });
-        }
+    }
 
-/** Runs until the condition holds, or at most until the deadline. */
-void runUntil(long deadlineNanos, BooleanSupplier condition) {
-boolean goesOn = true;
-while (goesOn && !condition.getAsBoolean()) { goesOn = world.scheduler().step(deadlineNanos) && world.violation().isEmpty(); }
-if (world.violation().isPresent() || world.coverage().of("replica stops") > 0) {
+    /** Runs until the condition holds, or at most until the deadline. */
+    void runUntil(long deadlineNanos, BooleanSupplier condition) {
+        boolean goesOn = true;
+        while (goesOn && !condition.getAsBoolean()) {
+            goesOn = world.scheduler().step(deadlineNanos) && world.violation().isEmpty();
+        }
+        if (world.violation().isPresent() || world.coverage().of("replica stops") > 0) {
             throw new IllegalStateException(
                     world.violation().map(Violation::explanation).orElse("a replica has stopped"));
         }
-        }
+    }
 
-/** Starts everybody, and runs to the end. */
-Measurement measure(int seconds) { start(); runUntil(WARM_NANOS + seconds * SECOND, () -> false);
-return new Measurement(
+    /** Starts everybody, and runs to the end. */
+    Measurement measure(int seconds) {
+        start();
+        runUntil(WARM_NANOS + seconds * SECOND, () -> false);
+        return new Measurement(
                 seconds,
                 callers.stream().map(Caller::completed).toList(),
                 callers.stream().mapToLong(Caller::failed).sum(),
@@ -149,17 +155,27 @@ return new Measurement(
 
     // --- what cases use, before the start
 
-    World world() { return world; }
+    World world() {
+        return world;
+    }
 
-List<SimReplica> replicas() { return replicas; }
+    List<SimReplica> replicas() {
+        return replicas;
+    }
 
-List<Caller> callers() { return callers; }
+    List<Caller> callers() {
+        return callers;
+    }
 
-List<Peer> othersThan(Peer one) { return everybody.stream().filter(other -> !other.equals(one)).toList(); }
+    List<Peer> othersThan(Peer one) {
+        return everybody.stream().filter(other -> !other.equals(one)).toList();
+    }
 
-int viewChanges() { return viewChanges; }
+    int viewChanges() {
+        return viewChanges;
+    }
 
-LinkModel links() {
+    LinkModel links() {
         return links;
     }
 
@@ -212,8 +228,7 @@ LinkModel links() {
         Peer killed = replicas.get(replica).peer();
         after(
                 WARM_NANOS,
-                () -> othersThan(killed)
-                        .forEach(other -> world.network().disconnect(killed, other)));
+                () -> othersThan(killed).forEach(other -> world.network().disconnect(killed, other)));
     }
 
     /** Each snapshot keeps a service from executing for so long. */

@@ -77,13 +77,12 @@ final class CampaignPlansTest {
     }
 
     @Test
-    void everyKindOfFaultIsDrawnExceptThoseThatFlagsForce() {
+    void everyKindOfFaultIsDrawn() {
         assertThat(PLANS.stream()
                         .flatMap(plan -> plan.faults().stream())
                         .map(Fault::kind)
                         .distinct())
-                .containsExactlyInAnyOrderElementsOf(
-                        EnumSet.complementOf(EnumSet.of(Fault.Kind.THIN_LINKS, Fault.Kind.SLOW_MACHINE)));
+                .containsExactlyInAnyOrderElementsOf(EnumSet.allOf(Fault.Kind.class));
     }
 
     @Test

@@ -82,7 +82,8 @@ final class SmallWorldsTest {
             case "map-transfer" -> List.of("StatePart.*nodes=.node", "StateTransferFinished");
             case "map-checkpoint" -> List.of("CheckpointStable");
             case "transfer" -> List.of("StateTransferFinished");
-            case "catch-up" -> List.of("replica [0-9] receives from replica [0-9]: Fetch", "RequestExecuted");
+            case "catch-up" ->
+                List.of("replica [0-9] receives from replica [0-9]: Fetch(Batch|Log)", "RequestExecuted");
             case "every-type" -> List.of("CheckpointStable");
             case "epoch" -> List.of("RejoinExecuted", "RequestExecuted\\[request=client 2", "ViewEntered");
             case "epoch-transfer" -> List.of("RejoinExecuted", "StateTransferStarted", "ViewEntered");

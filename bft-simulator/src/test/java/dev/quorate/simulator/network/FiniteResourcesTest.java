@@ -79,11 +79,11 @@ final class FiniteResourcesTest {
     }
 
     @Test
-    void aSmallFramePassesALargeOneAfterItsFirstPiece() {
+    void aSmallFrameWaitsBehindALargeOne() {
         send(0, 1, 10 * FRAME_BYTES);
         send(0, 1, 1);
 
-        assertThat(arrivalMillis()).containsExactly(550L, 1_000L);
+        assertThat(arrivalMillis()).containsExactly(1_000L, 1_000L);
     }
 
     @Test

@@ -62,7 +62,9 @@ public final class SessionRun {
     /** The invocations that are none of the service: no part of the history that its checkers look at. */
     private final Set<Long> notForService = new HashSet<>();
 
-    private Optional<RequestId> lastSubmitted = Optional.empty();
+    /** Bulk may wait for a turn, so requests need not leave in order. Looked up only. */
+    private final Set<RequestId> submitted = new HashSet<>();
+
     private final List<ClientEvent.Invoke> gathered = new ArrayList<>();
     private boolean gathers;
     private boolean closed;
@@ -414,8 +416,7 @@ public final class SessionRun {
     }
 
     private void submitted(Verified<? extends ClientMessage> sent) {
-        if (sent.message() instanceof Request message && !message.id().isQuestion() && isNew(message.id())) {
-            lastSubmitted = Optional.of(message.id());
+        if (sent.message() instanceof Request message && !message.id().isQuestion() && submitted.add(message.id())) {
             if (!message.isForService()) {
                 world.changes().add(message.id());
                 checkers.accept(new Observation.SubmittedToReplicas(world.now(), message.id()));
@@ -423,13 +424,5 @@ public final class SessionRun {
                 checkers.accept(new Observation.Submitted(world.now(), message.id(), message.operation()));
             }
         }
-    }
-
-    /** Whether it was not sent before: sessions of a client only get higher ids, and requests higher numbers. */
-    private boolean isNew(RequestId request) {
-        return lastSubmitted.isEmpty()
-                || request.session() > lastSubmitted.get().session()
-                || (request.session() == lastSubmitted.get().session()
-                        && request.number() > lastSubmitted.get().number());
     }
 }

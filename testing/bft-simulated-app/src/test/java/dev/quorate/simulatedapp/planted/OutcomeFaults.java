@@ -7,6 +7,7 @@ import static dev.quorate.simulator.byzantine.ByzantineKind.REPROPOSES;
 import static dev.quorate.simulator.fault.Feature.ABSENCE;
 import static dev.quorate.simulator.fault.Feature.ATTACKERS;
 import static dev.quorate.simulator.fault.Feature.BACKUPS;
+import static dev.quorate.simulator.fault.Feature.BULK_CALLS;
 import static dev.quorate.simulator.fault.Feature.CHANGES;
 import static dev.quorate.simulator.fault.Feature.FAULTY_CLIENTS;
 import static dev.quorate.simulator.fault.Feature.FAULTY_REPLICAS;
@@ -18,6 +19,7 @@ import static dev.quorate.simulator.fault.Feature.PROOFS;
 import static dev.quorate.simulator.fault.Feature.RANDOM_FAULTS;
 import static dev.quorate.simulator.fault.Feature.RARE_LIMITS;
 import static dev.quorate.simulator.fault.Feature.SLOWDOWNS;
+import static dev.quorate.simulator.fault.Feature.THIN_LINKS;
 import static dev.quorate.simulator.fault.Feature.TIMERS_AND_RECEIPTS;
 import static dev.quorate.simulator.fault.Feature.UNDISTURBED;
 import static dev.quorate.simulator.fault.Feature.USIG_BUDGETS;
@@ -34,6 +36,24 @@ final class OutcomeFaults {
                     "a new view forgets what was executed",
                     new Edit("pbft/NewViewOutcome", "[[prepared == null]]", "true"),
                     pbft(RANDOM_FAULTS, FULL_RESTARTS).alone()),
+            new PlantedFault(
+                    Invariant.BOUNDED_REPEATS,
+                    "a late proposal counts as lost",
+                    new Edit("smr/InTransit", "if ([[link(peer).answered >= mark]])", "true"),
+                    pbft(BULK_CALLS, THIN_LINKS)),
+            new PlantedFault(
+                    Invariant.BOUNDED_REPEATS,
+                    "a client repeats bulk without a turn",
+                    new Edit("client/OutstandingRequests", "[[admission.isBulk(bytes)]]", "false"),
+                    minbft(BULK_CALLS, THIN_LINKS)),
+            new PlantedFault(
+                    Invariant.BOUNDED_REPEATS,
+                    "each backup passes each proposal on",
+                    new Edit(
+                            "pbft/NormalCase",
+                            "[[]]slot.ownPrepare = state",
+                            "if (slot.proposalFrame != null) state.effects.add(new Effect.Broadcast(slot.proposalFrame));"),
+                    pbft(BULK_CALLS)),
             new PlantedFault(
                     Invariant.VALIDITY,
                     "an operation is cut short",

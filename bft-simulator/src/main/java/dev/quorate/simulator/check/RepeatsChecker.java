@@ -1,0 +1,148 @@
+package dev.quorate.simulator.check;
+
+import dev.quorate.core.message.BatchBody;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.message.MessageType;
+import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.PrePrepare;
+import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.StatePart;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Notice;
+import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Validation;
+import dev.quorate.simulator.fault.RunPlan;
+import dev.quorate.simulator.journal.SimEvent;
+import dev.quorate.simulator.node.World;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Checks {@code bounded-repeats} on the wire, between correct members, while the links lose nothing and keep their order.
+ * docs/invariants.md explains the two bounds.
+ */
+public final class RepeatsChecker {
+    /** Smaller frames may be repeated by a timer. */
+    private static final int BULK_BYTES = 16 << 10;
+    /** The original, and one that the receiver has asked for before the original arrived. */
+    private static final int COPIES_IN_TRANSIT = 2;
+    /** For each replica, so many of the largest frames may be repeated beyond the bound. */
+    private static final int SPARE_COPIES = 2;
+
+    /** The body is equal for all frames that carry the same bulk, whoever sends them. */
+    private record Delivery(Peer to, Object body) {}
+
+    private record Copy(Peer from, MessageType type, long arrivedNanos) {}
+
+    private final World world;
+    private final RunPlan plan;
+    private final ClusterView cluster;
+    /** Looked up only, never iterated over. */
+    private final Map<Delivery, List<Copy>> copies = new HashMap<>();
+
+    /** Frames that were sent before this time do not count. */
+    private long sinceNanos;
+
+    private long neededBytes;
+    private long repeatedBytes;
+    private long largestBytes;
+    private boolean isStopped;
+
+    public RepeatsChecker(World world, RunPlan plan, ClusterView cluster) {
+        this.world = world;
+        this.plan = plan;
+        this.cluster = cluster;
+    }
+
+    /** From now on the run cuts links on purpose. */
+    public void stop() {
+        isStopped = true;
+    }
+
+    /** A new life, epoch or view may need everything once more. */
+    public void observe(Observation observation) {
+        if (observation instanceof Observation.Began
+                || (observation instanceof Observation.Applied applied
+                        && applied.effect() instanceof Effect.Report report
+                        && report.notice() instanceof Notice.ViewEntered)) {
+            sinceNanos = world.now();
+            copies.clear();
+        }
+    }
+
+    public void journaled(SimEvent event) {
+        if (event instanceof SimEvent.Delivered frame && frame.validation() instanceof Validation.Accepted accepted) {
+            Message message = accepted.message().message();
+            if ((frame.frame().length() > BULK_BYTES || message instanceof StatePart) && isJudged(frame)) {
+                judge(frame, message);
+            }
+        }
+    }
+
+    private boolean isJudged(SimEvent.Delivered frame) {
+        return !isStopped
+                && plan.healed().reordering() == 0
+                && frame.sentAtNanos() > Math.max(sinceNanos, cluster.calmSinceNanos())
+                && isCorrect(frame.from())
+                && isCorrect(frame.to());
+    }
+
+    private boolean isCorrect(Peer member) {
+        return member instanceof Peer.OfClient client
+                ? client.id().value() < plan.clients().size()
+                : cluster.correctReplicas().stream()
+                        .anyMatch(replica -> replica.peer().equals(member));
+    }
+
+    private void judge(SimEvent.Delivered frame, Message message) {
+        world.judged(Invariant.BOUNDED_REPEATS);
+        List<Copy> earlier =
+                copies.computeIfAbsent(new Delivery(frame.to(), body(message)), first -> new ArrayList<>());
+        long inTransit = earlier.stream()
+                .filter(copy -> copy.from().equals(frame.from()) && copy.arrivedNanos() > frame.sentAtNanos())
+                .count();
+        int length = frame.frame().length();
+        neededBytes += earlier.isEmpty() ? length : 0;
+        repeatedBytes += earlier.isEmpty() ? 0 : length;
+        largestBytes = Math.max(largestBytes, length);
+        if (inTransit >= COPIES_IN_TRANSIT) {
+            fail("A copy was sent while " + inTransit + " others were in transit on its link", frame, earlier);
+        } else if (!plan.faulty().isEmpty() || plan.byzantineClients() > 0) {
+            world.exempt(Exemption.PROVOKED_REPEATS);
+        } else if (repeatedBytes
+                > neededBytes + SPARE_COPIES * largestBytes * cluster.config().n()) {
+            fail("Members needed " + neededBytes + " bytes, and got " + repeatedBytes + " more", frame, earlier);
+        }
+        earlier.add(new Copy(frame.from(), message.type(), frame.atNanos()));
+    }
+
+    private static Object body(Message message) {
+        if (message instanceof PrePrepare proposal) {
+            return proposal.digest();
+        } else if (message instanceof MinPrepare proposal) {
+            return proposal.digest();
+        } else if (message instanceof BatchBody fetched) {
+            return fetched.batch().digest();
+        } else if (message instanceof StatePart part) {
+            return List.of(
+                    part.sequenceNumber(),
+                    part.part(),
+                    part.nodes(),
+                    part.content().length());
+        } else if (message instanceof Request request) {
+            return request.id();
+        }
+        return message instanceof Reply reply ? reply.request() : message;
+    }
+
+    private void fail(String what, SimEvent.Delivered frame, List<Copy> earlier) {
+        List<String> before = earlier.stream()
+                .map(copy -> copy.type() + " from " + copy.from() + " at " + Words.at(copy.arrivedNanos()))
+                .toList();
+        cluster.failUnlessExempt(Invariant.BOUNDED_REPEATS.violated(
+                what + ", although the links lose nothing. After " + before + ", " + frame.words()));
+    }
+}
