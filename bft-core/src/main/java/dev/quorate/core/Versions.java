@@ -59,7 +59,9 @@ public record Versions(int level, int service) {
         /** Level 4: the configuration may give clients names, which the service sees. */
         CLIENT_NAMES(4),
         /** Level 5: replicas compare their clocks. */
-        COMPARED_CLOCKS(5);
+        COMPARED_CLOCKS(5),
+        /** Level 5: a NEW-VIEW of PBFT quotes the signature of each vote once. */
+        SHORT_NEW_VIEWS(5);
 
         private final int level;
 

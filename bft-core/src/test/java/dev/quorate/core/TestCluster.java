@@ -94,7 +94,7 @@ public final class TestCluster {
     }
 
     private Sealer sealer(int id, Signer signer, Usig usig) {
-        return new Sealer(config.clusterId(), config.epoch().code(), id, signer, Optional.of(usig));
+        return new Sealer(config, id, signer, Optional.of(usig));
     }
 
     private static PrivateKey key(int number) {

@@ -50,8 +50,7 @@ public record ReplicaCore(
         ServiceRunner runner = new ServiceRunner(service, config);
         Signer signer = signer(config, identity);
         ReplicaId id = idOf(config, signer);
-        Sealer sealer = new Sealer(
-                config.clusterId(), config.epoch().code(), id.value(), signer, usig.flatMap(ReplicaUsig::own));
+        Sealer sealer = new Sealer(config, id.value(), signer, usig.flatMap(ReplicaUsig::own));
         return switch (config.protocol()) {
             case PBFT ->
                 new ReplicaCore(

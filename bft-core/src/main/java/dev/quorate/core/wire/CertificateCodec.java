@@ -73,7 +73,8 @@ final class CertificateCodec {
                     new PrePrepare(replica, view, at, digest, Optional.empty()),
                     MessageCodec.own(proposal.getSignature())));
         }
-        return new NewView(replica, view, viewChanges, proposals);
+        NewView read = new NewView(replica, view, viewChanges, proposals);
+        return bounds.shortNewViews() ? RepeatedSignatures.restore(read, bounds.signatureBytes()) : read;
     }
 
     static StableCertificate stable(Wire.StableCertificate wire, Bounds bounds) throws RejectedException, IOException {

@@ -24,8 +24,8 @@ public record EpochEndVote(Bytes signed, Bytes signature) {
     public static Ballot allIn(Bytes frame) {
         try {
             Envelope envelope = MessageCodec.decodeEnvelope(frame);
-            Handover handover =
-                    (Handover) MessageCodec.decodePayload(envelope, new Bounds(ClusterConfig.MAX_REPLICAS, 1, 0));
+            Handover handover = (Handover)
+                    MessageCodec.decodePayload(envelope, new Bounds(ClusterConfig.MAX_REPLICAS, 1, 0, 0, false));
             return new Ballot(
                     handover.configuration(),
                     handover.certificate().checkpoints().stream()

@@ -3,11 +3,13 @@ package dev.quorate.core.wire;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Epoch;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.ClientMessage;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.NewView;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Request;
@@ -31,8 +33,11 @@ public final class Sealer {
     private final Optional<OwnCounter> counter;
 
     private final Authenticators authenticators;
+    private final boolean shortNewViews;
 
     /**
+     * Creates a sealer for the formats of the first level.
+     *
      * @param membershipEpoch of the configuration in force, as far as this side knows
      * @param self the id of the replica or client
      */
@@ -40,9 +45,20 @@ public final class Sealer {
         this(clusterId, membershipEpoch, self, signer, Optional.empty());
     }
 
-    /** Creates a sealer for a replica with a USIG. What carries a UI may only be sealed by one thread at a time. */
-    public Sealer(Bytes clusterId, long membershipEpoch, int self, Signer signer, Optional<Usig> usig) {
-        this(clusterId, membershipEpoch, self, signer, usig, Authenticators.NONE);
+    Sealer(Bytes clusterId, long membershipEpoch, int self, Signer signer, Optional<Usig> usig) {
+        this(clusterId, membershipEpoch, self, signer, usig, Authenticators.NONE, false);
+    }
+
+    /** Creates a sealer for a replica, in the epoch and at the level of {@code config}. Only one thread at a time may seal what carries a UI. */
+    public Sealer(ClusterConfig config, int self, Signer signer, Optional<Usig> usig) {
+        this(
+                config.clusterId(),
+                config.epoch().code(),
+                self,
+                signer,
+                usig,
+                Authenticators.NONE,
+                config.versions().has(Versions.Feature.SHORT_NEW_VIEWS));
     }
 
     private Sealer(
@@ -51,7 +67,9 @@ public final class Sealer {
             int self,
             Signer signer,
             Optional<Usig> usig,
-            Authenticators authenticators) {
+            Authenticators authenticators,
+            boolean shortNewViews) {
+        this.shortNewViews = shortNewViews;
         this.authenticators = authenticators;
         this.counter = usig.map(OwnCounter::new);
 
@@ -64,7 +82,13 @@ public final class Sealer {
     /** For a client, which also authenticates its requests to each replica individually. */
     public static Sealer ofClient(ClusterConfig config, ClientId self, Signer signer, Authenticators authenticators) {
         return new Sealer(
-                config.clusterId(), config.epoch().code(), self.value(), signer, Optional.empty(), authenticators);
+                config.clusterId(),
+                config.epoch().code(),
+                self.value(),
+                signer,
+                Optional.empty(),
+                authenticators,
+                false);
     }
 
     /** This replica's USIG; empty in PBFT, and while the replica has lost its store. */
@@ -161,7 +185,8 @@ public final class Sealer {
                 message.type(),
                 self,
                 membershipEpoch,
-                MessageCodec.encodePayload(message),
+                MessageCodec.encodePayload(
+                        shortNewViews && message instanceof NewView whole ? RepeatedSignatures.omit(whole) : message),
                 Bytes.EMPTY,
                 Bytes.EMPTY);
     }

@@ -83,7 +83,8 @@ class LevelsTest {
                         configurations(),
                         states(),
                         closedSessions(),
-                        receiptsAndTimers())
+                        receiptsAndTimers(),
+                        shortNewViews())
                 .forEach(present::addAll);
         Files.write(Path.of("target/formats.txt"), present);
 
@@ -136,6 +137,12 @@ class LevelsTest {
                         + message.type().code() + ", proof " + message.type().proof() + ", sample "
                         + Digest.sha256(seal(message).frame()).toHex())
                 .toList();
+    }
+
+    private static List<String> shortNewViews() {
+        Sealer primary = WireFixture.CLUSTER.at(new Versions(5, 0)).replicaSealer(1);
+        return List.of("short NEW_VIEW: "
+                + Digest.sha256(primary.seal(WireFixture.newView(5)).frame()).toHex());
     }
 
     private static List<String> batches() {

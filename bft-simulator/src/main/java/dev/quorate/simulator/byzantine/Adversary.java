@@ -204,8 +204,7 @@ public final class Adversary implements Forger {
 
     /** Seals in the name of {@code sender} with the key of {@code identity}, which need not be the sender's. */
     public static Sealer sealer(ClusterConfig config, int sender, Identity identity, Usig usig) {
-        return new Sealer(
-                config.clusterId(), config.epoch().code(), sender, signer(config, identity), Optional.of(usig));
+        return new Sealer(config, sender, signer(config, identity), Optional.of(usig));
     }
 
     /** Signs with the key of {@code identity}. */

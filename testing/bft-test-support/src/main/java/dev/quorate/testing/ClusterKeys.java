@@ -151,7 +151,7 @@ public final class ClusterKeys {
 
     private Sealer sealer(int id, Identity identity, Optional<Usig> usig) {
         try {
-            return new Sealer(config.clusterId(), 0, id, SCHEME.signer(identity.key()), usig);
+            return new Sealer(config, id, SCHEME.signer(identity.key()), usig);
         } catch (InvalidKeyException e) {
             throw new AssertionError(e);
         }
