@@ -19,6 +19,8 @@ import dev.quorate.core.smr.replica.ReplicaParts;
 import dev.quorate.core.smr.replica.ValuesCheck;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Digest;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -106,8 +108,8 @@ final class Ordering implements Proposer.Ordering {
 
     /**
      * The new primary passes over the first positions of its beginning, as far as it has seen them committed: each would cost every
-     * replica a UI. The others find the same votes in the streams, unless one of these holds more than they can read. With a long
-     * stream and a fast USIG, proposing again takes less time.
+     * replica a UI. The others find the same votes in the streams, unless one of these holds more than they can read. With a fast
+     * USIG, it proposes them again if a stream is padded, or if that takes fewer bytes than the others would have to fetch.
      */
     void skipCommitted(Beginning beginning) {
         if (streams.all().stream().anyMatch(stream -> stream.capacity.isOverfull())) {
@@ -115,7 +117,7 @@ final class Ordering implements Proposer.Ordering {
         }
         boolean isFetchingFaster =
                 !parts.synchronizer.hasTimeForUis(beginning.digests().size())
-                        || streams.all().stream().noneMatch(streams::isLong);
+                        || streams.canBeFetchedWith(committedBytes(beginning) * (parts.quorums.n() - 1));
         for (SequenceNumber at = proposed(beginning.view()).next();
                 !at.isAfter(beginning.high())
                         && (!at.isAfter(parts.window.low()) || (isFetchingFaster && isCommitted(at)));
@@ -123,6 +125,22 @@ final class Ordering implements Proposer.Ordering {
             proposed = parts.window.endOf(at, beginning.demanded(at));
             proposedIn = beginning.view();
         }
+    }
+
+    /** The bytes of the batches that the primary could pass over. */
+    private long committedBytes(Beginning beginning) {
+        long bytes = 0;
+        for (SequenceNumber at = Collections.max(List.of(parts.window.low(), proposed(beginning.view())))
+                        .next();
+                !at.isAfter(beginning.high()) && isCommitted(at);
+                at = parts.window.endOf(at, beginning.demanded(at)).next()) {
+            bytes += log.find(at)
+                    .flatMap(MinBftSlot::committedBatch)
+                    .orElseThrow()
+                    .encoded()
+                    .length();
+        }
+        return bytes;
     }
 
     private boolean isCommitted(SequenceNumber at) {

@@ -94,6 +94,29 @@ final class PaddingStepsTest extends Solo {
         assertThat(step.sent(MinPrepare.class)).hasSize(proposals);
     }
 
+    /** Replica 2 has voted for none of these batches of 100 KB. Those that come after replica 1 has left are not committed. */
+    @ParameterizedTest
+    @CsvSource({"0, 0, 0", "2, 0, 0", "4, 0, 3", "0, 600, 3"})
+    void largeBatchesAreProposedAgainOnlyIfFetchingTakesMoreBytesOrMeetsPadding(
+            int uncommitted, int padding, int proposals) {
+        start(1, 3);
+        for (int at = 1; at <= 3; at++) {
+            on(prepare(0, at, batch(at, Cluster.START, 100_000)));
+        }
+        wish(1, 0, 2);
+        for (int at = 4; at < 4 + uncommitted; at++) {
+            on(prepare(0, at, batch(at, Cluster.START, 100_000)));
+        }
+        leavesAfterPadding(padding);
+        on(viewChange(2, 1));
+
+        Step step = on(seal(new MinAccept(
+                id(2), new View(1), last(MinAccept.class).message().beginning())));
+
+        assertThat(step.notices(Notice.ViewEntered.class)).hasSize(1);
+        assertThat(step.sent(MinPrepare.class)).hasSize(proposals);
+    }
+
     @Test
     void anOldBeginIsStoredOnlyWhileAVoteWaitsForIt() {
         start(2, 3);
