@@ -21,8 +21,8 @@ import java.util.TreeSet;
  * way together share their time. Once in a retry, the session complains if the debt exceeds {@value #GRACE_RETRIES} retries. So one
  * pause of a healthy primary is forgiven, but on average its calls must keep the allowance.
  *
- * <p>Otherwise it sends a comparison, if its calls take longer than the links explain, and twice as long as under
- * {@linkplain PrimaryTimes earlier primaries}.
+ * <p>It sends a comparison if its calls take longer than the links explain, and twice as long as under
+ * {@linkplain PrimaryTimes earlier primaries}. That also goes beside a complaint, which a primary could excuse by feigning a thin uplink.
  *
  * <p>Before either, the session measures the round trip again, with a question that replicas answer at once.
  */
@@ -166,9 +166,8 @@ final class Complaints {
             Complaint complaint =
                     new Complaint(self, Duration.ofNanos(late).toMillis(), Math.max(heaviest, outstanding.weight()));
             effects.add(new ClientEffect.SendToAll(sealer.seal(complaint)));
-        } else {
-            comparison().ifPresent(slower -> effects.add(new ClientEffect.SendToAll(sealer.seal(slower))));
         }
+        comparison().ifPresent(slower -> effects.add(new ClientEffect.SendToAll(sealer.seal(slower))));
         calls = 0;
         mostUnderWay = 1;
         excess = 0;

@@ -7,13 +7,20 @@ import dev.quorate.crypto.Bytes;
 
 /** What a replica knows of the world outside: events tell it. */
 public final class Readings {
+    /** The part of an interval by which an idle machine's timer may be late. */
+    private static final double TIMER_SLACK = 0.1;
+
     private final long maxSkewMillis;
+    private final double intervalMillis;
     private Bytes secret = Bytes.EMPTY;
     private long wallClockMillis;
     private long ticks;
+    private long lastTickMillis;
+    private double lateness;
 
     public Readings(Limits limits) {
         this.maxSkewMillis = limits.get(Limit.MAX_CLOCK_SKEW);
+        this.intervalMillis = limits.get(Limit.STATUS_INTERVAL);
     }
 
     public void onStarted(Event.Started event) {
@@ -31,6 +38,15 @@ public final class Readings {
 
     public void onTick() {
         ticks++;
+        lateness = lastTickMillis == 0
+                ? 0
+                : Math.max(0, (wallClockMillis - lastTickMillis) / intervalMillis - 1 - TIMER_SLACK);
+        lastTickMillis = wallClockMillis;
+    }
+
+    /** By how many status intervals the last tick was late, which shows that this machine is short of CPU. */
+    public double tickLateness() {
+        return lateness;
     }
 
     /** How many status intervals have passed in this epoch. */

@@ -288,6 +288,16 @@ class ComplaintsTest {
                 .containsExactly(25L, 45L, 10L);
     }
 
+    @Test
+    void aComplaintDoesNotTakeThePlaceOfAComparison() {
+        client = ClientSteps.thatCompares();
+        calls(10, 150);
+        complaints.clear();
+        calls(2, 150);
+
+        assertThat(complaints).extracting(Complaint::isComparison).contains(true, false);
+    }
+
     /** Each stall spans two reviews, of which the first sees only quick calls. */
     @Test
     void aPrimaryThatStallsBetweenBurstsIsCompared() {

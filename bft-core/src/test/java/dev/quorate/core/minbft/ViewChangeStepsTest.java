@@ -7,6 +7,7 @@ import dev.quorate.core.Unsigned;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Beginning;
 import dev.quorate.core.message.Committed;
+import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.FetchLog;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.MinAccept;
@@ -290,7 +291,7 @@ final class ViewChangeStepsTest extends Solo {
 
         on(begun(beginning(1, 0), 0, 1));
 
-        assertThat(ticks(9).sent(ReqViewChange.class)).isEmpty();
+        assertThat(asksWhileAPeerAnswers(9)).isFalse();
         assertThat(ticks(1).sent(ReqViewChange.class)).hasSize(1);
     }
 
@@ -405,7 +406,7 @@ final class ViewChangeStepsTest extends Solo {
 
         on(begun(beginning(1, 0), 0, 1));
 
-        assertThat(ticks(9).sent(ReqViewChange.class)).isEmpty();
+        assertThat(asksWhileAPeerAnswers(9)).isFalse();
     }
 
     @Test
@@ -421,5 +422,18 @@ final class ViewChangeStepsTest extends Solo {
     @Test
     void messagesOfTwoReplicasWithOneCounterHaveDifferentNames() {
         assertThat(new ViewChanges.Name(id(0), 1)).isLessThan(new ViewChanges.Name(id(1), 1));
+    }
+
+    /** Without answers to its probes, the replica would give the view a grace period. */
+    private boolean asksWhileAPeerAnswers(int ticks) {
+        boolean asks = false;
+        for (int tick = 0; tick < ticks; tick++) {
+            Step step = ticks(1);
+            asks |= !step.sent(ReqViewChange.class).isEmpty();
+            for (FetchCommitted probe : step.sent(FetchCommitted.class)) {
+                on(seal(new Committed(id(0), probe.after().next(), List.of())));
+            }
+        }
+        return asks;
     }
 }

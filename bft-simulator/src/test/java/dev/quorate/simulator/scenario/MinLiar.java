@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** A faulty replica of MinBFT that a test plays. Whatever it says with its USIG, it can tell anybody whenever it likes. */
@@ -106,7 +107,16 @@ final class MinLiar {
     /** Has a replica leave for a view, as soon as that wants to, too. */
     void lure(int replica, long view) {
         wish(replica, view);
-        scenario.runUntil(() -> scenario.status(replica).view().number() >= view, LATER);
+        BooleanSupplier hasLeft = () -> scenario.status(replica).view().number() >= view;
+        scenario.runUntil(
+                () -> hasLeft.getAsBoolean()
+                        || self.received(ReqViewChange.class).stream()
+                                .map(Verified::message)
+                                .anyMatch(its -> its.replica().value() == replica
+                                        && its.view().number() >= view),
+                LATER);
+        wish(replica, view); // The first one may have expired during a grace period.
+        scenario.runUntil(hasLeft, LATER);
     }
 
     /** Accepts what a replica has found of the beginning of a view, and waits until that has entered it. */

@@ -50,6 +50,8 @@ final class RequestHandler {
             admit(id); // The client lacks replies.
         } else if (!parts.admissions.add(id, wish)) {
             parts.effects.reject(RejectionReason.QUOTA_EXCEEDED, question);
+        } else {
+            parts.judge.onReserved(wish.bytes());
         }
     }
 

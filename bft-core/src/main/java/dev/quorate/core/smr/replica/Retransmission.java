@@ -127,7 +127,11 @@ public final class Retransmission {
         return !views.isPrimary()
                 && views.isConnected(views.primary())
                 && !parts.inTransit.isOverdue(
-                        views.primary(), topic, situation, views.timeoutTicks(), views.tenureTicks());
+                        views.primary(),
+                        topic,
+                        situation,
+                        views.timeoutTicks() + parts.judge.ticksForProposal(),
+                        views.tenureTicks() + parts.judge.ticksForProposal());
     }
 
     /** Broadcasts the status now, but only once in an interval. */

@@ -130,4 +130,20 @@ class ForwardingTest extends TestParts {
         }
         assertThat(shownAt).containsExactly(30, 60);
     }
+
+    @Test
+    void aVeryLargeRequestWaitsWhileThePrimarysLinkMayBeFullOfIt() {
+        use(keys, new CommonParts());
+        requests = new RequestHandler(parts, bare.waits, bare.forwarding, () -> {}, false);
+        parts.judge.onReserved(1_000_000);
+        Runnable unanswered = () -> {
+            bare.passInterval(false);
+            parts.inTransit.probe((peer, name) -> {});
+        };
+
+        assertThat(arrive(1, 1_000_000)).isEmpty();
+        assertThat(sessionsIn(step(() -> repeat(29, unanswered)))).isEmpty();
+        assertThat(sessionsIn(step(unanswered))).contains(1L);
+        assertThat(parts.synchronizer.suspectsAlone()).isFalse();
+    }
 }

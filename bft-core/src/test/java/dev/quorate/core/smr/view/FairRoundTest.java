@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limits;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FairRoundTest {
 
@@ -21,5 +23,28 @@ class FairRoundTest {
         assertThat(round.millis(200_000))
                 .as("three copies of 320,000 bytes at 1 MB/s")
                 .isEqualTo(960);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 100, 50", "1, 1000000, 50", "2, 100, 75", "2, 1000000, 150"})
+    void onlySeveralClientsWithVeryLargeRequestsExcuseMoreThanHalfTheClientsTimeout(
+            int clients, long bytes, long ticks) {
+        FairRound round = new FairRound(Limits.defaults(), 4);
+        for (int client = 0; client < clients; client++) {
+            round.onOrdered(new ClientId(client), 1_000_000);
+        }
+        for (int tick = 0; tick < 25; tick++) {
+            round.onTick();
+        }
+
+        assertThat(round.ticks(bytes)).isEqualTo(ticks);
+    }
+
+    @Test
+    void oneRequestWhoseCopiesTakeHalfTheClientsTimeoutFillsTheCluster() {
+        FairRound round = new FairRound(Limits.defaults(), 7);
+        round.onOrdered(new ClientId(0), 1_000_000);
+
+        assertThat(round.isCrowded()).isTrue();
     }
 }

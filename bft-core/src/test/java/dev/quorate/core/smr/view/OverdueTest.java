@@ -10,8 +10,10 @@ import dev.quorate.core.View;
 import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
+import dev.quorate.core.smr.InstantLinks;
 import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Notice;
+import dev.quorate.core.smr.Readings;
 import dev.quorate.core.smr.TimerId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,6 +23,7 @@ class OverdueTest {
     private static final View NEXT = new View(1);
 
     private final Effects effects = new Effects();
+    private final Readings readings = new Readings(Limits.defaults());
     private Mode mode = Mode.NORMAL;
     private final Synchronizer synchronizer = new Synchronizer(
             new ReplicaId(3),
@@ -29,6 +32,12 @@ class OverdueTest {
             TestCluster.pbft(4).replicaSealer(3),
             effects,
             Limits.defaults(),
+            new GracePeriod(
+                    new ReplicaId(3),
+                    QuorumSystem.of(Protocol.PBFT, 4),
+                    Limits.defaults(),
+                    readings,
+                    new InstantLinks(readings)),
             view -> {},
             () -> mode);
 

@@ -59,6 +59,27 @@ class PrimaryJudgeTest extends TestParts {
         assertThat(asks(() -> tick(true, 99))).isTrue();
     }
 
+    @ParameterizedTest
+    @CsvSource({"4, 100000, 10", "4, 1000000, 35", "4, 2000000000, 36", "10, 1000000, 60"})
+    void aReservationExcusesTheSilenceInWhichItsCopiesCrossAThinLink(int n, long bytes, int ticks) {
+        use(n, SMALL);
+        parts.judge.onReserved(bytes);
+        Runnable silence = () -> parts.judge.onTick(new PrimaryJudge.Progress(seq(0), seq(0), true, 99));
+
+        assertThat(asks(() -> repeat(ticks - 1, silence))).isFalse();
+        assertThat(asks(silence)).isTrue();
+    }
+
+    @Test
+    void besideVeryLargeRequestsAViewOutlastsTheRoundHoweverOldTheComplaintIs() {
+        judge.onReserved(1_000_000);
+        asksWithin(50);
+        assertThat(asksAfterComplaint(60_000, 0)).isFalse();
+
+        asksWithin(1);
+        assertThat(asksAfterComplaint(60_000, 0)).isTrue();
+    }
+
     @Test
     void anyBatchEndsTheSilence() {
         repeat(9, () -> tick(true, 99));
@@ -182,7 +203,7 @@ class PrimaryJudgeTest extends TestParts {
     @Test
     void theTurnsOfOtherClientsExpire() {
         judge.onScheduled(List.of(new Request(new RequestId(CLIENT, 1, 1), Bytes.wrap(new byte[640_000]))));
-        asksWithin(99);
+        asksWithin(119);
         assertThat(asksAfterComplaint(1, 640_000)).isFalse();
 
         asksWithin(1);

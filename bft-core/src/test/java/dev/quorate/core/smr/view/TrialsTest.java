@@ -115,6 +115,49 @@ class TrialsTest extends TestParts {
         assertThat(reasons(43, 0)).hasSize(1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"105, 30, true", "5000, 1, true", "130, 30, false"})
+    void aMachineWhoseTicksKeepComingLateTriesNobody(long tickMillis, int ticks, boolean tries) {
+        repeat(30, this::tick);
+        repeat(1 + ticks, () -> {
+            millis += tickMillis;
+            parts.readings.onClock(millis);
+            parts.readings.onTick();
+            compare(100, 0);
+            tick();
+        });
+        millis += 100;
+        parts.readings.onClock(millis);
+        parts.readings.onTick();
+        serve(1);
+
+        assertThat(parts.synchronizer.suspectsAlone()).isEqualTo(tries);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1000000, 1", "4, 100000, 1", "5, 100000, 0"})
+    void aCrowdWithLargeRequestsPreventsATrialButOneClientDoesNot(int clients, int bytes, int trials) {
+        for (int client = 0; client < clients; client++) {
+            parts.judge.onScheduled(
+                    List.of(new Request(new RequestId(new ClientId(client), 1, 1), Bytes.wrap(new byte[bytes]))));
+        }
+
+        assertThat(reasons(100, 0)).hasSize(trials);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "4, true"})
+    void aLargeClusterTriesOnlyShortlyAfterAStableCheckpoint(long stable, boolean tries) {
+        use(31, SMALL);
+        configure(20);
+        serve(30);
+        parts.judge.onStable(seq(stable));
+        compare(100, 0);
+        parts.judge.onTick(new PrimaryJudge.Progress(seq(20), seq(20), true, 0));
+
+        assertThat(parts.synchronizer.suspectsAlone()).isEqualTo(tries);
+    }
+
     @Test
     void anIdleClusterTriesNobody() {
         serve(25);
