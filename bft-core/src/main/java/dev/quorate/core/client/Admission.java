@@ -4,6 +4,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.View;
+import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Reservation;
@@ -28,6 +29,7 @@ final class Admission {
 
     private static final int BULK_BYTES_AFTER_SLOW_CALL = 2 << 10;
     private static final int RETRIES_OF_SLOW_CALL = 2;
+    private static final int RETRIES_TO_COMPLAIN = 7;
     private static final ClientTimer TIMER = new ClientTimer(ClientTimer.Kind.ADMISSION, 0);
 
     private final CallTimes times;
@@ -47,8 +49,9 @@ final class Admission {
     /** Null unless the session waits for its turn. */
     private Reservation reservation;
 
-    /** Since when the replicas have had that reservation. */
     private long reservedAt;
+    /** The same, or when a channel has last opened since. */
+    private long connectedAt;
 
     private boolean isTimerRunning;
     private boolean hasAskedForView;
@@ -65,8 +68,13 @@ final class Admission {
         reservation = null;
     }
 
-    boolean isBulk(long bytes) {
-        return bytes > (wasSlow ? BULK_BYTES_AFTER_SLOW_CALL : BULK_BYTES) && canReserve();
+    private boolean isBulk(long bytes) {
+        return isBulkToRepeat(bytes) && (wasSlow || bytes > BULK_BYTES);
+    }
+
+    /** Repeats go to all replicas, and all sessions send them at the same time. */
+    boolean isBulkToRepeat(long bytes) {
+        return bytes > BULK_BYTES_AFTER_SLOW_CALL && canReserve();
     }
 
     private boolean canReserve() {
@@ -97,11 +105,11 @@ final class Admission {
     }
 
     /** A call waits for the session's turn. Asks for that, unless it has just done so. */
-    void reserve(Reservation wanted, List<ClientEffect> effects) {
+    void reserve(Reservation wanted, View view, List<ClientEffect> effects) {
         if (reservation == null || !reservation.request().equals(wanted.request())) {
             reservedAt = times.now();
+            connectedAt = reservedAt;
             reservation = new Reservation(wanted.request(), Math.max(wanted.bytes(), surcharge));
-
             answered.clear();
             backOff = times.configuredRetry();
         } else if (isTimerRunning) {
@@ -112,11 +120,27 @@ final class Admission {
         effects.add(new ClientEffect.SendToAll(sealer.seal(Question.ADMISSION.of(reservation))));
         effects.add(new ClientEffect.StartTimer(TIMER, Duration.ofNanos(backOff)));
         backOff = Math.min(2 * backOff, times.longestBackOff());
+        if (times.now() - reservedAt >= RETRIES_TO_COMPLAIN * times.configuredRetry()
+                && !answered.contains(view.primary(config.n()))) {
+            effects.add(new ClientEffect.SendToAll(sealer.seal(complaint())));
+        }
+    }
+
+    /**
+     * The primary may be withholding the turn. Under overload any wait is normal, so this claims no more than a crowd excuses, and counts
+     * the client's other sessions, which share its turns.
+     */
+    private Complaint complaint() {
+        long millis = Duration.ofNanos(times.now() - reservedAt).toMillis();
+        return new Complaint(
+                reservation.request().client(),
+                Math.min(millis, config.limits().get(Limit.CLIENT_TIMEOUT) / 2),
+                (long) reservation.bytes() * config.limits().get(Limit.SESSIONS_PER_CLIENT));
     }
 
     /** Whether the replicas made the session wait for its last turn. After an outage they do not, however old its calls are. */
     boolean wasHeldBack() {
-        return admittedAt - reservedAt > times.configuredRetry();
+        return admittedAt - connectedAt > times.configuredRetry();
     }
 
     /** The reservation or its answers may be lost, so the next {@link #reserve} repeats it. */
@@ -125,8 +149,8 @@ final class Admission {
     }
 
     void onConnected(ReplicaId replica, List<ClientEffect> effects) {
+        connectedAt = times.now();
         if (reservation != null && isTimerRunning) {
-            reservedAt = times.now();
             effects.add(new ClientEffect.Send(replica, sealer.seal(Question.ADMISSION.of(reservation))));
         }
     }

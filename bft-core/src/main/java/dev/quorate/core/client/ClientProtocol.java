@@ -218,7 +218,10 @@ public final class ClientProtocol {
     private void onTimer(ClientTimer timer, List<ClientEffect> effects) {
         switch (timer.kind()) {
             case RETRY -> outstanding.onTimer(effects);
-            case DEADLINE -> giveUp(timer.number(), InvocationException.Reason.TIMEOUT, effects);
+            case DEADLINE -> {
+                giveUp(timer.number(), InvocationException.Reason.TIMEOUT, effects);
+                startWaiting(effects); // The next call may need no turn.
+            }
             case READ -> reads.expired(timer.number(), effects).ifPresent(failed -> order(failed, effects));
             case PROOF -> proofs.onTimer(timer.number(), effects);
             case WATCH -> watches.onRetry(timer.number(), effects);
@@ -313,7 +316,7 @@ public final class ClientProtocol {
             } else {
                 long expected =
                         Math.min(CongestionWindow.MIN_BYTES, (size + 1L) * Math.min(waiting.size(), maxOutstanding));
-                admission.reserve(new Reservation(session.nextRequest(), (int) Math.max(size, expected)), effects);
+                admission.reserve(new Reservation(session.nextRequest(), (int) Math.max(size, expected)), session.view(), effects);
                 return;
             }
         }

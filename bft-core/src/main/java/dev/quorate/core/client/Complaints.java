@@ -6,6 +6,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.smr.BackOff;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
 import java.time.Duration;
@@ -30,6 +31,7 @@ final class Complaints {
     private static final ClientTimer TIMER = new ClientTimer(ClientTimer.Kind.COMPLAIN, 0);
     private static final int GRACE_RETRIES = 2;
     private static final int PROBE_IDS = 16;
+    private static final int MOST_RETRIES_BETWEEN_PROBES = 8;
 
     private final ClientId self;
     private final CallTimes times;
@@ -52,6 +54,9 @@ final class Complaints {
 
     private long probes;
     private long probedAt;
+    /** An unanswered question usually waits in the queue of a slow machine. */
+    private final BackOff probing = new BackOff(MOST_RETRIES_BETWEEN_PROBES);
+
     private final Set<ReplicaId> answered = new TreeSet<>();
 
     Complaints(ClientId self, CallTimes times, OutstandingRequests outstanding) {
@@ -98,7 +103,7 @@ final class Complaints {
         primaries.onReview();
         if (probe == null && lateness(oldest) == 0 && comparison().isEmpty()) {
             review(oldest, effects);
-        } else {
+        } else if (probing.isDue(probe == null)) {
             probe(session, effects);
         }
         if (oldest != null) {

@@ -58,6 +58,9 @@ final class OutstandingRequests {
     /** Of the operations, including those that are not sealed yet. */
     private long bytes;
 
+    /** The number of the request that was last found to be executed. */
+    private long lastExecuted;
+
     private long weight;
     private long timeout;
     private long expiresAt;
@@ -156,6 +159,7 @@ final class OutstandingRequests {
             window.onResult(request.size(), times.now() - request.sentAt);
         }
         request.state = State.EXECUTED;
+        lastExecuted = request.id().isQuestion() ? 0 : request.id().number();
         request.owed.clear();
         resendLost(effects);
     }
@@ -276,7 +280,7 @@ final class OutstandingRequests {
     }
 
     private boolean defers(Outstanding request, List<ReplicaId> to) {
-        boolean isBulk = admission.isBulk(bytes) && !request.id().isQuestion();
+        boolean isBulk = admission.isBulkToRepeat(bytes) && !request.id().isQuestion();
         if (isBulk) {
             request.owed.addAll(to);
             toAsk.addAll(to);
@@ -298,8 +302,9 @@ final class OutstandingRequests {
                     owed.stream()
                             .mapToLong(request -> request.request.message().weight())
                             .sum());
-            Verified<Request> question = sealer.seal(Question.REPETITION.of(
-                    new Reservation(owed.get(owed.size() - 1).id(), length)));
+            // If a later request has its result, only replies are missing, and replicas need not wait for the last one.
+            Outstanding named = owed.get(owed.get(0).id().number() < lastExecuted ? 0 : owed.size() - 1);
+            Verified<Request> question = sealer.seal(Question.REPETITION.of(new Reservation(named.id(), length, true)));
             toAsk.forEach(replica -> effects.add(new ClientEffect.Send(replica, question)));
         }
         toAsk.clear();

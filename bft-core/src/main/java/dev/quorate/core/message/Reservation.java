@@ -10,15 +10,21 @@ import java.util.Optional;
  *
  * @param request the first new request, or the last one that the session would repeat
  */
-public record Reservation(RequestId request, int bytes) {
-    /** Of its encoding: session, number and bytes, big-endian. */
-    public static final int LENGTH = 2 * Long.BYTES + Integer.BYTES;
+public record Reservation(RequestId request, int bytes, boolean isRepetition) {
+    /** Of its encoding: session, number and bytes, big-endian, and one byte for the flag. */
+    public static final int LENGTH = 2 * Long.BYTES + Integer.BYTES + 1;
+
+    /** A reservation for new requests. */
+    public Reservation(RequestId request, int bytes) {
+        this(request, bytes, false);
+    }
 
     public Bytes encode() {
         return Bytes.wrap(ByteBuffer.allocate(LENGTH)
                 .putLong(request.session())
                 .putLong(request.number())
                 .putInt(bytes)
+                .put((byte) (isRepetition ? 1 : 0))
                 .array());
     }
 
@@ -32,7 +38,7 @@ public record Reservation(RequestId request, int bytes) {
         long number = in.getLong();
         int bytes = in.getInt();
         return session > 0 && number > 0 && bytes > 0
-                ? Optional.of(new Reservation(new RequestId(question.client(), session, number), bytes))
+                ? Optional.of(new Reservation(new RequestId(question.client(), session, number), bytes, in.get() != 0))
                 : Optional.empty();
     }
 }

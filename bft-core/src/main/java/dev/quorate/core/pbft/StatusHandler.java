@@ -83,7 +83,9 @@ final class StatusHandler implements Retransmission.Progress {
 
         retransmission.onPeerExecuted(status.executed());
         retransmission.sendCheckpoints(peer, status.stable());
-        Optional<Verified<? extends Message>> help = viewChanges.helpFor(peer, status.view(), status.waiting());
+        Optional<Verified<? extends Message>> help = viewChanges
+                .helpFor(peer, status.view(), status.waiting())
+                .filter(message -> !state.synchronizer.isActive() || sendsBatchesTo(peer));
         boolean sharesView = status.view().equals(state.view()) && state.synchronizer.isActive();
         boolean isOpen = sharesView && (reachesBeyond(status.executed()) || reachesBeyond(state.execution.executed()));
         if ((help.isPresent() || isOpen) && isStuck(status)) {
@@ -180,7 +182,7 @@ final class StatusHandler implements Retransmission.Progress {
         return fits;
     }
 
-    /** The primary and {@code f+1} others send batches, so a correct one does even if the primary skips this peer. */
+    /** The primary and {@code f+1} others send batches and NEW-VIEWs, so a correct one does even if the primary skips this peer. */
     private boolean sendsBatchesTo(ReplicaId peer) {
         int distance = Math.floorMod(state.self.value() - peer.value(), state.quorums.n());
         return state.isPrimary() || distance <= state.quorums.weak();

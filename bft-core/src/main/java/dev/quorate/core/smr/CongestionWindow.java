@@ -55,7 +55,7 @@ public final class CongestionWindow {
         inFlight -= size;
     }
 
-    /** Adapts the window to a result that came while {@code used} bytes were in flight. In one round trip, it doubles or halves at most. */
+    /** Adapts the window to a result that came while {@code used} bytes were in flight. In one round trip, it doubles at most, and its used part halves at most. */
     public void resize(int size, long latencyNanos, long used) {
         long queuedNanos = Math.max(0, latencyNanos - baseNanos);
         double offTarget = Math.max(-0.5, 1 - (double) queuedNanos / targetNanos);

@@ -29,11 +29,15 @@ public class InTransit {
         PEER_PROGRESS,
         /** This replica would fetch the primary's stream from a peer. */
         STREAM,
+        /** This backup would forward more small requests. */
+        FORWARDED,
         CHECKPOINTS,
         STABLE
     }
 
     private static final long NEVER = -1;
+    private static final int PROBES_IN_ROUND_TRIP = 4;
+    private static final int PROBES_IN_MEMORY = 10;
 
     /** What has been the case since a time, and the first probe that follows the last message about it. */
     private record Wait(Object situation, long since, long mark) {}
@@ -153,13 +157,20 @@ public class InTransit {
         for (Iterator<ReplicaId> peers = toProbe.iterator(); peers.hasNext(); ) {
             ReplicaId peer = peers.next();
             Link link = link(peer);
-            if (link.probed < now) {
+            if (now - link.probed >= gap(peer)) {
                 link.silentSince = now - silence(peer);
                 link.probed = now;
                 send.accept(peer, now);
                 peers.remove();
             }
         }
+    }
+
+    /** Probes are work for a slow machine, too. So only a few are under way, but a lost one is soon replaced. */
+    private long gap(ReplicaId peer) {
+        long silence = silence(peer);
+        long expected = link(peer).answered == link(peer).probed ? 0 : Math.max(silence, roundTrip(peer));
+        return Math.max(1, Math.min(memory / PROBES_IN_MEMORY, expected / PROBES_IN_ROUND_TRIP));
     }
 
     public void onAnswer(ReplicaId peer, long probe) {

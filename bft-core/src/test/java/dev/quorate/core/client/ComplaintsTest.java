@@ -339,4 +339,16 @@ class ComplaintsTest {
 
         assertThat(complaints.get(complaints.size() - 1).earlierMillis()).isPositive();
     }
+
+    @Test
+    void anUnansweredProbeIsRepeatedWithBackOff() {
+        roundTripMillis = 10_000;
+        note(client.invokes(1, "a"));
+
+        pass(1_601);
+
+        assertThat(ClientSteps.messagesIn(effects, Request.class))
+                .filteredOn(probes.get(0)::equals)
+                .hasSize(5);
+    }
 }

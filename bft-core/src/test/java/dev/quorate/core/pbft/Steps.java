@@ -71,14 +71,22 @@ final class Steps {
     private boolean gathers;
 
     private Steps(int id, TestCluster cluster, boolean predicts) {
+        this(id, cluster, predicts, InstantLinks.pbft());
+    }
+
+    private Steps(int id, TestCluster cluster, boolean predicts, PbftParts made) {
         this.cluster = cluster;
         this.self = new ReplicaId(id);
-        this.replica =
-                new PbftReplica(cluster.config(), self, cluster.replicaSealer(id), predicts, InstantLinks.pbft());
+        this.replica = new PbftReplica(cluster.config(), self, cluster.replicaSealer(id), predicts, made);
     }
 
     static Steps replica(int id, Limits limits) {
         return new Steps(id, TestCluster.of(Protocol.PBFT, 4, 4, limits), false);
+    }
+
+    /** A replica that probes its links before it repeats anything. */
+    static Steps withProbes(int id) {
+        return new Steps(id, TestCluster.of(Protocol.PBFT, 4, 4, Limits.defaults()), false, new PbftParts());
     }
 
     static Steps oneOfThree(int id) {

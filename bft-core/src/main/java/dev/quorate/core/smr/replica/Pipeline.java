@@ -1,7 +1,5 @@
 package dev.quorate.core.smr.replica;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.smr.CongestionWindow;
 import dev.quorate.core.smr.Recent;
@@ -24,6 +22,8 @@ final class Pipeline {
     private static final long PERIOD_MILLIS = 10_000;
     /** The weight of the latest proposal in the usual time. */
     private static final double SHARE_OF_LATEST = 0.1;
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
 
     private record Open(SequenceNumber at, long sinceMillis, int bytes) {}
 
@@ -71,12 +71,12 @@ final class Pipeline {
         while (!open.isEmpty() && !open.element().at().isAfter(last)) {
             Open done = open.remove();
             long millis = Math.max(1, nowMillis - done.sinceMillis()); // The clock measures 0 for anything shorter.
-            if (nowMillis
-                    >= done.sinceMillis()) { // Else the clock was set back, and this would be the best time of all.
+            // If the clock was set back, this would be the best time of all.
+            if (nowMillis >= done.sinceMillis()) {
                 add(millis, nowMillis);
-                window.onMeasured(MILLISECONDS.toNanos(millis), MILLISECONDS.toNanos(nowMillis));
+                window.onMeasured(millis * NANOS_PER_MILLI, nowMillis * NANOS_PER_MILLI);
             }
-            window.onResult(done.bytes(), MILLISECONDS.toNanos(millis));
+            window.onResult(done.bytes(), millis * NANOS_PER_MILLI);
         }
     }
 

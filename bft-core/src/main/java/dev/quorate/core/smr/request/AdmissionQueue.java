@@ -16,7 +16,8 @@ import java.util.Optional;
 
 /**
  * Holds {@link Reservation}s until the cluster has room for their bytes, so that overload waits and expires in the clients. Clients take
- * {@linkplain FairQueue turns} by bytes.
+ * {@linkplain FairQueue turns} by bytes. Requests that were sent before cannot expire any more, so they get {@value #REPETITION_WEIGHT} times
+ * the bytes of new ones.
  *
  * <p>Every replica admits half of the {@linkplain Throughput#floorPerTick least throughput}, so no primary can keep a client out.
  * While the primary's pool is short, it also admits twice what it orders, like TCP's slow start. Reservations may stay unused, so its
@@ -26,6 +27,7 @@ import java.util.Optional;
  */
 public final class AdmissionQueue {
     private static final int MOST_DOUBLINGS = 16;
+    private static final int REPETITION_WEIGHT = 7;
 
     private final RequestPool pool;
     private final SessionTable sessions;
@@ -34,9 +36,13 @@ public final class AdmissionQueue {
     private final long largest;
     private final long retryTicks;
 
-    private final FairQueue<RequestId> queue = new FairQueue<>();
+    private final FairQueue<RequestId> fresh = new FairQueue<>();
+    private final FairQueue<RequestId> repetitions = new FairQueue<>();
     /** By the id of the question. */
     private final Map<RequestId, Reservation> waiting = new LinkedHashMap<>();
+
+    /** By how many bytes repetitions have exceeded their share while both kinds waited. */
+    private long lead;
 
     private long credit;
     private boolean isPrimary;
@@ -49,7 +55,7 @@ public final class AdmissionQueue {
         this.pool = pool;
         this.sessions = sessions;
         this.throughput = new Throughput(limits, config.n());
-        this.turnsPerClient = 2 * limits.get(Limit.SESSIONS_PER_CLIENT);
+        this.turnsPerClient = limits.get(Limit.SESSIONS_PER_CLIENT);
         this.largest = Math.max(limits.get(Limit.MAX_OPERATION_BYTES), CongestionWindow.MIN_BYTES);
         this.retryTicks = Math.max(1, limits.get(Limit.CLIENT_RETRY) / limits.get(Limit.STATUS_INTERVAL));
         this.credit = burst();
@@ -57,11 +63,13 @@ public final class AdmissionQueue {
 
     /** A repeated question keeps its place. Returns false if its client has too many. */
     public boolean add(RequestId question, Reservation reservation) {
-        if (waiting.containsKey(question) && isObsolete(question)) {
+        FairQueue<RequestId> queue = queueOf(reservation);
+        Reservation earlier = waiting.get(question);
+        if (earlier != null && (isObsolete(question) || earlier.isRepetition() != reservation.isRepetition())) {
             remove(question);
         }
-        if (queue.sessionsOf(question.client()) < turnsPerClient
-                && waiting.putIfAbsent(question, reservation) == null) {
+        if (waiting.replace(question, reservation) == null && queue.sessionsOf(question.client()) < turnsPerClient) {
+            waiting.put(question, reservation);
             queue.add(question.client(), question, bytes(question));
         }
         return waiting.containsKey(question);
@@ -69,10 +77,10 @@ public final class AdmissionQueue {
 
     /** Takes out the next question whose turn has come. */
     public Optional<RequestId> poll() {
-        while (!queue.isEmpty() && isObsolete(first())) {
+        while (!waiting.isEmpty() && isObsolete(first())) {
             remove(first());
         }
-        if (queue.isEmpty()) {
+        if (waiting.isEmpty()) {
             credit = Math.min(credit, Math.max(burst(), hasRoom() ? throughput.recentBytes() : 0));
             ticksWithRoom = 0;
             return Optional.empty();
@@ -83,7 +91,10 @@ public final class AdmissionQueue {
             return Optional.empty();
         }
         credit -= cost;
-        queue.take(question.client(), question, bytes(question));
+        if (!fresh.isEmpty() && !repetitions.isEmpty()) {
+            lead += waiting.get(question).isRepetition() ? cost : -REPETITION_WEIGHT * cost;
+        }
+        queueOf(waiting.get(question)).take(question.client(), question, bytes(question));
         waiting.remove(question);
         return Optional.of(question);
     }
@@ -93,7 +104,12 @@ public final class AdmissionQueue {
     }
 
     private RequestId first() {
-        return queue.first(client -> false);
+        boolean repeats = fresh.isEmpty() || (!repetitions.isEmpty() && lead <= 0);
+        return (repeats ? repetitions : fresh).first(client -> false);
+    }
+
+    private FairQueue<RequestId> queueOf(Reservation reservation) {
+        return reservation.isRepetition() ? repetitions : fresh;
     }
 
     private long bytes(RequestId question) {
@@ -107,8 +123,12 @@ public final class AdmissionQueue {
     }
 
     private void remove(RequestId question) {
-        queue.remove(question.client(), question);
-        waiting.remove(question);
+        queueOf(waiting.remove(question)).remove(question.client(), question);
+    }
+
+    /** The bytes that are ordered in two retries, at the measured or the least throughput. */
+    public long shortQueueBytes() {
+        return Math.max(burst(), throughput.recentBytes() / 2);
     }
 
     /** The credit that an idle replica saves up. It admits a lone reservation of any size. */

@@ -90,8 +90,11 @@ final class FairQueue<S> {
     /** Takes the {@linkplain #first first} session out of the queue, and charges its client. Being passed over saves up nothing. */
     void take(ClientId id, S session, long bytes) {
         Client client = clients.get(id);
-        virtualTime = Math.max(virtualTime, client.start);
+        if (!queue.first().id.equals(id)) {
+            virtualTime = Math.max(virtualTime, client.start); // Clients that are passed over must not slow the clock.
+        }
         client.start = Math.max(client.start + bytes, virtualTime);
+        virtualTime += bytes / queue.size();
         remove(id, session);
     }
 }

@@ -12,6 +12,7 @@ import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Step;
 import dev.quorate.core.smr.TestParts;
+import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,6 +81,10 @@ class ForwardingTest extends TestParts {
     void aPrimaryThatIsReplacedPassesOnFourMibOfAClient() {
         parts.synchronizer.resume(new View(1), true);
         arrive(8, 1 << 20);
+        repeat(
+                2,
+                () -> parts.admissions.onScheduled(
+                        parts.pool.all().stream().map(Verified::message).toList()));
         parts.synchronizer.resume(new View(2), true);
 
         assertThat(sessionsIn(step(bare::enter))).hasSize(4);
@@ -145,5 +150,55 @@ class ForwardingTest extends TestParts {
         assertThat(sessionsIn(step(() -> repeat(29, unanswered)))).isEmpty();
         assertThat(sessionsIn(step(unanswered))).contains(1L);
         assertThat(parts.synchronizer.suspectsAlone()).isFalse();
+    }
+
+    @Test
+    void aPrimaryThatHasOrderedLittlePassesOnLittleAndSmallRequestsFirst() {
+        parts.synchronizer.resume(new View(1), true);
+        arrive(12, 100_000);
+        requests.onRequest(request(1, 99, 1));
+        parts.synchronizer.resume(new View(2), true);
+
+        assertThat(sessionsIn(step(bare::enter))).containsExactly(99L, 1L, 2L, 3L, 4L);
+    }
+
+    private void useProbes() {
+        use(keys, new CommonParts());
+        requests = new RequestHandler(parts, bare.waits, bare.forwarding, () -> {}, false);
+    }
+
+    private void primaryAnswersProbe() {
+        parts.readings.onTick();
+        parts.inTransit.probe(parts.inTransit::onAnswer);
+    }
+
+    @Test
+    void smallRequestsAreNotForwardedAgainWhileInTransit() {
+        useProbes();
+        arrive(2, 10);
+        assertThat(ticks(9)).containsExactly(1L, 2L);
+        primaryAnswersProbe();
+        assertThat(ticks(1)).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void theBudgetForSmallRequestsLastsForARoundTrip() {
+        useProbes();
+        flood(0);
+        ticks(3);
+        assertThat(flood(0)).isZero();
+        primaryAnswersProbe();
+        ticks(1);
+        assertThat(flood(0)).isEqualTo(64);
+    }
+
+    @Test
+    void aSlowBurstIsFollowedByARestThatSilenceEnds() {
+        useProbes();
+        assertThat(arrive(2, 20_000)).containsExactly(1L);
+        assertThat(ticks(2)).isEmpty();
+        primaryAnswersProbe();
+        assertThat(ticks(2)).isEmpty();
+        assertThat(ticks(1)).hasSize(1);
     }
 }

@@ -81,4 +81,32 @@ final class PipelineTest {
             now += every;
         }
     }
+
+    /** Fills the window with batches of 64 KiB, which are ordered after that time. Returns how many it took. */
+    private int round(long millis) {
+        int batches = 0;
+        for (; pipeline.hasRoom(); batches++) {
+            last = last.next();
+            pipeline.onProposed(last, now, 64 << 10);
+        }
+        now += millis;
+        pipeline.onOrdered(last, now);
+        return batches;
+    }
+
+    @Test
+    void theWindowGrowsOnFreeLinksAndShrinksToTwoBatchesOnFullOnes() {
+        assertThat(new int[] {round(1), round(1), round(1), round(1)}).containsExactly(2, 3, 6, 12);
+        assertThat(pipeline.batchBytes(8)).isEqualTo(3 * (64 << 10));
+        assertThat(new int[] {round(251), round(500), round(500)}).containsExactly(24, 24, 2);
+        assertThat(pipeline.batchBytes(8)).isEqualTo(32 << 10);
+    }
+
+    @Test
+    void aNewViewBeginsWithTheSmallestWindow() {
+        round(1);
+        pipeline.startOver();
+
+        assertThat(round(1)).isEqualTo(2);
+    }
 }

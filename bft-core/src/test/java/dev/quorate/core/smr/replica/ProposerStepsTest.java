@@ -6,9 +6,11 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Unsigned;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.core.wire.Batches;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.usig.UsigBudget;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,5 +67,15 @@ class ProposerStepsTest extends TestParts {
 
         primary.budget.onRead(new UsigBudget(1, 100, 40));
         assertThat(requestsInEachProposal()).containsExactly(1);
+    }
+
+    @Test
+    void aBurstIsCutIntoBatchesOfWhichOnlyAWindowGoesOut() {
+        for (int session = 1; session <= 10; session++) {
+            Request large = new Request(request(1, session, 1).message().id(), Bytes.wrap(new byte[20_000]));
+            primary.pool.offer(keys.clientSealer(1).seal(large), 0);
+        }
+
+        assertThat(requestsInEachProposal()).containsExactly(3, 2);
     }
 }

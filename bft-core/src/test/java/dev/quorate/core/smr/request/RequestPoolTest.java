@@ -258,7 +258,7 @@ class RequestPoolTest {
             offer(1, 1, number);
         }
 
-        assertThat(next(4)).containsExactly(id(1, 1, 1), id(0, 1, 5), id(1, 1, 2), id(0, 1, 6));
+        assertThat(next(4)).containsExactly(id(0, 1, 5), id(1, 1, 1), id(0, 1, 6), id(1, 1, 2));
     }
 
     private RequestPool.Offer fifth(RequestPool large, long session, long number) {
@@ -302,5 +302,19 @@ class RequestPoolTest {
 
     private static RequestId id(int client, long session, long number) {
         return new RequestId(new ClientId(client), session, number);
+    }
+
+    @Test
+    void smallRequestsPassALargeOneButOnlyWithAsManyBytes() {
+        RequestPool large = new RequestPool(Limits.defaults());
+        Verified<Request> bulk = request(0, 1, 1, 10_000);
+        large.offer(bulk, 0);
+        for (long number = 1; number <= 20; number++) {
+            large.offer(request(1, 1, number, 1_000), 0);
+        }
+        int small = request(1, 1, 1, 1_000).frame().length() + Limits.REQUEST_OVERHEAD;
+
+        assertThat(large.nextBatch(21, Integer.MAX_VALUE, held -> false).indexOf(bulk))
+                .isEqualTo((small + 9_000) / small);
     }
 }

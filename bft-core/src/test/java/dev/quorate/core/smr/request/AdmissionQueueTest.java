@@ -1,0 +1,138 @@
+package dev.quorate.core.smr.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Limits;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Reservation;
+import dev.quorate.core.smr.TestParts;
+import dev.quorate.crypto.Bytes;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Of four replicas, each admits 16,666 bytes in a status interval, and saves up those of twenty. */
+class AdmissionQueueTest extends TestParts {
+    /** What five status intervals admit. */
+    private static final int BYTES = 5 * 16_666 - Limits.REQUEST_OVERHEAD;
+
+    /** The client whose reservations are for repetitions. */
+    private static final int REPEATER = 2;
+
+    private final AdmissionQueue queue = new AdmissionQueue(keys.config(), parts.pool, parts.sessions);
+
+    private boolean reserve(int client, long session, long number, int bytes) {
+        ClientId id = new ClientId(client);
+        return queue.add(
+                new RequestId(id, session, RequestId.QUESTION),
+                new Reservation(new RequestId(id, session, number), bytes, client == REPEATER));
+    }
+
+    private List<RequestId> admitted() {
+        return Stream.generate(queue::poll)
+                .takeWhile(Optional::isPresent)
+                .map(Optional::orElseThrow)
+                .toList();
+    }
+
+    private List<RequestId> admittedAfter(int ticks, boolean isPrimary) {
+        repeat(ticks, () -> {
+            parts.pool.tick();
+            queue.onTick(isPrimary);
+        });
+        return admitted();
+    }
+
+    /** Client 3 reserves all that it may, and uses up the savings. */
+    private void crowd() {
+        LongStream.rangeClosed(1, 16).forEach(session -> reserve(3, session, 1, BYTES));
+        assertThat(admitted()).hasSize(4);
+    }
+
+    private int admittedAfterOrdering() {
+        queue.onScheduled(List.of(new Request(request(0, 1, 1).message().id(), Bytes.wrap(new byte[84_000]))));
+        return admitted().size();
+    }
+
+    @Test
+    void anIdleReplicaAdmitsALoneReservationOfAnySizeButSavesUpNoMore() {
+        admittedAfter(1_000, false);
+        reserve(0, 1, 1, Integer.MAX_VALUE);
+        assertThat(admitted()).hasSize(1);
+        reserve(1, 1, 1, BYTES);
+        assertThat(admitted()).isEmpty();
+    }
+
+    @Test
+    void aBackupAdmitsAtAFixedRateWhateverIsOrdered() {
+        crowd();
+        assertThat(admittedAfter(50, false)).hasSize(10);
+        assertThat(admittedAfterOrdering()).isZero();
+    }
+
+    @Test
+    void aPrimaryAdmitsTwiceWhatItOrders() {
+        admittedAfter(1, true);
+        crowd();
+        assertThat(admittedAfterOrdering()).isEqualTo(2);
+    }
+
+    @Test
+    void unusedTurnsDoubleThePrimarysRate() {
+        crowd();
+        admittedAfter(4, true);
+        for (int turns : new int[] {2, 4}) {
+            assertThat(admittedAfter(5, true)).hasSize(turns);
+        }
+    }
+
+    @Test
+    void aPrimaryWithALongPoolAdmitsLikeABackup() {
+        parts.pool.offer(
+                keys.clientSealer(1).seal(new Request(request(1, 1, 1).message().id(), Bytes.wrap(new byte[100_000]))),
+                0);
+        admittedAfter(6, true);
+        crowd();
+
+        assertThat(admittedAfter(50, true)).hasSize(10);
+        assertThat(admittedAfterOrdering()).isZero();
+    }
+
+    @Test
+    void aClientThatFloodsIsBoundedAndDelaysNoOther() {
+        crowd();
+        assertThat(LongStream.range(100, 200).filter(session -> reserve(3, session, 1, BYTES)))
+                .hasSize(4);
+        assertThat(reserve(3, 100, 1, BYTES)).as("a repetition needs no room").isTrue();
+        reserve(0, 1, 1, BYTES - 1);
+
+        assertThat(admittedAfter(5, false)).extracting(RequestId::client).containsExactly(new ClientId(0));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 3", "2, 0"})
+    void aTurnLapsesOnlyWhenTheLastRequestThatWantsItIsOrdered(long last, int next) {
+        crowd();
+        reserve(0, 1, 1, BYTES - 1);
+        reserve(0, 1, last, BYTES);
+        schedule(batch(1));
+
+        assertThat(admittedAfter(5, false)).extracting(RequestId::client).containsExactly(new ClientId(next));
+    }
+
+    @Test
+    void repetitionsGoFirstButDoNotStarveNewRequests() {
+        crowd();
+        LongStream.rangeClosed(1, 16).forEach(session -> reserve(REPEATER, session, 1, BYTES));
+
+        assertThat(admittedAfter(50, false))
+                .extracting(id -> id.client().value())
+                .containsExactly(2, 3, 2, 2, 2, 2, 2, 2, 2, 3);
+    }
+}
