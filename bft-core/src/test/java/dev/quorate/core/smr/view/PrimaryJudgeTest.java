@@ -239,4 +239,15 @@ class PrimaryJudgeTest extends TestParts {
             assertThat(asksWithin(10)).isFalse();
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({"49, true", "50, false"})
+    void noComplaintCountsWhileARoundTakesHalfTheClientsTimeout(int clients, boolean counts) {
+        for (int client = 0; client < clients; client++) {
+            judge.onScheduled(List.of(new Request(new RequestId(new ClientId(client), 1, 1), Bytes.wrap(new byte[33_333]))));
+        }
+        asksWithin(TENURE);
+
+        assertThat(asksAfterComplaint(60_000, 33_333)).isEqualTo(counts);
+    }
 }
