@@ -316,7 +316,10 @@ public final class ClientProtocol {
             } else {
                 long expected =
                         Math.min(CongestionWindow.MIN_BYTES, (size + 1L) * Math.min(waiting.size(), maxOutstanding));
-                admission.reserve(new Reservation(session.nextRequest(), (int) Math.max(size, expected)), session.view(), effects);
+                admission.reserve(
+                        new Reservation(session.nextRequest(), (int) Math.max(size, expected)),
+                        session.view(),
+                        effects);
                 return;
             }
         }

@@ -6,7 +6,6 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
-import dev.quorate.core.smr.BackOff;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
 import java.time.Duration;
@@ -31,7 +30,8 @@ final class Complaints {
     private static final ClientTimer TIMER = new ClientTimer(ClientTimer.Kind.COMPLAIN, 0);
     private static final int GRACE_RETRIES = 2;
     private static final int PROBE_IDS = 16;
-    private static final int MOST_RETRIES_BETWEEN_PROBES = 8;
+    private static final int REVIEWS_IN_A_WAIT = 4;
+    private static final int MOST_RETRIES_BETWEEN_REVIEWS = 4;
 
     private final ClientId self;
     private final CallTimes times;
@@ -54,9 +54,6 @@ final class Complaints {
 
     private long probes;
     private long probedAt;
-    /** An unanswered question usually waits in the queue of a slow machine. */
-    private final BackOff probing = new BackOff(MOST_RETRIES_BETWEEN_PROBES);
-
     private final Set<ReplicaId> answered = new TreeSet<>();
 
     Complaints(ClientId self, CallTimes times, OutstandingRequests outstanding) {
@@ -75,9 +72,13 @@ final class Complaints {
 
     /** A request was sent. */
     void watch(List<ClientEffect> effects) {
+        reviewAfter(1, effects);
+    }
+
+    private void reviewAfter(long retries, List<ClientEffect> effects) {
         if (!isTimerRunning) {
             isTimerRunning = true;
-            effects.add(new ClientEffect.StartTimer(TIMER, Duration.ofNanos(times.configuredRetry())));
+            effects.add(new ClientEffect.StartTimer(TIMER, Duration.ofNanos(retries * times.configuredRetry())));
         }
     }
 
@@ -103,11 +104,13 @@ final class Complaints {
         primaries.onReview();
         if (probe == null && lateness(oldest) == 0 && comparison().isEmpty()) {
             review(oldest, effects);
-        } else if (probing.isDue(probe == null)) {
+        } else {
             probe(session, effects);
         }
         if (oldest != null) {
-            watch(effects);
+            // On slow machines, the probes and complaints of all sessions would crowd out the votes.
+            long retries = (times.now() - oldest.firstSentAt) / times.configuredRetry() / REVIEWS_IN_A_WAIT;
+            reviewAfter(Math.max(1, Math.min(MOST_RETRIES_BETWEEN_REVIEWS, retries)), effects);
         }
     }
 

@@ -341,14 +341,13 @@ class ComplaintsTest {
     }
 
     @Test
-    void anUnansweredProbeIsRepeatedWithBackOff() {
-        roundTripMillis = 10_000;
+    void complaintsBecomeRarerAsTheWaitGrows() {
         note(client.invokes(1, "a"));
 
-        pass(1_601);
+        pass(2_601);
 
-        assertThat(ClientSteps.messagesIn(effects, Request.class))
-                .filteredOn(probes.get(0)::equals)
-                .hasSize(5);
+        assertThat(complaints)
+                .extracting(Complaint::lateMillis)
+                .endsWith(747L, 947L, 1147L, 1447L, 1747L, 2147L, 2547L);
     }
 }

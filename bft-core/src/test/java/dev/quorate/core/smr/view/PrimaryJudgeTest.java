@@ -244,7 +244,8 @@ class PrimaryJudgeTest extends TestParts {
     @CsvSource({"49, true", "50, false"})
     void noComplaintCountsWhileARoundTakesHalfTheClientsTimeout(int clients, boolean counts) {
         for (int client = 0; client < clients; client++) {
-            judge.onScheduled(List.of(new Request(new RequestId(new ClientId(client), 1, 1), Bytes.wrap(new byte[33_333]))));
+            judge.onScheduled(
+                    List.of(new Request(new RequestId(new ClientId(client), 1, 1), Bytes.wrap(new byte[33_333]))));
         }
         asksWithin(TENURE);
 

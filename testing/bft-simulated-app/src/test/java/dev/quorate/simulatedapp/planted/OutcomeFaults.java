@@ -44,7 +44,7 @@ final class OutcomeFaults {
             new PlantedFault(
                     Invariant.BOUNDED_REPEATS,
                     "a client repeats bulk without a turn",
-                    new Edit("client/OutstandingRequests", "[[admission.isBulk(bytes)]]", "false"),
+                    new Edit("client/OutstandingRequests", "[[admission.isBulkToRepeat(bytes)]]", "false"),
                     minbft(BULK_CALLS, THIN_LINKS)),
             new PlantedFault(
                     Invariant.BOUNDED_REPEATS,
