@@ -87,10 +87,10 @@ final class Admission {
         return surcharge == 0 && (isAdmitted || !isBulk(bytes));
     }
 
-    /** A large answer has arrived. If it was slow, {@code bytes} is its mean load on a replica's link; otherwise 0. */
+    /** A large answer has arrived. If it was slow, {@code bytes} is the load on a replica's link that it counts for; otherwise 0. */
     void onTransferred(int bytes) {
-        // Backups admit what fills half of the thinnest link when it is sent n-1 times.
-        surcharge = canReserve() ? bytes / (2 * Math.max(1, config.n() - 1)) : 0;
+        // Replicas assume that reserved bytes cross a link n-1 times.
+        surcharge = canReserve() ? bytes / Math.max(1, config.n() - 1) : 0;
     }
 
     /** A request was executed while so many bytes were outstanding. Those from before the last turn do not end it. */

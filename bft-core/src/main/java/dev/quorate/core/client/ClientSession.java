@@ -284,6 +284,7 @@ final class ClientSession {
 
     /** Ends an executed request without its result. */
     private void forget(Outstanding request, List<ClientEffect> effects) {
+        results.onAbandoned(wholes.missingFor(request));
         outstanding.remove(request, effects);
         reopenIfEvicted(effects);
         caller.onRoom(effects);

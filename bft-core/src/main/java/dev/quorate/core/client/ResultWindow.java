@@ -80,8 +80,21 @@ final class ResultWindow {
         if (bulk + readBytes > Admission.BULK_BYTES) {
             window.onMeasured(latency, times.now());
             window.resize(read + bulk, latency, resultBytes() + readBytes);
-            // Each replica receives a read, but only one sends a result.
-            admission.onTransferred(isSlow(transfer) ? read + bulk / n : 0);
+            charge(read, bulk, transfer);
         }
+    }
+
+    /** A call ends without its large result, which has been missing for so long. */
+    void onAbandoned(long transfer) {
+        if (isSlow(transfer)) {
+            charge(0, meanBytes, transfer);
+        }
+    }
+
+    /** The slower the transfer, the dearer the next turn, so that the queues drain. */
+    private void charge(long read, long result, long transfer) {
+        // Each replica receives a read, but only one sends a result.
+        long load = read + result / n;
+        admission.onTransferred(isSlow(transfer) ? (int) (load * Math.min(SLOW_DIVISOR, transfer / slow)) : 0);
     }
 }

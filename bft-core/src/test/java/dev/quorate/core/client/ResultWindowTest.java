@@ -39,7 +39,7 @@ class ResultWindowTest {
         assertThat(sent()).isEmpty();
         client.replies(0, 1, BULK);
         Request question = sent().get(0);
-        assertThat(Reservation.in(question).orElseThrow().bytes()).isEqualTo(BULK.length() / 4 / 6);
+        assertThat(Reservation.in(question).orElseThrow().bytes()).isEqualTo(BULK.length() / 4 / 3);
         client.repliesTo(0, 0, question.id(), Result.ok(Bytes.EMPTY)).nothingElse();
         client.repliesTo(1, 0, question.id(), Result.ok(Bytes.EMPTY)).sends(0, 2, "b");
     }
