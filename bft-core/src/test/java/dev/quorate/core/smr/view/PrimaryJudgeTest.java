@@ -251,4 +251,14 @@ class PrimaryJudgeTest extends TestParts {
 
         assertThat(asksAfterComplaint(60_000, 33_333)).isEqualTo(counts);
     }
+
+    @Test
+    void aFullUplinkAlsoExcusesTheWaitForACheckpoint() {
+        asksWithin(TENURE);
+        Request large = new Request(new RequestId(CLIENT, 1, 1), Bytes.wrap(new byte[100_000]));
+        repeat(5, () -> judge.onScheduled(List.of(large)));
+
+        assertThat(asks(() -> judge.onWaited(TENURE + 13, "a checkpoint"))).isFalse();
+        assertThat(asks(() -> judge.onWaited(TENURE + 14, "a checkpoint"))).isTrue();
+    }
 }
