@@ -201,4 +201,17 @@ class ForwardingTest extends TestParts {
         assertThat(ticks(2)).isEmpty();
         assertThat(ticks(1)).hasSize(1);
     }
+
+    @Test
+    void aSlowPrimaryGetsSmallRequestsOnlyInBursts() {
+        useProbes();
+        parts.inTransit.mark(id(0));
+        parts.inTransit.probe((peer, name) -> {});
+        repeat(2, parts.readings::onTick);
+        assertThat(flood(0)).isEqualTo(64);
+
+        parts.readings.onTick();
+        assertThat(flood(1)).isZero();
+        assertThat(ticks(1)).containsExactly(1L, 2L);
+    }
 }
