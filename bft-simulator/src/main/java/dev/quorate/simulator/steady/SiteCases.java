@@ -135,6 +135,17 @@ public final class SiteCases {
                         NO_FAILURE,
                         SHARE.atLeast(0.7)),
                 new SiteCase(
+                        "straggler-on-full-links",
+                        FULL,
+                        run -> {
+                            run.settle();
+                            run.throttle(2, 3, 6);
+                            run.awaitLevel(2);
+                        },
+                        NO_FAILURE,
+                        SHARE.atLeast(0.7),
+                        CATCH_UP.atMost(30_000)),
+                new SiteCase(
                         "restart-on-full-links",
                         FULL,
                         SiteCases::restartBackup,

@@ -33,6 +33,7 @@ final class SiteRun {
     /** What the headers of TCP and IP leave of a link. */
     private static final double PAYLOAD_SHARE = 1_448 / 1_500.0;
 
+    private static final int LEVEL_POSITIONS = 4;
     private static final int SETTLING_SECONDS = 5;
     private static final long LONGEST_WAIT_NANOS = 120 * SECOND;
 
@@ -179,6 +180,23 @@ final class SiteRun {
         if (await(() -> testbed.replicas().get(id).executed() >= position)) {
             stated.put(Figure.CATCH_UP, (double) (world.now() - since) / MILLI);
         }
+    }
+
+    /** Measures how long a replica needs to come within a few positions of the others, which go on. */
+    void awaitLevel(int id) {
+        long since = world.now();
+        if (await(() -> testbed.replicas().get(id).executed() + LEVEL_POSITIONS
+                >= testbed.witness().executed())) {
+            stated.put(Figure.CATCH_UP, (double) (world.now() - since) / MILLI);
+        }
+    }
+
+    /** Lets one replica's links be thinner for a while. */
+    void throttle(int id, int thinMbit, int seconds) {
+        Peer peer = testbed.replicas().get(id).peer();
+        network.narrow(peer, thinMbit * BYTES_PER_MILLI_OF_A_MBIT);
+        pass(seconds);
+        network.widen(peer, thinMbit * BYTES_PER_MILLI_OF_A_MBIT);
     }
 
     /** Counts the copies of a fetched state, including those that are still in queues. */

@@ -45,6 +45,11 @@ final class Pipeline {
         return window.hasRoom() || open.size() < 2;
     }
 
+    /** How many proposals with a time are open. */
+    int open() {
+        return open.size();
+    }
+
     /** The size at which a batch is full, if so many are to fit into the window. */
     long batchBytes(int batches) {
         return Math.max(CongestionWindow.MIN_BYTES / 2, window.bytes() / batches);

@@ -57,6 +57,7 @@ public final class Proposer {
     private final int maxRequests;
     private final int maxBytes;
     private final Pipeline pipeline;
+    private final Respite respite;
     private SequenceNumber lastProposed = SequenceNumber.ZERO;
     /** The position of the last marker that this replica proposed in this view, and how many positions it voids. */
     private SequenceNumber lastMarker = SequenceNumber.ZERO;
@@ -81,6 +82,7 @@ public final class Proposer {
         this.proposed = proposed;
         this.predicts = predicts;
         Limits limits = parts.limits;
+        this.respite = new Respite(limits);
         this.maxRequests = limits.get(Limit.MAX_BATCH_REQUESTS);
         this.maxBytes = limits.get(Limit.MAX_BATCH_BYTES);
         // Never more than a window above what is executed: beyond that, it is not known who has rejoined.
@@ -98,6 +100,17 @@ public final class Proposer {
         asked = null;
         lastRejoin = Optional.empty();
         pipeline.startOver();
+    }
+
+    /** A backup has reported its position. */
+    public void onPeerExecuted(SequenceNumber executed) {
+        if (!pipeline.hasRoom() && parts.execution.executed().isAfter(executed.plus(pipeline.open()))) {
+            respite.beginIfDue();
+        }
+    }
+
+    void onTick() {
+        respite.onTick(pipeline.open() > 0);
     }
 
     /** Proposes whatever waits, in the order of priority, as far as the pipeline and the window reach. */
@@ -154,6 +167,7 @@ public final class Proposer {
         int fullBytes = fullBytes();
         while (parts.pool.hasReady()
                 && pipeline.hasRoom()
+                && !respite.isRunning()
                 && reachCapacity(pipeline.deepest())
                 && (mayPropose(depth) || (mayFill() && fullBytes < maxBytes && parts.pool.hasReady(fullBytes)))) {
             List<Verified<Request>> requests = parts.pool.nextBatch(maxRequests, fullBytes, this::holdsBack);
