@@ -10,6 +10,7 @@ import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.proof.Evidence;
+import dev.quorate.core.smr.InTransit;
 import dev.quorate.crypto.Bytes;
 import java.util.Collections;
 import java.util.Comparator;
@@ -22,7 +23,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Asks all replicas for the certificate of a backup's checkpoint, once in each status interval. A new member has no handovers from
+ * Asks all replicas for the certificate of a backup's checkpoint, and again in each status interval unless an answer is in transit.
+ *
+ * <p>A new member has no handovers from
  * before its time. So after the first valid answer, the others get one interval to bring more of them. The client cannot verify
  * handovers, because it lacks the earlier configurations. So the file gets those of {@code f+1} replicas, and its reader chooses.
  */
@@ -30,6 +33,7 @@ final class HeadFetch {
     private final BackupChannel channel;
     private final ClusterConfig config;
     private final SequenceNumber at;
+    private final BackupProbes probes;
 
     /** The number of the first request to each replica. Answers to earlier ones belong to an earlier attempt. */
     private final Map<ReplicaId, Long> firstAsked = new TreeMap<>();
@@ -50,6 +54,7 @@ final class HeadFetch {
         this.channel = channel;
         this.config = config;
         this.at = at;
+        this.probes = new BackupProbes(channel, config, at);
     }
 
     /** Begins another round if it is time. */
@@ -59,12 +64,14 @@ final class HeadFetch {
         }
         waitOneInterval();
         for (ClusterConfig.ReplicaInfo replica : config.replicas()) {
-            if (!answered.contains(replica.id())) {
+            if (!answered.contains(replica.id())
+                    && probes.inTransit().maySend(replica.id(), InTransit.Topic.STABLE, at)) {
                 FetchBackup fetch = new FetchBackup(channel.nextId(), FetchBackup.Kind.HEAD, at, 0, List.of());
                 firstAsked.putIfAbsent(replica.id(), fetch.id().number());
                 channel.send(config.epoch(), replica.id(), fetch);
             }
         }
+        probes.send();
     }
 
     private void waitOneInterval() {
@@ -73,7 +80,7 @@ final class HeadFetch {
 
     void onAnswer(BackupPart answer) {
         ReplicaId replica = answer.replica();
-        if (answer.fetch().number() < firstAsked.getOrDefault(replica, Long.MAX_VALUE)) {
+        if (probes.onAnswer(answer) || answer.fetch().number() < firstAsked.getOrDefault(replica, Long.MAX_VALUE)) {
             return;
         }
         if (answer.isBusy()) {

@@ -4,6 +4,7 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
+import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Beginning;
 import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.MinPrepare;
@@ -11,6 +12,7 @@ import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.StreamPosition;
 import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Digest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -116,6 +118,16 @@ final class Stream {
      */
     long last() {
         return peek().isPresent() ? next : next - 1;
+    }
+
+    /** The batch of a PREPARE that waits for its turn, perhaps behind a gap. */
+    Optional<Batch> waitingBatch(Digest digest) {
+        for (Verified<? extends ReplicaMessage> said : waiting.all()) {
+            if (said.message() instanceof MinPrepare prepare && prepare.digest().equals(digest)) {
+                return prepare.batch();
+            }
+        }
+        return Optional.empty();
     }
 
     /** Whether messages wait for one that is missing. */

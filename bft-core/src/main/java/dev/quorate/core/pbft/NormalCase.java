@@ -91,6 +91,9 @@ final class NormalCase implements Proposer.Ordering {
         slot.proposal = received.signed();
         slot.proposalFrame = received;
         prePrepare.batch().ifPresent(slot::offer);
+        prePrepare
+                .batch()
+                .ifPresent(batch -> state.parts.catchUp.onProposal(prePrepare.replica(), slot.sequenceNumber, batch));
         accept(slot);
     }
 

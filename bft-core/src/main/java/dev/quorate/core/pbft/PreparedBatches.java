@@ -6,18 +6,19 @@ import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.PreparedCertificate;
 import dev.quorate.core.message.ViewChange;
-import dev.quorate.core.smr.execution.BatchFetches;
-import dev.quorate.core.smr.replica.Retransmission;
+import dev.quorate.core.smr.fetch.BatchId;
+import dev.quorate.core.smr.fetch.Fetches;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.crypto.Digest;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The batches that the next primary collects before it begins its view. It uses a VIEW-CHANGE only when it holds every batch
- * that is prepared there, and fetches missing ones from the sender. A correct replica holds what it has prepared, so the
+ * that is prepared there, and fetches missing ones from the senders that name them. A correct replica holds what it has prepared, so the
  * VIEW-CHANGEs of the correct ones are enough.
  *
  * <p>So a faulty replica cannot make a correct primary demand a batch that nobody has, and no replica needs to keep the batches
@@ -27,24 +28,37 @@ import java.util.TreeMap;
  */
 final class PreparedBatches {
     private final PbftState state;
-    /** One for each sender, so that a batch that a faulty one withholds delays no other. */
-    private final Map<ReplicaId, BatchFetches> fetches = new TreeMap<>();
+    private final Fetches<BatchId> fetches;
+
+    /** The senders of the VIEW-CHANGEs that name each missing batch. */
+    private final Map<BatchId, Set<ReplicaId>> holders = new TreeMap<>();
 
     private final Map<Digest, Batch> fetched = new TreeMap<>();
 
+    private long waitedTicks;
+
     PreparedBatches(PbftState state) {
         this.state = state;
+        this.fetches = BatchId.fetches(state.self, state.parts.sources, state.sealer, state.effects);
     }
 
     /** Fetches the missing batches of a VIEW-CHANGE. Returns whether none is missing. */
     boolean collect(ViewChange viewChange) {
         boolean isComplete = true;
+        boolean hasNews = false;
         for (PreparedCertificate prepared : viewChange.prepared()) {
             SequenceNumber at = prepared.sequenceNumber();
             if (state.window.contains(at) && !isHeld(at, prepared.digest())) {
-                from(viewChange.replica()).want(at, prepared.digest(), List.of(viewChange.replica()));
+                BatchId batch = new BatchId(at, prepared.digest());
+                if (holders.computeIfAbsent(batch, first -> new TreeSet<>()).add(viewChange.replica())) {
+                    fetches.want(batch, Fetches.UNKNOWN_SIZE, holders.get(batch));
+                    hasNews = true;
+                }
                 isComplete = false;
             }
+        }
+        if (hasNews) {
+            fetches.ask();
         }
         return isComplete;
     }
@@ -55,22 +69,15 @@ final class PreparedBatches {
                 || fetched.containsKey(digest);
     }
 
-    private BatchFetches from(ReplicaId sender) {
-        return fetches.computeIfAbsent(
-                sender,
-                id -> new BatchFetches(
-                        state.self, state.sealer, state.effects, Retransmission.idleTicks(state.parts.limits)));
-    }
-
     /** A batch has come. Returns whether it was wanted here. */
     boolean onBatchBody(BatchBody body) {
-        boolean isWanted = false;
-        for (BatchFetches each : fetches.values()) {
-            isWanted |= each.onBatchBody(body);
-        }
+        fetches.onAnswer(
+                body.replica(), BatchId.of(body), body.batch().encoded().length());
+        boolean isWanted = fetches.remove(BatchId.of(body));
         if (isWanted) {
             fetched.put(body.batch().digest(), body.batch());
         }
+        fetches.ask();
         return isWanted;
     }
 
@@ -85,14 +92,20 @@ final class PreparedBatches {
                 .sum();
     }
 
-    /** A status interval has passed. */
+    /** A status interval has passed. Liars could delay a batch one after another, so after a third of the timeout {@code f+1} holders are asked. */
     void onTick() {
-        fetches.values().forEach(BatchFetches::onTick);
+        fetches.onTick();
+        fetches.ask();
+        if (!holders.isEmpty() && ++waitedTicks >= state.synchronizer.timeoutTicks() / 3) {
+            fetches.wanted().forEach(batch -> fetches.askSeveral(batch, state.quorums.weak()));
+        }
     }
 
     /** This replica has entered or left the view for which it was collecting. */
     void clear() {
         fetches.clear();
+        holders.clear();
+        waitedTicks = 0;
         fetched.clear();
     }
 }

@@ -91,7 +91,7 @@ class RunningBackupTest {
 
     private PlayedReplicas.Behavior alters(FetchBackup.Kind kind, UnaryOperator<Bytes> content) {
         return (fetch, right) -> replicas.deliver(
-                fetch.kind() == kind
+                fetch.kind() == kind && !right.content().isEmpty()
                         ? new BackupPart(right.replica(), fetch.id(), content.apply(right.content()))
                         : right,
                 1);
@@ -229,9 +229,9 @@ class RunningBackupTest {
 
     @Test
     void lostAnswersAndPausesAreOvercomeWithoutStartingOver() throws Exception {
+        int[] requests = {0};
         all((fetch, right) -> {
-            long number = fetch.id().number();
-            if (number % 3 == 0 || replicas.nowMillis() < 500) {
+            if (++requests[0] % 3 == 0 || replicas.nowMillis() < 500) {
                 replicas.deliver(new BackupPart(right.replica(), fetch.id(), Bytes.EMPTY), DELAY_MILLIS);
             } else if (fetch.kind() == FetchBackup.Kind.HEAD || replicas.nowMillis() > 1000) {
                 replicas.deliver(right, DELAY_MILLIS);
@@ -257,7 +257,7 @@ class RunningBackupTest {
         assertTakesTheState();
 
         assertThat(retries).isEmpty();
-        assertThat(replicas.askedBytes).isLessThan(2 * writtenBytes);
+        assertThat(replicas.askedBytes).isLessThan(writtenBytes * 6 / 5);
     }
 
     @Test
@@ -279,7 +279,8 @@ class RunningBackupTest {
 
     @Test
     void theEndOfTheEpochIsSaidAndTheBackupStartsOver() throws Exception {
-        replicas.behaviors.put(3, (fetch, right) -> {
+        all((fetch, right) -> {
+            replicas.deliver(right, DELAY_MILLIS);
             if (!fetch.nodes().isEmpty() && cluster.config().epoch().isFirst()) {
                 cluster.retune();
             }

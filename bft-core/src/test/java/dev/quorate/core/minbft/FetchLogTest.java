@@ -4,7 +4,10 @@ import static dev.quorate.core.RejectionReason.QUOTA_EXCEEDED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.View;
+import dev.quorate.core.map.NodeId;
+import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.FetchLog;
+import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.MinCommit;
@@ -15,6 +18,7 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Step;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -50,7 +54,7 @@ final class FetchLogTest extends Solo {
         prepare(0, 1, batch(1));
         on(prepare(0, 2, batch(2)));
 
-        assertThat(asked(ticks(8))).containsExactly("4:0:1", "0:0:1", "1:0:1", "3:0:1");
+        assertThat(asked(ticksWithProbes(8, 0, 1, 3, 4))).containsExactly("4:0:1", "1:0:1", "1:0:1", "3:0:1");
     }
 
     @Test
@@ -67,16 +71,49 @@ final class FetchLogTest extends Solo {
     }
 
     @Test
-    void whatPeersClaimToHaveIsAskedOfThreeOfThemInAnInterval() {
+    void batchesAreAskedOfOneClaimantAndAfterHalfATimeoutOfThree() {
         start(2, 5);
         on(prepare(0, 1, batch(1)));
-        assertThat(asked(on(has(0, 2)))).isEmpty();
         ticks(1);
-
         assertThat(asked(on(has(0, 1), has(0, 2), has(0, 2), has(1, 2), has(3, 9), has(4, 2))))
-                .containsExactly("0:0:2", "1:0:2", "3:0:2");
+                .containsExactly("0:0:2");
+        assertThat(asked(ticks(4))).isEmpty();
+        assertThat(asked(ticks(9))).containsExactly("1:0:2", "3:0:2");
+        assertThat(asked(ticksWithProbes(1, 1)))
+                .as("that answer was empty or lost")
+                .containsExactly("4:0:2");
+    }
+
+    @Test
+    void duringAViewChangeThreeClaimantsAreAskedAtOnce() {
+        start(2, 5);
+        on(prepare(0, 1, batch(1)));
+        wish(1, 1, 3, 4);
         ticks(1);
-        assertThat(asked(on(has(4, 2)))).containsExactly("4:0:2");
+        assertThat(asked(on(has(0, 2), has(0, 2), has(1, 2), has(3, 9), has(4, 2))))
+                .containsExactly("0:0:2", "1:0:2", "3:0:2");
+    }
+
+    @Test
+    void overlappingAnswersCarryEachBatchOnce() {
+        start(2, 3);
+        on(prepare(0, 1, batch(1, Cluster.START, 2000)), prepare(0, 2, batch(2, Cluster.START, 2000)));
+        assertThat(isAskedFor(0, 2).recipients()).hasSize(1);
+        assertThat(isAskedFor(0, 1).recipients()).hasSize(1);
+        ticks(1);
+        assertThat(isAskedFor(0, 1).recipients()).hasSize(2);
+    }
+
+    @Test
+    void aProbeDoesNotOvertakeNodesThatAreBeingRead() {
+        start(2, 3);
+        FetchState fetch = new FetchState(id(1), seq(4), 2, NodeId.split(Bytes.wrap(new byte[NodeId.BYTES])));
+        on(seal(fetch));
+        assertThat(on(seal(FetchCommitted.probe(id(1), 0)), seal(FetchCommitted.probe(id(0), 0)))
+                        .recipients())
+                .containsExactly(0);
+        on(new Event.NodesRead(fetch, Bytes.EMPTY));
+        assertThat(on(seal(FetchCommitted.probe(id(1), 1))).recipients()).containsExactly(1);
     }
 
     @Test
@@ -139,8 +176,7 @@ final class FetchLogTest extends Solo {
         assertThat(ticks(1).sent(MinStatus.class)).isEmpty();
 
         on(seal(new MinStatus(id(0), View.ZERO, false, seq(0), seq(3), List.of(0L, 0L, 0L))));
-
-        assertThat(ticks(1).sent(MinStatus.class)).hasSize(1);
+        assertThat(ticksWithProbes(2, 0).sent(MinStatus.class)).hasSize(1);
     }
 
     @Test
@@ -183,13 +219,11 @@ final class FetchLogTest extends Solo {
     @Test
     void t5APeerGetsAboutOneFrameOfBytesInAnInterval() {
         start(2, 3);
-        Verified<MinPrepare> large = prepare(0, 1, batch(1, Cluster.START, 50_000));
-        on(large);
-        int fit = cluster.first.limits().maxBatchMessageBytes() / large.frame().length() + 1;
-        IntStream.range(0, fit)
-                .forEach(i -> assertThat(isAskedFor(0, 1).recipients()).hasSize(1));
-
-        assertThat(isAskedFor(0, 1).rejections()).containsExactly(QUOTA_EXCEEDED);
+        int half = cluster.first.limits().maxBatchMessageBytes() / 2;
+        IntStream.range(0, 3).forEach(i -> on(prepare(0, i + 1, batch(i + 1, Cluster.START, half))));
+        Step answer = isAskedFor(0, 1);
+        assertThat(answer.recipients()).hasSize(2);
+        assertThat(answer.rejections()).containsExactly(QUOTA_EXCEEDED);
     }
 
     @Test

@@ -5,20 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.FetchLog;
-import dev.quorate.core.message.MinPast;
 import dev.quorate.core.message.MinStatus;
-import dev.quorate.core.wire.Verified;
-import dev.quorate.crypto.Bytes;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** When replica 2 asks for missing messages, and for how many. An idle status interval has ten ticks. */
+/** When replica 2 asks for missing messages, and for how many. A view timeout has ten ticks. */
 final class FetchTimingTest extends Solo {
-    /** Counts as in transit for two ticks. */
-    private Verified<MinPast> large() {
-        return seal(new MinPast(id(1), Bytes.wrap(new byte[70_000])));
-    }
 
     private boolean asksForThePrimarysStream() {
         return !on(seal(new MinStatus(id(1), View.ZERO, false, seq(0), seq(0), List.of(1L, 0L, 0L))))
@@ -27,42 +19,20 @@ final class FetchTimingTest extends Solo {
     }
 
     @Test
-    void aLargeMessageDelaysAFetchByItsTimeInTransit() {
+    void thePrimarysStreamIsAskedOfAPeerOnceAProbeShowsTheLoss() {
         start(2, 3);
-        on(large());
-
         ticks(1);
         assertThat(asksForThePrimarysStream()).isFalse();
+        assertThat(ticks(3).sent(FetchLog.class)).isEmpty();
+        assertThat(ticksWithProbes(1, 0).sent(FetchLog.class)).hasSize(1);
+    }
+
+    @Test
+    void aPrimaryThatAnswersNoProbeDelaysTheFetchByOneTimeoutAtMost() {
+        start(2, 3);
         ticks(1);
-        assertThat(asksForThePrimarysStream()).isTrue();
-    }
-
-    @Test
-    void aReplayedMessageDelaysNoFetch() {
-        start(2, 3);
-        Verified<MinPast> large = large();
-        on(large);
-        ticks(2);
-
-        on(large);
-
-        assertThat(asksForThePrimarysStream()).isTrue();
-    }
-
-    @Test
-    void largeMessagesDelayEachFetchByOneIdleIntervalAtMost() {
-        start(2, 3);
-        ticks(3);
-        List<Integer> askedAt = new ArrayList<>();
-        for (int tick = 1; tick <= 21; tick++) {
-            on(large());
-            ticks(1);
-            if (asksForThePrimarysStream()) {
-                askedAt.add(tick);
-            }
-        }
-
-        assertThat(askedAt).containsExactly(10, 21);
+        assertThat(asksForThePrimarysStream()).isFalse();
+        assertThat(ticks(10).sent(FetchLog.class)).hasSize(1);
     }
 
     @Test
@@ -84,7 +54,7 @@ final class FetchTimingTest extends Solo {
     }
 
     private List<Long> countersAskedInNextTick() {
-        return ticks(1).sent(FetchLog.class).stream()
+        return ticksWithProbes(1, 0, 1).sent(FetchLog.class).stream()
                 .map(FetchLog::from)
                 .distinct()
                 .toList();

@@ -221,7 +221,7 @@ final class RestartTest extends History {
 
         cluster.execute(40);
         cluster.tick(20);
-        cluster.lose((from, to, type) -> to == 0 && !CHECKPOINTS.contains(type));
+        cluster.lose((from, to, type) -> to == 0 && !CHECKPOINTS.contains(type) && type != MessageType.COMMITTED);
         cluster.tick(20);
         assertThat(machine(0).executed).hasSizeGreaterThan(40);
         machine(0).notices.clear();

@@ -6,6 +6,8 @@ import dev.quorate.core.TestUsigs;
 import dev.quorate.core.Unsigned;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.Committed;
+import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.ReqViewChange;
@@ -78,6 +80,27 @@ abstract class Solo extends History {
 
     final Step ticks(int count) {
         return on(Collections.nCopies(count, TICK).toArray(Event[]::new));
+    }
+
+    /** Status intervals pass, and these peers answer each probe at once. */
+    final Step ticksWithProbes(int count, int... answering) {
+        List<Effect> effects = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            answerProbes(answering);
+            effects.addAll(ticks(1).effects());
+        }
+        answerProbes(answering);
+        return new Step(effects);
+    }
+
+    private void answerProbes(int... peers) {
+        for (Effect.Send send : new Step(List.copyOf(all)).of(Effect.Send.class)) {
+            if (send.message().message() instanceof FetchCommitted probe
+                    && probe.isProbe()
+                    && IntStream.of(peers).anyMatch(peer -> peer == send.to().value())) {
+                on(seal(new Committed(send.to(), probe.after().next(), List.of())));
+            }
+        }
     }
 
     /** These replicas ask for a view. */

@@ -346,7 +346,9 @@ final class ViewChangeStepsTest extends Solo {
         assertThat(ticks(1).sent(FetchLog.class)).extracting(FetchLog::from).containsOnly(1L, 2L);
 
         on(one);
-        assertThat(ticks(1).sent(FetchLog.class)).extracting(FetchLog::from).containsOnly(2L);
+        assertThat(ticksWithProbes(1, 0, 1, 3, 4).sent(FetchLog.class))
+                .extracting(FetchLog::from)
+                .containsOnly(2L);
 
         on(begun(beginning(2, 0), 0, 3, 4));
         assertThat(ticks(1).sent(FetchLog.class)).isEmpty();
@@ -415,7 +417,7 @@ final class ViewChangeStepsTest extends Solo {
         wish(1, 0, 1);
         on(stableAt(4));
 
-        assertThat(ticks(1).sent(MinStatus.class)).singleElement().matches(MinStatus::waiting);
+        assertThat(ticksWithProbes(2, 1).sent(MinStatus.class)).singleElement().matches(MinStatus::waiting);
         assertThat(on(status(0, 0, false)).sent(Stable.class)).hasSize(1);
     }
 

@@ -9,6 +9,8 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.Committed;
+import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.Signed;
 import dev.quorate.core.message.Stable;
@@ -70,7 +72,7 @@ class SlowSourceTest {
     @DisplayName(
             "T5 a source that answers one part now and then does not hold up the others until they let go of the state")
     void t5OnePartNowAndThen() {
-        begin(9); // Until replica 2 has learned to wait for eight intervals.
+        begin(9);
         while (!complete && tick < 400) {
             tick();
             if (tick % 4 == 0 && !heldBack.isEmpty()) {
@@ -104,7 +106,7 @@ class SlowSourceTest {
             "T5 a source that alone has a state, and gives a part now and then, is left for a state that others have")
     void t5OnlyTheSlowOneHasIt() {
         othersHaveFrom = 88;
-        begin(4); // Replica 2 learns to wait for 16 intervals.
+        begin(4);
         while (!complete && tick < 1000) {
             tick();
             if (tick == 50) {
@@ -176,7 +178,15 @@ class SlowSourceTest {
         for (Effect effect : replica.handle(event)) {
             if (effect instanceof Effect.Send send && send.message().message() instanceof FetchState fetch) {
                 target = fetch.sequenceNumber().value();
-                onFetch(send.to(), fetch.part());
+                if (fetch.part() != StateImage.NO_PART) {
+                    onFetch(send.to(), fetch.part());
+                }
+            } else if (effect instanceof Effect.Send send
+                    && send.message().message() instanceof FetchCommitted probe
+                    && probe.isProbe()
+                    && !send.to().equals(SLOW)) {
+                give(new Event.Received(keys.replicaSealer(send.to().value())
+                        .seal(new Committed(send.to(), probe.after().next(), List.of()))));
             } else if (effect instanceof Effect.InstallState) {
                 complete = true;
             }

@@ -144,7 +144,7 @@ class ViewChangeStepsTest {
         Steps last = Steps.replica(3, SMALL);
         PreparedCertificate prepared = prepared(0, 1, batch, 1, 2);
         last.after(viewChange(0, 3, prepared), viewChange(2, 3));
-        last.on(viewChange(1, 3, prepared)).sends(1, fetch(3, 1, batch)).nothingElse();
+        last.on(viewChange(1, 3, prepared)).nothingElse();
         NewView begun =
                 newView(List.of(viewChange(0, 3, prepared), viewChange(1, 3, prepared), viewChange(3, 3)), batch);
 
@@ -155,6 +155,19 @@ class ViewChangeStepsTest {
                 .nothingElse();
 
         assertThat(last.status().logBytes()).isEqualTo(batch.encoded().length());
+    }
+
+    @Test
+    void v6AfterAThirdOfTheTimeoutTwoHoldersOweAPreparedBatch() {
+        Steps last = Steps.replica(3, SMALL);
+        PreparedCertificate prepared = prepared(0, 1, batch, 1, 2);
+        last.after(viewChange(0, 3, prepared), viewChange(1, 3, prepared), viewChange(2, 3, prepared));
+
+        assertThat(last.on(TICK).sent(FetchBatch.class)).isEmpty();
+        assertThat(last.on(TICK).sent(FetchBatch.class))
+                .as("the first request is lost")
+                .hasSize(1);
+        assertThat(last.on(TICK).sent(FetchBatch.class)).hasSize(1);
     }
 
     @Test

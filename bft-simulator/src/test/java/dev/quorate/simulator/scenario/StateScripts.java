@@ -175,7 +175,8 @@ public final class StateScripts {
 
     /** T4: f sources conspire: they do their duty otherwise, and give the same false state. */
     public static void t4ConspiringSources(CoreFactory cores) {
-        Scenario scenario = small(7, cores).played(5, 6).start();
+        Scenario scenario =
+                small(7, cores).limit(Limit.HISTORY_BYTES, 0).played(5, 6).start();
         scenario.played(5).follow();
         scenario.played(6).follow();
         Valve away = scenario.lose(Flow.all().across(4));
@@ -183,12 +184,14 @@ public final class StateScripts {
         assertThat(scenario.executed(4)).isEmpty();
 
         away.open();
+        Valve trueParts = scenario.lose(Flow.of(StatePart.class).from(0, 1, 2, 3));
         Set<FetchState> answered = new HashSet<>();
-        for (int i = 0; i < 1_000 && scenario.status(4).executed().value() < 40; i++) {
+        for (int i = 0; i < 1_000 && answered.isEmpty(); i++) {
             answer(scenario, scenario.played(5), answered);
             answer(scenario, scenario.played(6), answered);
         }
         assertThat(answered).as("questions to those who conspire").isNotEmpty();
+        trueParts.open();
         runUntilEqual(scenario, 4, 0);
         execute(scenario, 10);
         runUntilEqual(scenario, 4, 0);

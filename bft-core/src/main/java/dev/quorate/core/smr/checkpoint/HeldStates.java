@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  */
 public final class HeldStates {
     /** How long a state is kept after a peer has asked for a part of it. */
-    private static final int LEASE_TICKS = 20;
+    static final int LEASE_TICKS = 20;
     /**
      * Long enough for a large state, since a peer that has to wait again fetches only what has changed in the meantime.
      */

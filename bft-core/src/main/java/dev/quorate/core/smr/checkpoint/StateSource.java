@@ -77,6 +77,11 @@ public final class StateSource {
         }
     }
 
+    /** Whether an answer to this peer waits for the engine. */
+    public boolean isReadingFor(ReplicaId peer) {
+        return reading.getOrDefault(peer, 0) > 0;
+    }
+
     /** The engine has read nodes for a peer. */
     public void onRead(FetchState fetch, Bytes content) {
         reading.merge(fetch.replica(), -1, Integer::sum);

@@ -14,6 +14,7 @@ import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.execution.Execution;
+import dev.quorate.core.smr.fetch.Sources;
 import dev.quorate.core.smr.state.Manifest;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.wire.Sealer;
@@ -75,17 +76,15 @@ public final class StateTransfer {
 
     private SequenceNumber installingAt;
 
-    /** @param weakQuorum {@code f+1} */
     public StateTransfer(
             ReplicaId self,
-            int n,
-            int weakQuorum,
+            Sources peers,
             Sealer sealer,
             Checkpoints checkpoints,
             Execution execution,
             Effects effects) {
         this.self = self;
-        this.requests = new PartRequests(self, n, weakQuorum, this::send);
+        this.requests = new PartRequests(peers, this::send);
         this.sealer = sealer;
         this.checkpoints = checkpoints;
         this.execution = execution;
@@ -126,13 +125,11 @@ public final class StateTransfer {
             return;
         }
         if (target == null) {
-            requests.onNewTransfer();
             effects.report(new Notice.StateTransferStarted(stable.sequenceNumber()));
         }
         target = stable;
         forgetManifest();
-        requests.onNewTarget();
-        requests.ask();
+        requests.onNewTarget(stable.sequenceNumber());
     }
 
     private void forgetManifest() {
@@ -152,34 +149,38 @@ public final class StateTransfer {
 
     public void onPart(Verified<StatePart> received) {
         StatePart part = received.message();
-        ReplicaId peer = part.replica();
-        boolean expected = target != null
-                && installing == null
-                && part.sequenceNumber().equals(target.sequenceNumber())
-                && part.nodes().equals(nodesOf(part.part()))
-                && requests.expects(peer, part.part());
-        if (!expected) {
+        boolean isMissing = requests.expects(part);
+        boolean isOfOtherNodes = isMissing && !part.nodes().equals(nodesOf(part.part()));
+        boolean wasAsked = !isOfOtherNodes && requests.onAnswer(part);
+        if (isOfOtherNodes || !(isMissing || wasAsked)) {
             effects.reject(RejectionReason.UNEXPECTED, received);
             return;
         }
-        requests.onAnswer(peer);
-        if (part.content().isEmpty()) {
-            requests.onUseless(peer);
-        } else if (part.part() == PartRequests.MANIFEST && manifest != null) {
-            return; // Another peer was faster.
-        } else if (accept(part)) {
+        if (isMissing && !part.content().isEmpty()) {
+            verify(received);
+        }
+        if (target != null && installing == null) {
+            proceed();
+        }
+    }
+
+    private void verify(Verified<StatePart> received) {
+        StatePart part = received.message();
+        if (accept(part)) {
             requests.onVerified(part.part());
         } else {
             effects.reject(RejectionReason.WRONG_DIGEST, received);
-            requests.onLie(peer);
+            requests.onLie(part.replica());
         }
-        proceed();
     }
 
     /** The engine has stored nodes of the map, and names more that it lacks. */
     public void onImported(Event.NodesImported imported) {
         if (map.isPresent() && map.get().number() == imported.fetch()) {
-            map.get().onStep(imported.progress()).forEach(requests::add);
+            for (int part : map.get().onStep(imported.progress())) {
+                requests.add(
+                        part, nodesOf(part).stream().mapToInt(NodeId::length).sum());
+            }
             proceed();
         }
     }
@@ -238,9 +239,10 @@ public final class StateTransfer {
         }
         checkpoints.states().keepOwnChunks(wanted, chunks);
         wanted.removeAll(chunks.keySet());
+        int bytes = Manifest.meanPartBytes(by);
         for (int i = 0; i < digests.size(); i++) {
             if (wanted.remove(digests.get(i))) {
-                requests.add(first + i);
+                requests.add(first + i, bytes);
             }
         }
     }
@@ -286,6 +288,7 @@ public final class StateTransfer {
     }
 
     private void end() {
+        requests.end();
         installing = null;
         target = null;
         forgetManifest();
@@ -314,7 +317,7 @@ public final class StateTransfer {
         onDamaged(reason);
     }
 
-    /** A status interval has passed: unanswered requests go to other peers. */
+    /** A status interval has passed: lost and overdue requests go to other peers. */
     public void onTick() {
         requests.onTick();
         if (!isRunning()) {
@@ -323,15 +326,20 @@ public final class StateTransfer {
         if (target == null || installing != null || endIfNotNeeded()) {
             return;
         }
-        requests.dropSilentPeers();
+        requests.renewLeasesIfDue();
         giveUpIfHopeless();
         requests.ask();
     }
 
-    /** Switches to the newest stable checkpoint, or retries the silent peers; either way with a longer timeout. */
+    /** Switches to the newest stable checkpoint, or else asks all peers again. */
     private void giveUpIfHopeless() {
-        if (requests.startOverIfHopeless() && hasNewer()) {
+        if (!requests.isHopeless()) {
+            return;
+        }
+        if (hasNewer()) {
             start(checkpoints.certificate());
+        } else {
+            requests.startOver();
         }
     }
 

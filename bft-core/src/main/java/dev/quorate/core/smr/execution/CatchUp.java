@@ -13,6 +13,9 @@ import dev.quorate.core.quorum.VoteCollector;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Window;
+import dev.quorate.core.smr.fetch.BatchId;
+import dev.quorate.core.smr.fetch.Fetches;
+import dev.quorate.core.smr.fetch.Sources;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
@@ -42,6 +45,9 @@ public final class CatchUp {
     /** For how many status intervals a replica waits before it fetches a state, if it does not even know which batch comes next. */
     private static final int PATIENCE_FOR_DIGESTS_TICKS = 4;
 
+    /** Both waits are longer by two round trips, up to this limit, because the answers may wait in queues. */
+    private static final int MAX_QUEUE_TICKS = 60;
+
     /** What a protocol knows of the positions that are under way. */
     public interface Log {
         /** What is committed at a position, if it is known. */
@@ -60,7 +66,7 @@ public final class CatchUp {
     }
 
     private final ReplicaId self;
-    private final int n;
+    private final Sources peers;
     private final int needed;
     private final boolean upToStable;
     private final Sealer sealer;
@@ -71,7 +77,12 @@ public final class CatchUp {
     private final int positions;
 
     private final NavigableMap<SequenceNumber, Entry> entries = new TreeMap<>();
-    private final BatchFetches fetches;
+    private final Fetches<BatchId> fetches;
+    private final QueuedProposals queued;
+
+    /** The batch that was last wanted at each position. No other one is fetched there. */
+    private final NavigableMap<SequenceNumber, BatchId> wanted = new TreeMap<>();
+
     /** Of the batches in {@link #entries}. */
     private long bytes;
     /** The expected size of the next batch, based on recent ones. */
@@ -82,6 +93,7 @@ public final class CatchUp {
 
     private SequenceNumber scheduledBefore = SequenceNumber.ZERO;
     private int stuckTicks;
+    private long queueTicks;
 
     private boolean wasLeftBehind;
     /** The peers that lack the next batch. */
@@ -90,24 +102,20 @@ public final class CatchUp {
     /** How much each peer was given in this interval. */
     private final Map<ReplicaId, Long> bytesSent = new TreeMap<>();
 
-    /**
-     * @param needed how many replicas must report a batch as committed: {@code f+1}
-     * @param upToStable whether what follows the stable checkpoint comes in another way
-     */
+    /** @param upToStable whether what follows the stable checkpoint comes in another way */
     public CatchUp(
             ReplicaId self,
-            int n,
-            int needed,
+            Sources peers,
             boolean upToStable,
             Sealer sealer,
             Window window,
             Execution execution,
             Effects effects,
-            Limits limits,
-            long idleTicks) {
+            Limits limits) {
         this.self = self;
-        this.n = n;
-        this.needed = needed;
+        this.peers = peers;
+        this.queued = new QueuedProposals(peers, window);
+        this.needed = peers.weakQuorum();
         this.upToStable = upToStable;
         this.sealer = sealer;
         this.window = window;
@@ -117,7 +125,7 @@ public final class CatchUp {
         this.expectedBytes = limits.maxBatchMessageBytes();
         // A peer's answer names half of these, and has to fit into its budget.
         this.positions = (int) Math.min(limits.catchUpPositions(), mostBytes / Digest.LENGTH);
-        this.fetches = new BatchFetches(self, sealer, effects, idleTicks);
+        this.fetches = BatchId.fetches(self, peers, sealer, effects);
     }
 
     // --- the replica that is behind
@@ -133,8 +141,9 @@ public final class CatchUp {
             return;
         }
         askedAfter = known;
-        for (int i = 0; i < Math.min(2 * needed - 1, n - 1); i++) {
-            ReplicaId peer = new ReplicaId((self.value() + 1 + (turn + i) % (n - 1)) % n);
+        List<ReplicaId> all = peers.all();
+        for (int i = 0; i < Math.min(2 * needed - 1, all.size()); i++) {
+            ReplicaId peer = all.get((turn + i) % all.size());
             effects.add(new Effect.Send(peer, sealer.seal(new FetchCommitted(self, known))));
         }
     }
@@ -204,26 +213,41 @@ public final class CatchUp {
 
     /** The protocol needs a batch that it knows by its digest only. */
     public void want(SequenceNumber at, Digest digest) {
-        List<ReplicaId> peers = new ArrayList<>();
-        for (int i = 1; i < n; i++) {
-            peers.add(new ReplicaId((self.value() + i) % n));
+        BatchId batch = new BatchId(at, digest);
+        if (!fetches.wanted().contains(batch) && !queued.contains(at)) {
+            want(batch, peers.all());
+            fetches.ask();
         }
-        fetches.want(at, digest, peers);
     }
 
-    /** Fetches what comes next, and asks for more when half of what is known is executed. */
-    private void proceed() {
+    private void want(BatchId batch, List<ReplicaId> holders) {
+        BatchId before = wanted.put(batch.at(), batch);
+        if (before != null && !before.equals(batch)) {
+            fetches.remove(before);
+        }
+        fetches.want(batch, Fetches.UNKNOWN_SIZE, holders);
+    }
+
+    /** Fetches the next batches that fit into memory. */
+    private void fetchNext() {
         for (Map.Entry<SequenceNumber, Entry> next : entries.entrySet()) {
             Entry entry = next.getValue();
             if (entry.digest == null || entry.batch != null) {
                 continue;
             }
             boolean isFirst = next.getKey().equals(execution.scheduled().next());
-            if (!isFirst && bytes + (fetches.size() + 1) * expectedBytes > mostBytes) {
+            if (queued.contains(next.getKey())
+                    || (!isFirst && bytes + (wanted.size() + 1) * expectedBytes > mostBytes)) {
                 break;
             }
-            fetches.want(next.getKey(), entry.digest, entry.votes.votes(entry.digest));
+            want(new BatchId(next.getKey(), entry.digest), entry.votes.votes(entry.digest));
         }
+        fetches.ask();
+    }
+
+    /** Fetches what comes next, and asks for more when half of what is known is executed. */
+    private void proceed() {
+        fetchNext();
         SequenceNumber known = known();
         if (known.isAfter(askedAfter)
                 && window.low().isAfter(known)
@@ -235,19 +259,37 @@ public final class CatchUp {
     /** A batch has come. Returns whether it was wanted. */
     public boolean onBatchBody(Verified<BatchBody> received) {
         BatchBody body = received.message();
-        if (!fetches.onBatchBody(body)) {
+        int length = body.batch().encoded().length();
+        fetches.onAnswer(body.replica(), BatchId.of(body), length);
+        if (!fetches.remove(BatchId.of(body))) {
             effects.reject(RejectionReason.UNEXPECTED, received);
+            fetches.ask();
             return false;
         }
-        long length = body.batch().encoded().length();
+        wanted.remove(body.sequenceNumber());
         expectedBytes = Math.max(length, (3 * expectedBytes + length) / 4);
         Entry entry = entries.get(body.sequenceNumber());
         if (entry != null && entry.batch == null && body.batch().digest().equals(entry.digest)) {
             entry.batch = body.batch();
             bytes += length;
+            stuckTicks = body.sequenceNumber().isAfter(window.low()) ? stuckTicks : 0;
             proceed();
+        } else {
+            fetches.ask();
         }
         return true;
+    }
+
+    /** A proposal of the present view has arrived, so its batch need not be fetched for execution. */
+    public void onProposal(ReplicaId primary, SequenceNumber at, Batch batch) {
+        int length = batch.encoded().length();
+        queued.onProposal(primary, at, length);
+        Entry entry = entries.get(at);
+        if (entry != null && entry.batch == null && batch.digest().equals(entry.digest) && bytes < mostBytes) {
+            entry.batch = batch;
+            bytes += length;
+            Optional.ofNullable(wanted.remove(at)).ifPresent(fetches::remove);
+        }
     }
 
     /** The batch that is committed at a position, if it is held. */
@@ -259,7 +301,10 @@ public final class CatchUp {
     public void discard() {
         SequenceNumber scheduled = execution.scheduled();
         // Above the stable checkpoint a batch may be needed for a vote, whether it is executed or not.
-        fetches.discard(scheduled.isAfter(window.low()) ? window.low() : scheduled);
+        SequenceNumber last = scheduled.isAfter(window.low()) ? window.low() : scheduled;
+        while (!wanted.isEmpty() && !wanted.firstKey().isAfter(last)) {
+            fetches.remove(wanted.pollFirstEntry().getValue());
+        }
         boolean gotOn = false;
         while (!entries.isEmpty() && !entries.firstKey().isAfter(scheduled)) {
             entries.pollFirstEntry();
@@ -282,9 +327,12 @@ public final class CatchUp {
     public void onTick(boolean leftBehind) {
         bytesSent.clear();
         fetches.onTick();
+        queued.onTick();
+        fetchNext();
         boolean moves = !execution.scheduled().equals(scheduledBefore);
         scheduledBefore = execution.scheduled();
-        stuckTicks = moves || !leftBehind ? 0 : stuckTicks + 1;
+        stuckTicks = moves || !leftBehind || queued.contains(scheduledBefore.next()) ? 0 : stuckTicks + 1;
+        queueTicks = stuckTicks == 0 ? 0 : Math.min(MAX_QUEUE_TICKS, 2 * peers.measureRoundTrip(!wanted.isEmpty()));
         if (leftBehind && !wasLeftBehind) {
             ask(); // Even while the service is busy: later, the peers may have discarded the batches.
         }
@@ -297,8 +345,8 @@ public final class CatchUp {
     /** Whether too few peers have the next batch, or it fails to arrive. */
     public boolean isHopeless() {
         boolean knowsNext = known().isAfter(execution.scheduled());
-        return stuckTicks >= (knowsNext ? PATIENCE_TICKS : PATIENCE_FOR_DIGESTS_TICKS)
-                || (stuckTicks > 0 && n - 1 - without.size() < needed);
+        return stuckTicks >= queueTicks + (knowsNext ? PATIENCE_TICKS : PATIENCE_FOR_DIGESTS_TICKS)
+                || (stuckTicks > 0 && peers.all().size() - without.size() < needed);
     }
 
     // --- the others

@@ -150,6 +150,9 @@ final class BackupSource {
     }
 
     private void serve(FetchBackup fetch) {
+        if (fetch.part() == StateImage.NO_PART && reading > 0) {
+            return; // A probe's answer must not overtake the nodes that are being read. The client will probe again.
+        }
         boolean hasCapacity = given < BYTES_IN_AN_INTERVAL && reading < MAX_READS;
         Optional<StateImage> state = checkpoints.states().at(hold.at);
         if (hasCapacity && fetch.kind() == FetchBackup.Kind.HEAD && hold.certificate != null) {

@@ -94,6 +94,12 @@ public final class Manifest {
         });
     }
 
+    /** The mean length of the chunks or pages that a valid manifest or top names. */
+    public static int meanPartBytes(Bytes manifest) {
+        long length = manifest.unsafeBuffer().getLong();
+        return length < 0 ? PAGE_BYTES : (int) (length / (manifest.length() / Digest.LENGTH));
+    }
+
     /** How many pages a manifest is sent in; 0 if it is not paged. */
     static int pages(Bytes manifest) {
         boolean isShort = manifest.length() <= Long.BYTES + MAX_DIGESTS * Digest.LENGTH;

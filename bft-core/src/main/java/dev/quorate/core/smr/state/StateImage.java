@@ -41,6 +41,9 @@ public final class StateImage {
     /** The largest chunk, in bytes. */
     public static final int CHUNK_BYTES = SnapshotPart.MAX_PIECE_BYTES;
 
+    /** No state has this part. A request for it gets an empty answer, and makes the replica keep the state. */
+    public static final int NO_PART = Integer.MAX_VALUE;
+
     /** Up to this many chunks, each part starts a new chunk. After that, part boundaries are ignored. */
     static final int MAX_APART = 1 << 20;
 

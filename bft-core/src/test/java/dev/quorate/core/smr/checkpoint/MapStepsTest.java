@@ -29,6 +29,7 @@ import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
@@ -67,6 +68,7 @@ class MapStepsTest extends TestParts {
         stable(at, state.root(seq(at)));
         transfer.start(parts.checkpoints.certificate());
         Step manifest = receive(new StatePart(id(2), seq(at), 0, state.part(0)));
+        List.of(0, 3).forEach(peer -> receive(new StatePart(id(peer), seq(at), 0, state.part(0))));
         receive(new StatePart(id(2), seq(at), 1, state.part(1)));
         return manifest.of(Effect.ImportNodes.class).get(0);
     }
@@ -126,19 +128,30 @@ class MapStepsTest extends TestParts {
     }
 
     @Test
-    void allPeersAreAskedButForNoMoreThanFitsIntoMemory() throws IOException {
+    void theBackupsAreAskedForOneLargeValueEachAtFirst() throws IOException {
         Effect.Send forRoot = imports(begin(4)).of(Effect.Send.class).get(0);
         Step rootArrives = answer(forRoot, UnaryOperator.identity());
 
         List<Effect.Send> forValues =
                 imports(rootArrives.of(Effect.ImportNodes.class).get(0)).of(Effect.Send.class);
 
-        assertThat(forValues).hasSize(8).extracting(Effect.Send::to).containsOnly(id(0), id(2), id(3));
+        assertThat(forValues).extracting(Effect.Send::to).containsExactly(id(2), id(3));
         assertThat(answer(forValues.get(0), UnaryOperator.identity()).of(Effect.ImportNodes.class))
                 .hasSize(1);
-        assertThat(answer(forValues.get(1), UnaryOperator.identity()).effects())
+        assertThat(answer(forValues.get(1), UnaryOperator.identity()).of(Effect.ImportNodes.class))
                 .as("one step at a time")
                 .isEmpty();
+    }
+
+    @Test
+    void noMoreIsAskedForThanFitsIntoMemory() throws IOException {
+        Step rootArrives = answer(imports(begin(4)).of(Effect.Send.class).get(0), UnaryOperator.identity());
+        List<Effect.Send> forValues = new ArrayList<>(
+                imports(rootArrives.of(Effect.ImportNodes.class).get(0)).of(Effect.Send.class));
+        for (int i = 0; i < forValues.size(); i++) {
+            forValues.addAll(answer(forValues.get(i), UnaryOperator.identity()).of(Effect.Send.class));
+        }
+        assertThat(forValues).hasSize(8);
     }
 
     @ParameterizedTest

@@ -50,6 +50,14 @@ class StateTransferStepsTest extends TestParts {
         return answers(peer, 4, part, Bytes.EMPTY);
     }
 
+    /** Replica 0 is the primary. Returns the requests that follow. */
+    private List<String> allGiveTheManifest() {
+        return IntStream.of(2, 3, 0)
+                .boxed()
+                .flatMap(peer -> asked(gives(peer, 0)).stream())
+                .toList();
+    }
+
     /** As "peer:part". */
     private static List<String> asked(Step step) {
         return step.of(Effect.Send.class).stream()
@@ -69,7 +77,7 @@ class StateTransferStepsTest extends TestParts {
         assertThat(asked(first)).containsExactly("2:0", "3:0", "0:0");
         assertThat(begin(4).effects()).isEmpty();
 
-        assertThat(asked(gives(3, 0))).containsExactly("2:1", "3:2", "0:3", "2:4");
+        assertThat(asked(gives(3, 0))).containsExactly("3:1", "3:2", "3:3", "3:4");
         IntStream.of(1, 2, 3)
                 .forEach(part -> assertThat(gives(2, part).effects()).isEmpty());
         StateImage installed = gives(2, 4).of(Effect.InstallState.class).get(0).image();
@@ -84,7 +92,7 @@ class StateTransferStepsTest extends TestParts {
     void whileTheServiceRestoresAStateNothingElseIsFetched() {
         begin(4);
         IntStream.rangeClosed(0, 4).forEach(part -> gives(2, part));
-
+        assertThat(gives(3, 0).effects()).isEmpty();
         assertThat(gives(3, 0).rejections()).containsExactly(UNEXPECTED);
         assertThat(begin(8).effects()).isEmpty();
         assertThat(step(() -> repeat(3, transfer::onTick)).effects()).isEmpty();
@@ -126,12 +134,13 @@ class StateTransferStepsTest extends TestParts {
         begin(4);
         assertThat(answers(3, 4, 0, state("other").part(0)).rejections()).containsExactly(WRONG_DIGEST);
         assertThat(gives(3, 0).rejections()).containsExactly(UNEXPECTED);
-        assertThat(asked(gives(2, 0))).containsExactly("2:1", "0:2", "2:3", "0:4");
+        assertThat(asked(gives(2, 0))).containsExactly("2:1", "2:2", "2:3", "2:4");
+        gives(0, 0);
 
         Step lie = answers(2, 4, 1, state.part(2));
 
         assertThat(lie.rejections()).containsExactly(WRONG_DIGEST);
-        assertThat(asked(lie)).containsExactly("0:1", "0:3");
+        assertThat(asked(lie)).containsExactly("0:1", "0:2", "0:3", "0:4");
         assertThat(asked(begin(8))).containsExactly("0:0");
     }
 
@@ -142,15 +151,14 @@ class StateTransferStepsTest extends TestParts {
         IntStream.rangeClosed(0, 4).forEach(part -> gives(2, part));
         transfer.onInstalled();
 
-        assertThat(asked(begin(8))).containsExactly("2:0", "3:0", "0:0");
+        assertThat(asked(begin(8))).containsExactlyInAnyOrder("2:0", "3:0", "0:0");
     }
 
     @Test
     void thePartsOfAPeerThatLacksTheStateGoToTheOthers() {
         begin(4);
-        gives(3, 0);
-
-        assertThat(asked(lacks(2, 1))).containsExactly("3:1", "0:4");
+        allGiveTheManifest();
+        assertThat(asked(lacks(2, 1))).containsExactly("3:1");
     }
 
     @Test
@@ -158,78 +166,47 @@ class StateTransferStepsTest extends TestParts {
         state = stateOf(60);
         begin(4);
 
-        assertThat(asked(gives(2, 0))).hasSize(48);
-        assertThat(asked(gives(3, 2))).containsExactly("3:49");
+        assertThat(allGiveTheManifest()).hasSize(32).noneMatch(request -> request.startsWith("0:"));
+        assertThat(asked(gives(2, 2))).containsExactly("2:33");
         assertThat(gives(3, 60).effects()).as("early, but welcome").isEmpty();
         assertThat(gives(3, 60).rejections()).containsExactly(UNEXPECTED);
     }
 
     @Test
     void t5ThePartsOfASilentPeerGoToTheOthers() {
-        repeat(3, transfer::onTick);
         begin(4);
-        gives(3, 0);
+        allGiveTheManifest();
         assertThat(askedAtTick()).isEmpty();
-        gives(3, 2);
-        gives(0, 3);
-
-        assertThat(askedAtTick()).containsExactly("3:1", "0:4");
+        gives(2, 2);
+        gives(2, 3);
+        assertThat(askedAtTick()).containsExactly("3:1", "3:4");
         assertThat(askedAtTick()).isEmpty();
     }
 
     @Test
-    void t5DeadPeersCostOneTimeoutTogether() {
+    void t5DeadPeersCostNoTime() {
         state = stateOf(1);
         begin(4);
-        assertThat(asked(gives(0, 0))).containsExactly("2:1");
-        askedAtTick();
-
-        assertThat(askedAtTick()).containsExactly("0:1");
+        assertThat(asked(gives(0, 0))).containsExactly("0:1");
     }
 
     @Test
-    void t5OnceTheTimeoutHasGrownPeersThatHaveAnsweredGoFirst() {
-        state = stateOf(PartRequests.PARTS_FOR_EACH_PEER + 1);
+    void t6LeasesAreRenewedWhileAnswersTakeLong() {
         begin(4);
-        repeat(2, transfer::onTick);
-
-        assertThat(asked(gives(3, 0)))
-                .hasSize(17)
-                .filteredOn(request -> !request.startsWith("3:"))
-                .containsExactly("2:17");
+        assertThat(IntStream.rangeClosed(1, 30).filter(tick -> askedAtTick().contains("3:" + StateImage.NO_PART)))
+                .containsExactly(10, 20, 30);
+        assertThat(lacks(3, StateImage.NO_PART).effects()).isEmpty();
+        assertThat(asked(gives(3, 0))).anyMatch(request -> request.startsWith("3:"));
     }
 
     @Test
-    void t5AfterStartingOverThePeerThatHasAnsweredIsAskedAtOnce() {
-        state = stateOf(1);
+    void t7OnePeerThatLacksTheTargetDoesNotEndATransferFromLateOnes() {
         begin(4);
-        gives(0, 0);
-        repeat(3, transfer::onTick);
-
-        assertThat(askedAtTick()).containsExactly("0:1");
-    }
-
-    @Test
-    void t5APartThatIsOverdueIsAlsoAskedOfTheLeastBusyOtherPeer() {
-        state = stateOf(7);
-        repeat(3, transfer::onTick);
-        begin(4);
-        gives(3, 0);
-        askedAtTick();
-        IntStream.of(1, 4).forEach(part -> gives(2, part));
-        gives(3, 2);
-        IntStream.of(3, 6).forEach(part -> gives(0, part));
-
-        assertThat(askedAtTick()).containsExactly("0:5", "3:7");
-        assertThat(asked(lacks(0, 5))).as("the other one may still answer").isEmpty();
-    }
-
-    @Test
-    void t5IfNobodyAnswersAllAreAskedAgainEverMoreRarely() {
-        begin(4);
-
-        assertThat(IntStream.rangeClosed(1, 53).filter(tick -> askedAtTick().size() == 3))
-                .containsExactly(2, 5, 10, 19, 36, 53);
+        stable(8);
+        lacks(3, 0);
+        assertThat(step(() -> repeat(50, transfer::onTick)).sent(FetchState.class))
+                .extracting(FetchState::sequenceNumber)
+                .containsOnly(seq(4));
     }
 
     @Test
@@ -261,19 +238,21 @@ class StateTransferStepsTest extends TestParts {
 
     @Test
     void t5ASingleSourceThatTricklesIsGivenUpInTheEnd() {
-        state = stateOf(HeldStates.LONGEST_WAIT_TICKS + 20);
+        state = stateOf(PartRequests.PARTS_FOR_EACH_PEER * (HeldStates.LONGEST_WAIT_TICKS + 2));
         repeat(3, transfer::onTick);
         begin(4);
         lacks(0, 0);
         lacks(3, 0);
         gives(2, 0);
         stable(8);
+        int part = 1;
         for (int tick = 1; tick < HeldStates.LONGEST_WAIT_TICKS; tick++) {
-            assertThat(askedAtTick()).isEmpty();
-            gives(2, tick);
+            assertThat(askedAtTick()).isSubsetOf("2:" + StateImage.NO_PART);
+            for (int i = 0; i < PartRequests.PARTS_FOR_EACH_PEER; i++) {
+                gives(2, part++);
+            }
         }
-
-        assertThat(askedAtTick()).containsExactly("2:0", "3:0", "0:0");
+        assertThat(askedAtTick()).contains("3:0", "0:0");
     }
 
     @Test
@@ -312,7 +291,7 @@ class StateTransferStepsTest extends TestParts {
         transfer.start(parts.checkpoints.certificate());
 
         assertThat(asked(answers(2, 4, 0, top))).containsExactly("2:1");
-        assertThat(asked(answers(2, 4, 1, page))).containsExactly("2:2", "3:3", "0:4", "2:5");
+        assertThat(asked(answers(2, 4, 1, page))).containsExactly("2:2", "2:3", "2:4", "2:5");
         assertThat(transfer.fetched()).isEmpty();
     }
 }

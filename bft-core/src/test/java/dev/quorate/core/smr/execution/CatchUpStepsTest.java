@@ -205,7 +205,7 @@ class CatchUpStepsTest extends TestParts {
     @Test
     void aBatchThatTheProtocolWantsIsAskedOfEachPeerInTurn() {
         parts.catchUp.want(seq(1), batch(1).digest());
-        repeat(9, () -> parts.catchUp.onTick(false));
+        repeat(6, () -> parts.catchUp.onTick(false));
 
         assertThat(step().recipients()).containsExactly(2, 3, 0, 2);
     }
@@ -251,10 +251,60 @@ class CatchUpStepsTest extends TestParts {
         executeUpTo(3);
         stable(4);
         parts.catchUp.discard();
+        comes(1, batch(1));
         assertThat(fetched()).containsExactly(6L, 7L);
     }
 
+    /** These peers have not answered a probe for five ticks. */
+    private void withQueuesAt(int... peers) {
+        use(keys, new CommonParts());
+        IntStream.of(peers).forEach(peer -> parts.inTransit.mark(id(peer)));
+        parts.inTransit.probe((peer, name) -> {});
+        repeat(5, parts.readings::onTick);
+    }
+
+    private void largeProposalComes(long at) {
+        Bytes encoded = Bytes.wrap(new byte[100_000]);
+        parts.catchUp.onProposal(
+                id(0), seq(at), new Batch(Optional.empty(), List.of(), ProposedValues.NONE, encoded, ROOT));
+    }
+
+    @Test
+    void batchesInThePrimarysQueueAreFetchedOnlyIfThatQueueStops() {
+        withQueuesAt(0);
+        largeProposalComes(1);
+        twoReport(2, List.of(batch(2), batch(3)));
+        parts.catchUp.onProposal(id(0), seq(2), batch(2));
+        repeat(4, () -> parts.catchUp.onTick(false));
+        assertThat(fetched()).isEmpty();
+
+        repeat(2, () -> parts.catchUp.onTick(false));
+        assertThat(fetched()).containsExactly(3L);
+        assertThat(parts.catchUp.committed(seq(2))).contains(batch(2));
+    }
+
+    @Test
+    void aPrimaryCannotKeepAReplicaBehindByMoreThanAWindow() {
+        withQueuesAt(0);
+        stable(12);
+        largeProposalComes(1);
+        twoReport(2, List.of(batch(2)));
+
+        assertThat(fetched()).containsExactly(2L);
+    }
+
     // --- giving up
+
+    @Test
+    void queuesAtTwoPeersPostponeAStateTransferByTwoRoundTrips() {
+        withQueuesAt(2, 3);
+        twoReport(1, List.of(batch(1)));
+        repeat(19, () -> parts.catchUp.onTick(true));
+        assertThat(parts.catchUp.isHopeless()).isFalse();
+
+        parts.catchUp.onTick(true);
+        assertThat(parts.catchUp.isHopeless()).isTrue();
+    }
 
     @Test
     void itAsksAtOnceWhenItFindsItselfLeftBehind() {

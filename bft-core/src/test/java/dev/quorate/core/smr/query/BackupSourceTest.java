@@ -247,6 +247,20 @@ class BackupSourceTest {
     }
 
     @Test
+    void aProbeDoesNotOvertakeNodesThatAreBeingRead() {
+        order(FIRST, 70);
+        reach(128);
+        send(FIRST, Kind.STATE, 128, 0, NODES);
+        assertThat(send(FIRST, Kind.STATE, 128, StateImage.NO_PART, List.of())).isEmpty();
+
+        source.onRead(new FetchBackup(FIRST, Kind.STATE, seq(128), 0, NODES), text("node"));
+        effects.take();
+        assertThat(answerIn(send(FIRST, Kind.STATE, 128, StateImage.NO_PART, List.of()))
+                        .content())
+                .isEqualTo(Bytes.EMPTY);
+    }
+
+    @Test
     void fewReadsWaitForTheEngine() {
         order(FIRST, 70);
         reach(128);
