@@ -124,7 +124,8 @@ final class DriverRunsTest {
     @EnumSource
     @Tag("long")
     void bulkOnThinLinksMeetsFlowControl(Protocol protocol) {
-        Seeds.of(only(protocol, Feature.BULK_CALLS, Feature.THIN_LINKS).reduced(Reduction.NONE))
+        Seeds.of(only(protocol, Feature.BULK_CALLS, Feature.THIN_LINKS, Feature.FAULTY_CLIENTS)
+                        .reduced(Reduction.NONE))
                 .reach(Situation.RESERVATION_HELD, Situation.REPEAT_AFTER_PROBE, Situation.PROPOSALS_FILL_WINDOW);
     }
 }

@@ -31,6 +31,8 @@ public class InTransit {
         STREAM,
         /** This backup would forward more small requests. */
         FORWARDED,
+        /** This replica would show a large request that the primary does not order. */
+        SHOWN_REQUEST,
         CHECKPOINTS,
         STABLE
     }

@@ -62,6 +62,8 @@ public final class PrimaryReplacementChecker {
 
     /** Of the requests of correct clients. */
     private long heaviestBytes;
+    /** The largest request or reservation that a correct replica has received from anybody. */
+    private long announcedBytes;
 
     /** The highest view that {@code f+1} correct replicas have reached. */
     private View view = View.ZERO;
@@ -88,6 +90,13 @@ public final class PrimaryReplacementChecker {
             if (last.size() > UIS_IN_ESTIMATE) {
                 last.remove();
             }
+        } else if (observation instanceof Observation.Handled handled
+                && handled.event() instanceof Event.Received received
+                && received.message().message() instanceof Request request) {
+            int reserved = request.id().isQuestion()
+                    ? Reservation.in(request).map(Reservation::bytes).orElse(0)
+                    : 0;
+            announcedBytes = Math.max(announcedBytes, Math.max(reserved, request.weight()));
         } else if (observation instanceof Observation.Applied applied
                 && applied.effect() instanceof Effect.Report report
                 && (report.notice() instanceof Notice.ViewLeft || report.notice() instanceof Notice.ViewEntered)) {
@@ -172,14 +181,12 @@ public final class PrimaryReplacementChecker {
         long complaint = halfRetries * limits.period(Limit.CLIENT_RETRY).toNanos() / 2;
         long nanosPerByte = limits.period(Limit.CLIENT_RETRY).toNanos() * (config.n() - 1) / UPLINK_BYTES_PER_RETRY;
         long turns = config.clients().size() * inFlight * nanosPerByte;
-        if (plan.has(Feature.BULK_CALLS) || (plan.hasLargeRequests() && plan.byzantineClients() > 0)) {
-            long largest = plan.hasLargeRequests() ? limits.get(Limit.MAX_OPERATION_BYTES) : heaviestBytes;
-            turns += configured / 2 + BATCHES_AHEAD * largest * nanosPerByte;
-        }
+        long largest = Math.min(announcedBytes, limits.get(Limit.MAX_OPERATION_BYTES));
+        long uplink = largest > BYTES_PER_HALF_RETRY ? configured / 2 + BATCHES_AHEAD * largest * nanosPerByte : 0;
         long ticks = 2 * limits.period(Limit.STATUS_INTERVAL).toNanos();
         long links = HOPS * (plan.healed().minDelayNanos() + plan.healed().spreadNanos() + cluster.queueNanos());
         double slowestClock = plan.clockRates().stream().reduce(1.0, Math::max);
-        return (long) (slowestClock * (tenure + timeout + complaint + ticks))
+        return (long) (slowestClock * (tenure + timeout + complaint + ticks + uplink))
                 + links
                 + 2 * ownWorkNanos(limits)
                 + turns;

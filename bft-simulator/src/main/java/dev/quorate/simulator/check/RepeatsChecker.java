@@ -76,7 +76,9 @@ public final class RepeatsChecker {
     public void journaled(SimEvent event) {
         if (event instanceof SimEvent.Delivered frame && frame.validation() instanceof Validation.Accepted accepted) {
             Message message = accepted.message().message();
-            if ((frame.frame().length() > BULK_BYTES || message instanceof StatePart) && isJudged(frame)) {
+            boolean hasState =
+                    message instanceof StatePart part && part.content().length() > 0;
+            if ((frame.frame().length() > BULK_BYTES || hasState) && isJudged(frame)) {
                 judge(frame, message);
             }
         }

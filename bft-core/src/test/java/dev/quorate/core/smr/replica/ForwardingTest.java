@@ -214,4 +214,24 @@ class ForwardingTest extends TestParts {
         assertThat(flood(1)).isZero();
         assertThat(ticks(1)).containsExactly(1L, 2L);
     }
+
+    @Test
+    void aLargeRequestIsNotShownAgainWhileInTransit() {
+        useProbes();
+        arrive(1, 20_000);
+
+        assertThat(copiesToBackups(61)).isEqualTo(2);
+        primaryAnswersProbe();
+        assertThat(copiesToBackups(30)).isEqualTo(2);
+    }
+
+    private long copiesToBackups(int ticks) {
+        Runnable tick = () -> {
+            bare.forwarding.onTick(false);
+            parts.pool.tick();
+        };
+        return step(() -> repeat(ticks, tick)).of(Effect.Send.class).stream()
+                .filter(send -> !send.to().equals(parts.primary()))
+                .count();
+    }
 }
