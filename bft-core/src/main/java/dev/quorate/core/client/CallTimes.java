@@ -84,6 +84,11 @@ final class CallTimes {
         roundTrip.add(nanos, now);
     }
 
+    /** How long the last call took after it was sent. */
+    long lastWait() {
+        return lastWait;
+    }
+
     /** The smoothed time of an ordered call; 0 if there was none lately. */
     private long usual() {
         return now - usualAt > EXPIRY ? 0 : usual;

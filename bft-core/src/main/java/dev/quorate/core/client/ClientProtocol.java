@@ -362,7 +362,7 @@ public final class ClientProtocol {
 
     /** The session's turn has come. If turns are scarce, it is not spent on calls that would expire before they are executed. */
     private void onAdmitted(List<ClientEffect> effects) {
-        while (admission.wasHeldBack() && !waiting.isEmpty() && waiting.isFirstStale(times.now())) {
+        while (admission.wasHeldBack() && !waiting.isEmpty() && waiting.isFirstStale(times.now(), times.lastWait())) {
             shedFirst(effects);
         }
         startWaiting(effects);

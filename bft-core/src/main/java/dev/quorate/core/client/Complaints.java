@@ -54,6 +54,9 @@ final class Complaints {
 
     private long probes;
     private long probedAt;
+    /** What the last probe allowed a call for its links. Reviews are at least so far apart. */
+    private long lastRoundTrips;
+
     private final Set<ReplicaId> answered = new TreeSet<>();
 
     Complaints(ClientId self, CallTimes times, OutstandingRequests outstanding) {
@@ -78,7 +81,9 @@ final class Complaints {
     private void reviewAfter(long retries, List<ClientEffect> effects) {
         if (!isTimerRunning) {
             isTimerRunning = true;
-            effects.add(new ClientEffect.StartTimer(TIMER, Duration.ofNanos(retries * times.configuredRetry())));
+            long retry = times.configuredRetry();
+            long pause = Math.min(MOST_RETRIES_BETWEEN_REVIEWS, Math.max(retries, 1 + lastRoundTrips / retry));
+            effects.add(new ClientEffect.StartTimer(TIMER, Duration.ofNanos(pause * retry)));
         }
     }
 
@@ -103,6 +108,7 @@ final class Complaints {
         isTimerRunning = false;
         primaries.onReview();
         if (probe == null && lateness(oldest) == 0 && comparison().isEmpty()) {
+            lastRoundTrips = 0;
             review(oldest, effects);
         } else {
             probe(session, effects);
@@ -110,11 +116,12 @@ final class Complaints {
         if (oldest != null) {
             // On slow machines, the probes and complaints of all sessions would crowd out the votes.
             long retries = (times.now() - oldest.firstSentAt) / times.configuredRetry() / REVIEWS_IN_A_WAIT;
-            reviewAfter(Math.max(1, Math.min(MOST_RETRIES_BETWEEN_REVIEWS, retries)), effects);
+            reviewAfter(retries, effects);
         }
     }
 
     private void probe(long session, List<ClientEffect> effects) {
+
         if (probe == null) {
             probe = new RequestId(
                     self, session + (1 + probes++ % PROBE_IDS) * RequestId.SESSION_STEP, RequestId.QUESTION);
@@ -134,6 +141,7 @@ final class Complaints {
         if (answered.add(replica) && answered.size() == available) {
             probe = null;
             times.onRoundTrip(times.now() - probedAt);
+            lastRoundTrips = times.allowanceForLinks();
             review(outstanding.oldestUnexecuted(), effects);
         }
     }

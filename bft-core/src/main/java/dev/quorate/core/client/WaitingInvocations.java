@@ -81,10 +81,12 @@ final class WaitingInvocations {
         return byInvocation.firstEntry().getValue().invoke();
     }
 
-    /** Whether the first invocation was never sent, and has used up three quarters of its timeout. */
-    boolean isFirstStale(long now) {
+    /** Whether the first invocation was never sent, and has less time left than a call needs: a quarter to three quarters of its timeout. */
+    boolean isFirstStale(long now, long needed) {
         Waiting first = byInvocation.firstEntry().getValue();
-        return !first.wasSent() && now - first.since() > longWait + longWait / 2;
+        return !first.wasSent()
+                && 2 * longWait - (now - first.since())
+                        < Math.max(longWait / 2, Math.min(needed, longWait + longWait / 2));
     }
 
     /** Whether the {@linkplain #first first} invocation has to be refused instead of started. */

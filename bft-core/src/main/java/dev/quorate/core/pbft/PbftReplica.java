@@ -140,6 +140,7 @@ public final class PbftReplica extends BaseReplica {
 
     @Override
     protected void tick() {
+        proposer.onTick();
         normalCase.onTick();
         abstention.onTick();
         prepared.onTick();

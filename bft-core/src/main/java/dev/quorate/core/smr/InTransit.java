@@ -1,6 +1,7 @@
 package dev.quorate.core.smr;
 
 import dev.quorate.core.ReplicaId;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.Map;
@@ -38,7 +39,7 @@ public class InTransit {
     }
 
     private static final long NEVER = -1;
-    private static final int PROBES_IN_ROUND_TRIP = 4;
+
     private static final int PROBES_IN_MEMORY = 10;
 
     /** What has been the case since a time, and the first probe that follows the last message about it. */
@@ -54,6 +55,8 @@ public class InTransit {
 
         /** The time of the last answer, or of the first probe after it. */
         private long silentSince;
+
+        private long lastRoundTrip;
     }
 
     private final LongSupplier clock;
@@ -147,6 +150,16 @@ public class InTransit {
         return link(peer).roundTrips.value(clock.getAsLong()).orElse(0);
     }
 
+    /** The longest recent round trip, without those of the {@code f} slowest peers. So liars cannot inflate it. */
+    public long commonRoundTrip(int f) {
+        return links.keySet().stream()
+                .map(this::roundTrip)
+                .sorted(Comparator.reverseOrder())
+                .skip(f)
+                .findFirst()
+                .orElse(0L);
+    }
+
     /** For how long a peer has answered none of the probes that are under way. */
     public long silence(ReplicaId peer) {
         Link link = link(peer);
@@ -168,11 +181,9 @@ public class InTransit {
         }
     }
 
-    /** Probes are work for a slow machine, too. So only a few are under way, but a lost one is soon replaced. */
+    /** Probes are work for a slow machine, too. So about one is under way, but a lost one is soon replaced. */
     private long gap(ReplicaId peer) {
-        long silence = silence(peer);
-        long expected = link(peer).answered == link(peer).probed ? 0 : Math.max(silence, roundTrip(peer));
-        return Math.max(1, Math.min(memory / PROBES_IN_MEMORY, expected / PROBES_IN_ROUND_TRIP));
+        return Math.max(1, Math.min(memory / PROBES_IN_MEMORY, Math.max(link(peer).lastRoundTrip, silence(peer) / 2)));
     }
 
     public void onAnswer(ReplicaId peer, long probe) {
@@ -181,6 +192,7 @@ public class InTransit {
             long now = clock.getAsLong();
             link.answered = probe;
             link.silentSince = now;
+            link.lastRoundTrip = now - probe;
             link.roundTrips.add(now - probe, now);
         }
     }

@@ -116,7 +116,7 @@ final class Connection {
 
     private void read() {
         Slice slice = arrived.element();
-        target.receive(slice.bytes(), slice.ending().size(), () -> {
+        target.receive(source, slice.bytes(), slice.ending().size(), () -> {
             arrived.remove();
             unreadBytes -= slice.bytes();
             slice.ending().forEach(frame -> {

@@ -50,7 +50,7 @@ public final class SimNetwork {
         int size = replicas + clients;
         for (int i = 0; i < size; i++) {
             nodes.add(null);
-            sites.add(new Site(scheduler));
+            sites.add(new Site(scheduler, i < replicas));
         }
         for (int i = 0; i < size * size; i++) {
             links.add(new Link(seed.stream("link", i), new Connection(sites.get(i / size), sites.get(i % size))));

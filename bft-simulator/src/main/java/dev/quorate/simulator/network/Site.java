@@ -1,8 +1,10 @@
 package dev.quorate.simulator.network;
 
 import dev.quorate.simulator.kernel.Scheduler;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 
 /** The resources that all connections of one member share: an uplink, a downlink, and a processor for incoming frames. All are unlimited at first. */
@@ -11,7 +13,15 @@ final class Site {
     private static final int HEADER_BYTES = 52;
     private static final int MAX_SLICE_BYTES = 16 << 10;
 
+    /** As in production's {@code WorkerPool}, replicas get so many turns at the processor for one of a client. */
+    private static final int TURNS_OF_REPLICAS = 4;
+
+    private record Job(long nanos, Runnable then) {}
+
     private final Scheduler scheduler;
+    private final boolean isReplica;
+    private final Deque<Job> ofReplicas = new ArrayDeque<>();
+    private final Deque<Job> ofClients = new ArrayDeque<>();
 
     /** In bytes per millisecond. Faults may overlap, and then the narrowest counts. */
     private final List<Integer> widths = new ArrayList<>();
@@ -20,8 +30,11 @@ final class Site {
     private long uplinkFreeAt;
     private long downlinkFreeAt;
     private long processorFreeAt;
+    private boolean isBusy;
+    private int replicasInARow;
 
-    Site(Scheduler scheduler) {
+    Site(Scheduler scheduler, boolean isReplica) {
+        this.isReplica = isReplica;
         this.scheduler = scheduler;
     }
 
@@ -61,10 +74,28 @@ final class Site {
         uplinkFreeAt = occupy(uplinkFreeAt, nanosOnWire(bytes), then);
     }
 
-    void receive(int bytes, int frames, Runnable then) {
+    void receive(Site source, int bytes, int frames, Runnable then) {
         long work = frameNanos * frames + frameNanos * bytes / MAX_SLICE_BYTES;
-        downlinkFreeAt =
-                occupy(downlinkFreeAt, nanosOnWire(bytes), () -> processorFreeAt = occupy(processorFreeAt, work, then));
+        downlinkFreeAt = occupy(downlinkFreeAt, nanosOnWire(bytes), () -> {
+            processorFreeAt = Math.max(processorFreeAt, now()) + work;
+            (source.isReplica ? ofReplicas : ofClients).add(new Job(work, then));
+            if (!isBusy) {
+                workOn();
+            }
+        });
+    }
+
+    private void workOn() {
+        boolean isReplicasTurn = !ofReplicas.isEmpty() && (replicasInARow < TURNS_OF_REPLICAS || ofClients.isEmpty());
+        replicasInARow = isReplicasTurn ? replicasInARow + 1 : 0;
+        Job job = (isReplicasTurn ? ofReplicas : ofClients).poll();
+        isBusy = job != null;
+        if (isBusy) {
+            scheduler.after(job.nanos(), () -> {
+                job.then().run();
+                workOn();
+            });
+        }
     }
 
     private long occupy(long freeAt, long nanos, Runnable then) {

@@ -107,15 +107,8 @@ public final class SiteCases {
                         },
                         NO_FAILURE,
                         VIEWS.atLeast(1)),
-                new SiteCase(
-                        "trial-on-slow-machines",
-                        Deployment.of(4, 16, KIB).withDepth(4).withLinks(1_000, 1),
-                        run -> {
-                            run.setFrameMillis(10);
-                            tryPrimaries(run);
-                        },
-                        NO_FAILURE,
-                        VIEWS.atLeast(1)));
+                slowMachines("trial-on-slow-machines", 4, NO_FAILURE),
+                slowMachines("trial-on-overloaded-machines", 10, NO_FAILURE));
     }
 
     private static List<SiteCase> outages() {
@@ -159,6 +152,18 @@ public final class SiteCases {
                 transfer("transfer-idle", FilledState::new, 0), transfer("transfer-beside-writes", FilledState::new, 4),
                 transfer("transfer-map-idle", FilledState.OnMap::new, 0),
                         transfer("transfer-map-beside-writes", FilledState.OnMap::new, 4));
+    }
+
+    private static SiteCase slowMachines(String name, int frameMillis, Figure.Bound goal) {
+        return new SiteCase(
+                name,
+                Deployment.of(4, 16, KIB).withDepth(4).withLinks(1_000, 1),
+                run -> {
+                    run.setFrameMillis(frameMillis);
+                    tryPrimaries(run);
+                },
+                goal,
+                VIEWS.atLeast(1));
     }
 
     private static SiteCase full(String name, Deployment deployment, int seconds, double share) {

@@ -109,7 +109,7 @@ public final class Proposer {
         }
     }
 
-    void onTick() {
+    public void onTick() {
         respite.onTick(pipeline.open() > 0);
     }
 

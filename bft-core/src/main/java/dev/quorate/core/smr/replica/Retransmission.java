@@ -106,13 +106,18 @@ public final class Retransmission {
                         Topic.OWN_PROGRESS,
                         List.of(parts.view(), parts.synchronizer.isActive(), parts.execution.executed()));
         boolean stuck = lacks && !moves;
-        if (stuck ? !isLate && backOff.isDue(hasChanged()) : ticksSinceStatus >= idleTicks) {
+        if (stuck ? !isLate && hasHadAnswers() && backOff.isDue(hasChanged()) : ticksSinceStatus >= idleTicks) {
             broadcast();
             if (stuck) {
                 parts.catchUp.ask();
             }
         }
         start();
+    }
+
+    /** Whether the peers have had time to answer the last STATUS. Slow machines would otherwise do nothing else. */
+    private boolean hasHadAnswers() {
+        return ticksSinceStatus >= Math.min(idleTicks, 2 * (parts.inTransit.commonRoundTrip(parts.quorums.f()) - 1));
     }
 
     private boolean hasChanged() {
@@ -136,7 +141,7 @@ public final class Retransmission {
 
     /** Broadcasts the status now, but only once in an interval. */
     public void announce() {
-        if (!announced) {
+        if (!announced && hasHadAnswers()) {
             announced = true;
             broadcast();
         }

@@ -19,8 +19,8 @@ import java.util.Optional;
  * {@linkplain FairQueue turns} by bytes. Requests that were sent before cannot expire any more, so they get {@value #REPETITION_WEIGHT} times
  * the bytes of new ones.
  *
- * <p>Every replica admits half of the {@linkplain Throughput#floorPerTick least throughput}, so no primary can keep a client out.
- * While the primary's pool is short, it also admits twice what it orders, like TCP's slow start. Reservations may stay unused, so its
+ * <p>Every backup admits half of the {@linkplain Throughput#floorPerTick least throughput}, so no primary can keep a client out.
+ * While the primary's pool is short, it admits that and up to twice what it orders, like TCP's slow start. Reservations may stay unused, so its
  * own rate then doubles with each {@code clientRetryMillis}, too.
  *
  * <p>Bound: two reservations for each of a client's {@code S_c} sessions, one for new requests and one for repeated ones.
@@ -122,7 +122,9 @@ public final class AdmissionQueue {
         return sessions.scheduled(request) >= request.number();
     }
 
+    /** A turn that others have given counts here, too. Otherwise the rates of all replicas would add up. */
     private void remove(RequestId question) {
+        credit = hasRoom() ? credit : Math.max(0, credit - bytes(question));
         queueOf(waiting.remove(question)).remove(question.client(), question);
     }
 
@@ -140,7 +142,7 @@ public final class AdmissionQueue {
     public void onScheduled(List<Request> requests) {
         for (Request request : requests) {
             throughput.onOrdered(request.weight());
-            credit += hasRoom() ? 2 * request.weight() : 0;
+            credit += hasRoom() ? request.weight() + Math.min(request.weight(), shortQueueBytes() / 2) : 0;
         }
     }
 
@@ -150,7 +152,9 @@ public final class AdmissionQueue {
         isPrimary = isActivePrimary;
         hasOldRequests = isPrimary && pool.waits().anyMatch(wait -> wait.ticks() > retryTicks);
         ticksWithRoom = hasRoom() ? ticksWithRoom + 1 : 0;
-        credit += (throughput.floorPerTick() / 2) << Math.min(MOST_DOUBLINGS, ticksWithRoom / retryTicks);
+        if (hasRoom() || !isPrimary) {
+            credit += (throughput.floorPerTick() / 2) << Math.min(MOST_DOUBLINGS, ticksWithRoom / retryTicks);
+        }
     }
 
     private boolean hasRoom() {

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
  *
  * <p>A replica measures how late its own ticks are, and the round trip to {@code n-f} replicas, which includes the VIEW-CHANGEs on the links
  * and their validation. Faulty replicas can fake neither. The period starts when a quorum has gathered, and again with the NEW-VIEW. It
- * ends with the view's first batch.
+ * ends with the next batch, and starts anew after half a timeout of silence.
  */
 public final class GracePeriod {
     /** A NEW-VIEW is about three times as long as a VIEW-CHANGE, and the new primary may be slower than its peers. */
@@ -32,6 +32,8 @@ public final class GracePeriod {
     private long ticks;
     private double lateTicks;
     private boolean isRunning;
+    /** Since the last batch. */
+    private boolean hasStarted;
 
     public GracePeriod(ReplicaId self, QuorumSystem quorums, Limits limits, Readings readings, InTransit inTransit) {
         this.peers = IntStream.range(0, quorums.n())
@@ -48,9 +50,23 @@ public final class GracePeriod {
     /** The view change has reached its next step. */
     void start() {
         ticks = 0;
+        hasStarted = true;
     }
 
-    void end() {
+    /** The primary has been silent for a while, but all machines may be slow. */
+    void startUnlessRecent() {
+        if (!hasStarted) {
+            start();
+        }
+    }
+
+    /** A batch has been executed. */
+    void onProgress() {
+        hasStarted = false;
+        end();
+    }
+
+    private void end() {
         ticks = longestTicks;
         lateTicks = 0;
         isRunning = false;

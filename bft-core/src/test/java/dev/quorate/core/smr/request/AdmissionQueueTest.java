@@ -93,14 +93,14 @@ class AdmissionQueueTest extends TestParts {
     }
 
     @Test
-    void aPrimaryWithALongPoolAdmitsLikeABackup() {
+    void aPrimaryWithALongPoolLeavesAdmissionToItsBackups() {
         parts.pool.offer(
                 keys.clientSealer(1).seal(new Request(request(1, 1, 1).message().id(), Bytes.wrap(new byte[100_000]))),
                 0);
         admittedAfter(6, true);
         crowd();
 
-        assertThat(admittedAfter(50, true)).hasSize(10);
+        assertThat(admittedAfter(50, true)).isEmpty();
         assertThat(admittedAfterOrdering()).isZero();
     }
 
@@ -123,7 +123,7 @@ class AdmissionQueueTest extends TestParts {
         reserve(0, 1, last, BYTES);
         schedule(batch(1));
 
-        assertThat(admittedAfter(5, false)).extracting(RequestId::client).containsExactly(new ClientId(next));
+        assertThat(admittedAfter(6, false)).extracting(RequestId::client).containsExactly(new ClientId(next));
     }
 
     @Test

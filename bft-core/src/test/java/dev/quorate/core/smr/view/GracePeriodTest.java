@@ -70,8 +70,8 @@ class GracePeriodTest extends TestParts {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 25", "1, 10"})
-    void onlyTheFirstSilenceOfAViewIsExtended(int batches, int ticks) {
+    @CsvSource({"0, 25", "1, 29"})
+    void aSilenceAmongSlowPeersIsExtendedOnce(int batches, int ticks) {
         enterSlowly();
         repeat(batches, parts.synchronizer::onProgress);
 
