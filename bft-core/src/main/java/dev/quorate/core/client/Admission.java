@@ -143,9 +143,10 @@ final class Admission {
         return admittedAt - connectedAt > times.configuredRetry();
     }
 
-    /** The reservation or its answers may be lost, so the next {@link #reserve} repeats it. */
-    void onTimer() {
+    /** The reservation or its answers may be lost, so the next {@link #reserve} repeats it. If no call waits, that begins a new wait. */
+    void onTimer(boolean hasWaitingCalls) {
         isTimerRunning = false;
+        reservation = hasWaitingCalls ? reservation : null;
     }
 
     void onConnected(ReplicaId replica, List<ClientEffect> effects) {

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -67,7 +68,7 @@ public final class ClientProtocol {
     private final WaitingInvocations waiting = new WaitingInvocations();
     private final Repetitions repetitions = new Repetitions();
     /** Waiting invocations that may still become fast reads. */
-    private final Set<Long> waitingReads = new TreeSet<>();
+    private final NavigableSet<Long> waitingReads = new TreeSet<>();
 
     /** Invocations that are being read, and whose deadlines have not passed. */
     private final Set<Long> readInvocations = new TreeSet<>();
@@ -209,6 +210,7 @@ public final class ClientProtocol {
         if (isHeldByResults) {
             startWaiting(effects);
         }
+        startLoneRead(effects);
         session.sendStarted(effects);
         outstanding.reserveForCopies(effects);
         probes.send(self, session.id(), effects);
@@ -230,7 +232,7 @@ public final class ClientProtocol {
             case WHOLE -> session.onWholeTimer(timer.number(), effects);
             case COMPLAIN -> session.onComplaintTimer(effects);
             case ADMISSION -> {
-                admission.onTimer();
+                admission.onTimer(!waiting.isEmpty());
                 startWaiting(effects);
             }
             case EPOCH -> throw new IllegalArgumentException("the driver's own timer");
@@ -343,6 +345,22 @@ public final class ClientProtocol {
         } else if (fastReads && reads.admitsNext()) {
             readInvocations.add(invocation);
             reads.start(invocation, waiting.startFirst(times.now()), effects);
+        }
+    }
+
+    /** Fast reads go on while nothing is ordered. So one at a time may pass the requests that fill the window or the queue. */
+    private void startLoneRead(List<ClientEffect> effects) {
+        if (waitingReads.isEmpty()
+                || reads.size() > 0
+                || session.isClosing()
+                || session.awaitsSlowResult()
+                || !admission.permits(0)) {
+            return;
+        }
+        long invocation = waitingReads.pollFirst();
+        if (fastReads && reads.admitsNext()) {
+            readInvocations.add(invocation);
+            reads.start(invocation, waiting.remove(invocation), effects);
         }
     }
 

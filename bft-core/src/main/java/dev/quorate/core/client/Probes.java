@@ -125,7 +125,7 @@ final class Probes {
             return false;
         }
         inTransit.onAnswer(answer.replica(), time);
-        lastDelay.putIfAbsent(answer.replica(), clock - time);
+        lastDelay.putIfAbsent(answer.replica(), 0L); // A probe may have measured an outage, so its time expires.
         return true;
     }
 

@@ -137,4 +137,14 @@ class AdmissionTest {
 
         assertThat(sent(client.waits(200))).containsOnly("reserve 2");
     }
+
+    @Test
+    void aPauseAfterAnUnansweredReservationIsNoWait() {
+        client.timerFires(-2).whatever();
+        repeatsAfter(100).nothingElse();
+
+        client.waits(60_000).invokes(3, BULK);
+
+        assertThat(ClientSteps.messagesIn(client.take(), Complaint.class)).isEmpty();
+    }
 }

@@ -223,4 +223,18 @@ class LargeResultTest {
         client.answersProbe(1).answersProbe(2).waits(100).nothingElse();
         client.answersProbe(3).waits(10).sendsToAll(1, "a").nothingElse();
     }
+
+    @Test
+    void probesThatAnOutageDelayedAreForgotten() {
+        completes(client.repliesByDigest(1, 1, "large").waits(100).replies(0, 1, "large"));
+        client.waits(3_000).answersProbe(1).answersProbe(2).waits(20_000);
+
+        client.invokes(12, "b")
+                .whatever()
+                .waits(5)
+                .repliesByDigest(2, 2, "large")
+                .repliesByDigest(3, 2, "large");
+
+        client.hedgeEndsAfter(5).sends(2, 2, "b");
+    }
 }

@@ -51,4 +51,18 @@ class ResultWindowTest {
         reader.repliesToRead(0, 1, 5, "v").repliesToRead(1, 1, 5, "v").repliesToRead(2, 1, 5, "v");
         reader.stopsReadTimer(1).stopsTimer(-1).completes(1, "v").sendsReadToAll(2, "b");
     }
+
+    @Test
+    void fastReadsGoOnOneAtATimeWhileNothingIsOrdered() {
+        ClientSteps reader = ClientSteps.withRepeatedReads();
+        reader.reads(1, "a").whatever();
+        reader.repliesToRead(0, 1, 5, BULK).repliesToRead(1, 1, 5, BULK).repliesToRead(2, 1, 5, BULK);
+        reader.whatever().invokesAll(2, "put", "put", "put").whatever();
+
+        reader.reads(5, "b").startsTimer(-5, 10_000).sendsReadToAll(2, "b").whatever();
+        reader.reads(6, "c").startsTimer(-6, 10_000).nothingElse();
+
+        reader.repliesToRead(0, 2, 5, "v").repliesToRead(1, 2, 5, "v").repliesToRead(2, 2, 5, "v");
+        reader.stopsReadTimer(2).stopsTimer(-5).completes(5, "v").sendsReadToAll(3, "c");
+    }
 }

@@ -23,6 +23,7 @@ import java.util.function.Predicate;
  *   <li>A source owes an item until it answers, is disconnected, or a {@linkplain InTransit probe} proves the request lost.
  *   <li>A source gets more items, the lowest keys first, while it owes less than its {@linkplain DeliveryRate window}. It gets none while
  *       it owes one that is no longer wanted, or in the tick of a loss or refusal.
+ *   <li>Until it delivers again, it gets the items that it was not asked for longest. So items that it lacks cannot starve the others.
  *   <li>The primary gets none while {@code f+1} others are delivering, because proposals need its uplink. If its channel has a queue,
  *       one other source of a similar speed is enough.
  *   <li>A source with nothing to do is asked for items that others owe, once it could have delivered them twice. That time depends on
@@ -45,6 +46,9 @@ public final class Fetches<K extends Comparable<K>> {
 
     private static final class Item {
         private final int bytes;
+        /** The tick at which each source was last asked for it. */
+        private final Map<ReplicaId, Long> askedAt = new TreeMap<>();
+
         private Collection<ReplicaId> holders;
 
         /** The last request for it; null before the first. */
@@ -217,13 +221,31 @@ public final class Fetches<K extends Comparable<K>> {
 
     private boolean assignNext() {
         for (Source source : ranked(source -> source.hasRoom() && !isSpared(source))) {
-            Optional<K> next = unassigned.stream().filter(source::holds).findFirst();
+            Optional<K> next = nextFor(source);
             if (next.isPresent()) {
                 send(source, next.get());
                 return true;
             }
         }
         return false;
+    }
+
+    private Optional<K> nextFor(Source source) {
+        if (source.failedAt == NEVER) {
+            return unassigned.stream().filter(source::holds).findFirst();
+        }
+        return items.keySet().stream()
+                .filter(key -> source.holds(key) && !source.owed.containsKey(key))
+                .filter(key -> unassigned.contains(key) || isOverdue(key, source))
+                .min(leastRecentlyAsked(source));
+    }
+
+    /** Requests to other sources count, too: earlier releases answer probes out of turn, so a lost item may still arrive. */
+    private Comparator<K> leastRecentlyAsked(Source source) {
+        return Comparator.comparing(
+                items::get,
+                Comparator.<Item>comparingLong(item -> item.askedAt.getOrDefault(source.id, NEVER))
+                        .thenComparingLong(item -> item.latest == null ? NEVER : item.latest.sentAt));
     }
 
     private boolean isSpared(Source source) {
@@ -246,8 +268,11 @@ public final class Fetches<K extends Comparable<K>> {
         }
         NavigableSet<K> owed = new TreeSet<>();
         sources.values().forEach(source -> owed.addAll(source.owed.keySet()));
-        for (K key : owed) {
-            if (idle.holds(key) && isOverdue(key, idle) && idle.hasRoom()) {
+        for (K key : owed.stream()
+                .filter(idle::holds)
+                .sorted(leastRecentlyAsked(idle))
+                .toList()) {
+            if (isOverdue(key, idle) && idle.hasRoom()) {
                 send(idle, key);
             }
         }
@@ -264,6 +289,7 @@ public final class Fetches<K extends Comparable<K>> {
     private void send(Source source, K key) {
         Item item = items.get(key);
         item.latest = new Request(tick, item.bytes);
+        item.askedAt.put(source.id, tick);
         source.owed.put(key, item.latest);
         unassigned.remove(key);
         sender.accept(source.id, key);

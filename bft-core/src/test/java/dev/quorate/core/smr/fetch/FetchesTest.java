@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fetches from three sources, with f = 1. A source answers probes only when a test says so. */
@@ -189,5 +190,30 @@ class FetchesTest {
         assertThat(sources.measureRoundTrip(true)).isZero();
         ticks(5, 2);
         assertThat(sources.measureRoundTrip(true)).isEqualTo(4);
+    }
+
+    /** Only source 2 has an item, and the others stay wanted, like batches that only an abandoned view has named. */
+    @ParameterizedTest
+    @CsvSource({"3, 0, false", "4, 3, false", "9, 0, true", "9, 8, true"})
+    void t5ItemsThatNobodyHasDoNotStarveAnother(int count, int held, boolean oneHangs) {
+        want(count, LARGE);
+
+        ticks(4 * count, oneHangs ? new int[] {1, 2} : new int[] {0, 1, 2});
+
+        assertThat(take()).contains("2:" + held);
+    }
+
+    /** Earlier releases let small messages overtake large ones, so every answer seems lost on a thin link. */
+    @Test
+    void aThinLinkCarriesFewCopiesAlthoughProbesOvertakeAnswers() {
+        want(50, LARGE);
+
+        for (int i = 0; i < 75 && !fetches.wanted().isEmpty(); i++) {
+            ticks(3, 0, 1, 2);
+            Asked next = asked.remove();
+            gives(next.peer, next.item);
+        }
+
+        assertThat(fetches.wanted()).isEmpty();
     }
 }
