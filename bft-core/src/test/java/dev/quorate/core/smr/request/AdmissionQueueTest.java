@@ -116,14 +116,14 @@ class AdmissionQueueTest extends TestParts {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 3", "2, 0"})
-    void aTurnLapsesOnlyWhenTheLastRequestThatWantsItIsOrdered(long last, int next) {
+    @CsvSource({"1, 3, 10", "2, 0, 5"})
+    void aTurnLapsesOnlyWhenTheLastRequestThatWantsItIsOrdered(long last, int next, int ticks) {
         crowd();
         reserve(0, 1, 1, BYTES - 1);
         reserve(0, 1, last, BYTES);
         schedule(batch(1));
 
-        assertThat(admittedAfter(6, false)).extracting(RequestId::client).containsExactly(new ClientId(next));
+        assertThat(admittedAfter(ticks, false)).extracting(RequestId::client).containsExactly(new ClientId(next));
     }
 
     @Test
