@@ -41,8 +41,12 @@ public record Carryover(Timing timing, Judging judging, CoolDown coolDown, Ends 
         }
     }
 
-    /** The recent lag of the service, and the ages of the last trials of another primary, in status intervals. */
-    public record Judging(long lagTicks, List<Long> trialAges) {}
+    /** The recent lag of the service, the ages of the last trials, and what each replica has used of its excuse of a full uplink, in status intervals. */
+    public record Judging(long lagTicks, List<Long> trialAges, Map<ReplicaId, Long> linkExcuses) {
+        public Judging(long lagTicks, List<Long> trialAges) {
+            this(lagTicks, trialAges, Collections.emptyMap());
+        }
+    }
 
     /** What is left of the cool-down after the last checkpoint: here, and at most at any correct replica. */
     public record CoolDown(long ticks, long mostTicks) {}

@@ -34,6 +34,8 @@ public class InTransit {
         FORWARDED,
         /** This replica would show a large request that the primary does not order. */
         SHOWN_REQUEST,
+        /** This replica would show a peer who has left its view. */
+        SHOWN_VIEW_CHANGES,
         CHECKPOINTS,
         STABLE
     }

@@ -65,6 +65,8 @@ final class PaddingStepsTest extends Solo {
         assertThat(ticks(1).sent(MinViewChange.class))
                 .extracting(MinViewChange::replica)
                 .containsExactly(id(0), id(1));
+        assertThat(ticks(2).sent(MinViewChange.class)).as("still in transit").isEmpty();
+        assertThat(ticksWithProbes(1, 2).sent(MinViewChange.class)).hasSize(2);
 
         on(viewChange(2, 1));
         assertThat(ticks(1).sent(MinViewChange.class)).isEmpty();

@@ -84,6 +84,11 @@ final class Cases {
                 new Case("primary-killed", CAMPUS, MOST, testbed -> testbed.kill(0)),
                 new Case("primary-hangs", CAMPUS, MOST, testbed -> testbed.hang(0)),
                 new Case("primary-delays-850ms", LAN, MOST, delays(Limit.VIEW_TIMEOUT, 0.85)),
+                new Case(
+                        "primary-feigns-full-uplink",
+                        Workload.of(100, 200),
+                        MOST,
+                        delays(Limit.VIEW_TIMEOUT, 1.5).andThen(client(FaultyClient::reserveInVain))),
                 new Case("primary-deaf", LAN, MOST, testbed -> testbed.corrupt(0, new Slowdowns.Deaf())),
                 new Case("primary-trickles-a-gateway", WAN.withClients(2, 16), MOST, trickles),
                 new Case("primary-trickles-a-minority", WAN.withClients(20, 16), MOST, trickles),

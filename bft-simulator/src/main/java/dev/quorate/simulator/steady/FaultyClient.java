@@ -11,6 +11,7 @@ import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Reservation;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Authenticators;
 import dev.quorate.core.wire.Peer;
@@ -96,6 +97,14 @@ final class FaultyClient implements SimNetwork.Node {
     /** Uses up the trials of other primaries. */
     void askForTrials() {
         testbed.every(5 * PERIOD_NANOS, () -> ask(new Complaint(id, 200, 0, 200, 0), replica -> true));
+    }
+
+    /** Keeps announcing a request of the largest size, and never sends it. */
+    void reserveInVain() {
+        Reservation wish = new Reservation(
+                request(session, 1).id(), testbed.config().limits().get(Limit.MAX_OPERATION_BYTES));
+        Request question = new Request(new RequestId(id, session, RequestId.QUESTION), wish.encode());
+        testbed.every(Testbed.SECOND, () -> ask(question, replica -> true));
     }
 
     void openSessions() {

@@ -190,6 +190,7 @@ public final class Proposer {
     /** Due timers fire in any batch with calls. They need a pulse only if no such batch is under way. */
     private void proposePulse() {
         if (parts.deadlines.needsPulse()
+                && !respite.isRunning()
                 && !lastTimed.isAfter(parts.execution.executed())
                 && parts.budget.permitsOrdering()
                 && reachCapacity(pipeline.deepest())

@@ -10,14 +10,19 @@ import dev.quorate.core.Limits;
  */
 final class Respite {
     private static final int WORK_FACTOR = 3;
+    /** A pause may have spanned an outage. */
+    private static final int MOST_TIMEOUTS_OF_WORK = 10;
 
     private final long pauseTicks;
+    private final long mostTicksToWork;
     private boolean isRunning;
     private long idleTicks;
     private long ticksToWork;
 
     Respite(Limits limits) {
-        pauseTicks = limits.get(Limit.VIEW_TIMEOUT) / 4 / limits.get(Limit.STATUS_INTERVAL);
+        long timeoutTicks = limits.get(Limit.VIEW_TIMEOUT) / limits.get(Limit.STATUS_INTERVAL);
+        pauseTicks = timeoutTicks / 4;
+        mostTicksToWork = MOST_TIMEOUTS_OF_WORK * timeoutTicks;
     }
 
     void beginIfDue() {
@@ -26,7 +31,7 @@ final class Respite {
 
     /** A status interval has passed. */
     void onTick(boolean hasOpenProposals) {
-        ticksToWork = isRunning ? ticksToWork + WORK_FACTOR : Math.max(0, ticksToWork - 1);
+        ticksToWork = isRunning ? Math.min(mostTicksToWork, ticksToWork + WORK_FACTOR) : Math.max(0, ticksToWork - 1);
         if (isRunning && !hasOpenProposals && ++idleTicks > pauseTicks) {
             isRunning = false;
             idleTicks = 0;

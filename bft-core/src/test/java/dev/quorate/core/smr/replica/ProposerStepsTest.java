@@ -2,9 +2,12 @@ package dev.quorate.core.smr.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.Limits;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Unsigned;
+import dev.quorate.core.Versions;
 import dev.quorate.core.View;
+import dev.quorate.core.map.ChangedKeys;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.smr.Event;
@@ -77,5 +80,36 @@ class ProposerStepsTest extends TestParts {
         }
 
         assertThat(requestsInEachProposal()).containsExactly(3, 2);
+    }
+
+    /** Each proposal takes one status interval, and a timer is always due. */
+    @Test
+    void pulsesDoNotProlongARespite() {
+        use(keys.in(keys.config().withVersions(Versions.newest()).withLimits(Limits.defaults())), new CommonParts());
+        parts.synchronizer.enter(new View(1));
+        Event.Started started = new Event.Started(Unsigned.ROOT.toBytes(), true);
+        parts.readings.onStarted(started);
+        parts.deadlines.onStarted(started);
+        parts.deadlines.onExecuted(new Event.Executed(seq(1), List.of(), ChangedKeys.NONE, false, List.of(), 0));
+        Proposer pausing =
+                new Proposer(parts, false, new ProposedBytes(parts.limits), (at, batch) -> proposed.add(batch));
+        executeUpTo(5);
+        pausing.continueAfter(seq(5));
+        for (int session = 1; session <= 3; session++) {
+            Request large = new Request(request(1, session, 1).message().id(), Bytes.wrap(new byte[50_000]));
+            parts.pool.offer(keys.clientSealer(1).seal(large), 0);
+        }
+        pausing.proposeWaiting();
+        pausing.onPeerExecuted(seq(0));
+        Runnable interval = () -> {
+            executeUpTo(5L + proposed.size());
+            pausing.proposeWaiting();
+            pausing.onTick();
+        };
+
+        repeat(3, interval);
+        assertThat(proposed).flatMap(Batch::requests).hasSize(2);
+        repeat(20, interval);
+        assertThat(proposed).flatMap(Batch::requests).hasSize(3);
     }
 }

@@ -30,4 +30,14 @@ class RespiteTest {
 
         assertThat(paused).isEqualTo(30);
     }
+
+    @Test
+    void anOutageDuringAPauseDoesNotPutOffTheNextForLong() {
+        respite.beginIfDue();
+        IntStream.range(0, 10_110).forEach(tick -> respite.onTick(tick < 10_000));
+        assertThat(respite.isRunning()).isFalse();
+
+        respite.beginIfDue();
+        assertThat(respite.isRunning()).isTrue();
+    }
 }

@@ -3,6 +3,7 @@ package dev.quorate.core.smr.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,5 +47,18 @@ class FairRoundTest {
         round.onOrdered(new ClientId(0), 1_000_000);
 
         assertThat(round.isCrowded()).isTrue();
+    }
+
+    @Test
+    void aLongClientTimeoutExcusesNoLongerWaitOnTheUplink() {
+        FairRound round = new FairRound(Limits.defaults().with(Limit.CLIENT_TIMEOUT, 3_600_000), 31);
+        round.onAnnounced(1_000_000);
+        assertThat(round.silentTicks()).isEqualTo(50);
+        assertThat(round.ticks(0)).isEqualTo(75);
+
+        for (int tick = 0; tick < 120; tick++) {
+            round.onTick();
+        }
+        assertThat(round.ticks(0)).isZero();
     }
 }

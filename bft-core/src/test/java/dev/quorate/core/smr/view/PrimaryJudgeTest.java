@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.Versions;
+import dev.quorate.core.View;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.smr.Carryover;
+import dev.quorate.core.smr.InstantLinks;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.crypto.Bytes;
@@ -260,5 +264,48 @@ class PrimaryJudgeTest extends TestParts {
 
         assertThat(asks(() -> judge.onWaited(TENURE + 13, "a checkpoint"))).isFalse();
         assertThat(asks(() -> judge.onWaited(TENURE + 14, "a checkpoint"))).isTrue();
+    }
+
+    /** For how many status intervals a primary that keeps ordering megabytes can hold small calls for two seconds; at most 9,999. */
+    private int ticksOnExcuses(int view) {
+        parts.synchronizer.enter(new View(view));
+        parts.judge.onEntered();
+        Request large = new Request(new RequestId(new ClientId(1), 1, 1), Bytes.wrap(new byte[1_000_000]));
+        int ticks = 0;
+        for (; ticks < 9_999 && !parts.synchronizer.suspectsAlone(); ticks++) {
+            if (ticks % 20 == 0) {
+                parts.judge.onScheduled(List.of(large));
+                parts.judge.onComplaint(new Complaint(CLIENT, 2_000, 0));
+            }
+            parts.judge.onTick(new PrimaryJudge.Progress(seq(0), seq(0), true, 0));
+        }
+        return ticks;
+    }
+
+    @Test
+    void aFullUplinkExcusesAPrimaryForAMinuteAndNotAgainInItsNextViewOrEpoch() {
+        assertThat(ticksOnExcuses(0)).isBetween(600, 640);
+        assertThat(ticksOnExcuses(4)).isEqualTo(TENURE);
+
+        Carryover.Judging last = parts.judge.carryover();
+        use(4, SMALL);
+        parts.judge.inherit(last);
+        assertThat(ticksOnExcuses(0)).isEqualTo(TENURE);
+    }
+
+    @Test
+    void onlyOnePrimaryOfFourLosesThatExcuseInAPeriodOfTrials() {
+        ticksOnExcuses(0);
+        assertThat(ticksOnExcuses(2)).isBetween(5_960, 6_040);
+    }
+
+    @Test
+    void withoutTrialsThatExcuseLasts() {
+        use(
+                keys.in(keys.config()
+                        .withVersions(Versions.newest())
+                        .withLimits(SMALL.with(Limit.PRIMARY_TRIAL_SECONDS, 0))),
+                InstantLinks.pbft());
+        assertThat(ticksOnExcuses(0)).isEqualTo(9_999);
     }
 }
