@@ -108,7 +108,7 @@ public final class SiteCases {
                         NO_FAILURE,
                         VIEWS.atLeast(1)),
                 slowMachines("trial-on-slow-machines", 4, NO_FAILURE),
-                slowMachines("trial-on-overloaded-machines", 10, NO_FAILURE));
+                slowMachines("trial-on-overloaded-machines", 10, GAP.atMost(5_000)));
     }
 
     private static List<SiteCase> outages() {

@@ -35,6 +35,8 @@ public final class GracePeriod {
     /** Since the last batch. */
     private boolean hasStarted;
 
+    private boolean isOfViewChange;
+
     public GracePeriod(ReplicaId self, QuorumSystem quorums, Limits limits, Readings readings, InTransit inTransit) {
         this.peers = IntStream.range(0, quorums.n())
                 .mapToObj(ReplicaId::new)
@@ -51,12 +53,14 @@ public final class GracePeriod {
     void start() {
         ticks = 0;
         hasStarted = true;
+        isOfViewChange = true;
     }
 
     /** The primary has been silent for a while, but all machines may be slow. */
     void startUnlessRecent() {
         if (!hasStarted) {
             start();
+            isOfViewChange = false;
         }
     }
 
@@ -95,8 +99,13 @@ public final class GracePeriod {
                 .orElse(0L);
     }
 
-    /** Whether the primary is not to be blamed yet, and its tenure stands still. */
+    /** Whether the primary is not to be blamed for its silence yet. */
     boolean isRunning() {
         return isRunning;
+    }
+
+    /** Later silences do not stop the tenure, or a primary could stretch it with each batch. */
+    boolean stopsTenure() {
+        return isRunning && isOfViewChange;
     }
 }

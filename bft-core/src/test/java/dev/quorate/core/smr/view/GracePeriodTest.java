@@ -91,6 +91,20 @@ class GracePeriodTest extends TestParts {
     }
 
     @Test
+    void aPrimaryCannotStretchItsTenureByRepeatedSilences() {
+        enterSlowly();
+
+        assertThat(ticksUntilItAsks(tick -> {
+                    if (tick % 25 == 1) {
+                        parts.synchronizer.onProgress();
+                    }
+                    tick(tick % 25);
+                    parts.synchronizer.suspect(Suspicion.CLIENT_COMPLAINS, "a client");
+                }))
+                .isEqualTo(30 - 2);
+    }
+
+    @Test
     void aDisconnectedPrimaryGetsNoGrace() {
         enterSlowly();
 
