@@ -170,6 +170,16 @@ public final class LoopbackCluster {
         }
     }
 
+    /** Undoes {@link #disconnect}: the peers notice the new channels. */
+    public void reconnect(int replica) {
+        heal(replica);
+        for (int i = 0; i < replicas.size(); i++) {
+            if (i != replica) {
+                deliverConnect(i, replica);
+            }
+        }
+    }
+
     /** From now on the machine of this replica shows this time. */
     public void clock(int replica, long millis) {
         clocks[replica] = millis;

@@ -102,7 +102,7 @@ class RejoinHistoriesTest extends FourReplicas {
             ask();
             cluster.tick(60);
             assertThat(isDone()).as("without replica %d", away).isTrue();
-            cluster.heal(away);
+            cluster.reconnect(away);
             cluster.tick(60);
         }
         for (int replica = 0; replica < 4; replica++) {

@@ -28,6 +28,7 @@ import java.util.Optional;
 public final class AdmissionQueue {
     private static final int MOST_DOUBLINGS = 16;
     private static final int REPETITION_WEIGHT = 7;
+    private static final int PROTECTED_DIVISOR = 8;
 
     private final RequestPool pool;
     private final SessionTable sessions;
@@ -45,6 +46,9 @@ public final class AdmissionQueue {
     private long lead;
 
     private long credit;
+    /** The part of the credit that only a turn can use up. A faulty client can have any number of reservations removed. */
+    private long protectedCredit;
+
     private boolean isPrimary;
     private boolean hasOldRequests;
     /** For how many ticks the primary has had room while reservations waited. */
@@ -83,6 +87,7 @@ public final class AdmissionQueue {
         if (waiting.isEmpty()) {
             credit = Math.min(credit, Math.max(burst(), hasRoom() ? throughput.recentBytes() : 0));
             ticksWithRoom = 0;
+            protectedCredit = 0;
             return Optional.empty();
         }
         RequestId question = first();
@@ -91,6 +96,7 @@ public final class AdmissionQueue {
             return Optional.empty();
         }
         credit -= cost;
+        protectedCredit = Math.max(0, protectedCredit - cost);
         if (!fresh.isEmpty() && !repetitions.isEmpty()) {
             lead += waiting.get(question).isRepetition() ? cost : -REPETITION_WEIGHT * cost;
         }
@@ -124,7 +130,7 @@ public final class AdmissionQueue {
 
     /** A turn that others have given counts here, too. Otherwise the rates of all replicas would add up. */
     private void remove(RequestId question) {
-        credit = hasRoom() ? credit : Math.max(0, credit - bytes(question));
+        credit = hasRoom() ? credit : Math.max(protectedCredit, credit - bytes(question));
         queueOf(waiting.remove(question)).remove(question.client(), question);
     }
 
@@ -153,6 +159,7 @@ public final class AdmissionQueue {
         hasOldRequests = isPrimary && pool.waits().anyMatch(wait -> wait.ticks() > retryTicks);
         ticksWithRoom = hasRoom() ? ticksWithRoom + 1 : 0;
         if (hasRoom() || !isPrimary) {
+            protectedCredit += Math.max(1, throughput.floorPerTick() / PROTECTED_DIVISOR);
             credit += (throughput.floorPerTick() / 2) << Math.min(MOST_DOUBLINGS, ticksWithRoom / retryTicks);
         }
     }

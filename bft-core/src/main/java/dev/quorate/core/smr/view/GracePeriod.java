@@ -90,9 +90,10 @@ public final class GracePeriod {
         }
     }
 
+    /** VIEW-CHANGEs can hold up even the first answers. At other times, only peers that have answered count as slow. */
     private long roundTrip() {
         return peers.stream()
-                .map(peer -> Math.max(inTransit.roundTrip(peer), inTransit.silence(peer)))
+                .map(peer -> Math.max(inTransit.roundTrip(peer), isOfViewChange ? inTransit.silence(peer) : 0))
                 .sorted(Comparator.reverseOrder())
                 .skip(f)
                 .findFirst()

@@ -135,4 +135,18 @@ class AdmissionQueueTest extends TestParts {
                 .extracting(id -> id.client().value())
                 .containsExactly(2, 3, 2, 2, 2, 2, 2, 2, 2, 3);
     }
+
+    @Test
+    void aClientThatKeepsReplacingItsReservationCannotStopAllTurns() {
+        crowd();
+        RequestId question = new RequestId(new ClientId(0), 1, RequestId.QUESTION);
+        int turns = 0;
+        for (int tick = 0; tick < 110; tick++) {
+            for (boolean repeats : new boolean[] {true, false}) {
+                queue.add(question, new Reservation(request(0, 1, 1).message().id(), 1_000_000, repeats));
+            }
+            turns += admittedAfter(1, false).size();
+        }
+        assertThat(turns).isGreaterThanOrEqualTo(5);
+    }
 }
