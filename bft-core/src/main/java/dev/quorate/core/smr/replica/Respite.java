@@ -9,7 +9,7 @@ import dev.quorate.core.Limits;
  * timeout. It then works {@value #WORK_FACTOR} times as long, which bounds what a backup gains by lying.
  */
 final class Respite {
-    private static final int WORK_FACTOR = 3;
+    private static final int WORK_FACTOR = 2;
     /** A pause may have spanned an outage. */
     private static final int MOST_TIMEOUTS_OF_WORK = 10;
 

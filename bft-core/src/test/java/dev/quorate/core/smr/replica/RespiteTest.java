@@ -20,9 +20,9 @@ class RespiteTest {
     }
 
     @Test
-    void aBackupThatAlwaysClaimsToLagTakesAQuarterOfTheTime() {
+    void aBackupThatAlwaysClaimsToLagTakesAThirdOfTheTime() {
         int paused = 0;
-        for (int tick = 0; tick < 120; tick++) {
+        for (int tick = 0; tick < 90; tick++) {
             respite.beginIfDue();
             paused += respite.isRunning() ? 1 : 0;
             respite.onTick(false);

@@ -61,4 +61,13 @@ class FairRoundTest {
         }
         assertThat(round.ticks(0)).isZero();
     }
+
+@Test
+void theViewTimeoutMayBeShorterThanAStatusInterval() {
+FairRound round = new FairRound(Limits.defaults().with(Limit.VIEW_TIMEOUT, 50), 4);
+round.onOrdered(new ClientId(0), 100);
+
+assertThat(round.ticks(100)).isZero();
+assertThat(round.isCrowded()).isFalse();
+}
 }
