@@ -29,6 +29,9 @@ import java.util.Optional;
  * <p>If the service predicts, it is asked first, for one batch at a time.
  */
 public final class Proposer {
+/** More would cost a busy CPU more votes. With fewer, one batch could outlast the view timeout when a link narrows. */
+private static final int BATCHES_IN_WINDOW = 4;
+
     /** How a protocol orders a batch. */
     @FunctionalInterface
     public interface Ordering {
@@ -184,7 +187,7 @@ public final class Proposer {
             return maxBytes;
         }
         boolean hasFastUis = parts.synchronizer.hasTimeForUis(4 * pipeline.deepest());
-        return (int) Math.min(maxBytes, pipeline.batchBytes(hasFastUis ? pipeline.deepest() : 1));
+        return (int) Math.min(maxBytes, pipeline.batchBytes(hasFastUis ? BATCHES_IN_WINDOW : 1));
     }
 
     /** Due timers fire in any batch with calls. They need a pulse only if no such batch is under way. */
