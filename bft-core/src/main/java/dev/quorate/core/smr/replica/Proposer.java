@@ -1,5 +1,6 @@
 package dev.quorate.core.smr.replica;
 
+import dev.quorate.core.smr.Recent;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
@@ -32,6 +33,8 @@ public final class Proposer {
 /** More would cost a busy CPU more votes. With fewer, one batch could outlast the view timeout when a link narrows. */
 private static final int BATCHES_IN_WINDOW = 4;
 
+private static final int TICKS_OF_REPORT = 3;
+
     /** How a protocol orders a batch. */
     @FunctionalInterface
     public interface Ordering {
@@ -61,6 +64,8 @@ private static final int BATCHES_IN_WINDOW = 4;
     private final int maxBytes;
     private final Pipeline pipeline;
     private final Respite respite;
+/** The position of a moment ago. A report takes time, and one marker moves the position far. */
+private final Recent executedBefore = Recent.lowest(TICKS_OF_REPORT);
     private SequenceNumber lastProposed = SequenceNumber.ZERO;
     /** The position of the last marker that this replica proposed in this view, and how many positions it voids. */
     private SequenceNumber lastMarker = SequenceNumber.ZERO;
@@ -107,13 +112,14 @@ private static final int BATCHES_IN_WINDOW = 4;
 
     /** A backup has reported its position. */
     public void onPeerExecuted(SequenceNumber executed) {
-        if (!pipeline.hasRoom() && parts.execution.executed().isAfter(executed.plus(pipeline.open()))) {
+        if (!pipeline.hasRoom() && executedBefore.value(parts.readings.ticks()).orElse(parts.execution.executed().value()) > executed.value() + pipeline.open()) {
             respite.beginIfDue();
         }
     }
 
     public void onTick() {
-        respite.onTick(pipeline.open() > 0);
+        executedBefore.add(parts.execution.executed().value(), parts.readings.ticks());
+respite.onTick(pipeline.open() > 0);
     }
 
     /** Proposes whatever waits, in the order of priority, as far as the pipeline and the window reach. */
