@@ -28,7 +28,7 @@ final class CallTimes {
     private static final int SMOOTHING = 4;
 
     private long now;
-    
+
     private long retry;
     private long longestRetry;
 
@@ -45,7 +45,7 @@ final class CallTimes {
 
     /** Forgets all estimates: the replicas may be in other places now. */
     void configure(ClusterConfig config) {
-        
+
         retry = config.limits().period(Limit.CLIENT_RETRY).toNanos();
         longestRetry =
                 Math.max(retry, config.limits().period(Limit.CLIENT_TIMEOUT).toNanos() / 2);

@@ -1,6 +1,5 @@
 package dev.quorate.core.smr.replica;
 
-import dev.quorate.core.smr.Recent;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
@@ -13,6 +12,7 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Mode;
+import dev.quorate.core.smr.Recent;
 import dev.quorate.core.smr.Work;
 import dev.quorate.core.smr.Work.Kind;
 import dev.quorate.core.smr.view.Backlog;
@@ -30,10 +30,10 @@ import java.util.Optional;
  * <p>If the service predicts, it is asked first, for one batch at a time.
  */
 public final class Proposer {
-/** More would cost a busy CPU more votes. With fewer, one batch could outlast the view timeout when a link narrows. */
-private static final int BATCHES_IN_WINDOW = 4;
+    /** More would cost a busy CPU more votes. With fewer, one batch could outlast the view timeout when a link narrows. */
+    private static final int BATCHES_IN_WINDOW = 4;
 
-private static final int TICKS_OF_REPORT = 3;
+    private static final int TICKS_OF_REPORT = 3;
 
     /** How a protocol orders a batch. */
     @FunctionalInterface
@@ -64,8 +64,9 @@ private static final int TICKS_OF_REPORT = 3;
     private final int maxBytes;
     private final Pipeline pipeline;
     private final Respite respite;
-/** The position of a moment ago. A report takes time, and one marker moves the position far. */
-private final Recent executedBefore = Recent.lowest(TICKS_OF_REPORT);
+    /** The position of a moment ago. A report takes time, and one marker moves the position far. */
+    private final Recent executedBefore = Recent.lowest(TICKS_OF_REPORT);
+
     private SequenceNumber lastProposed = SequenceNumber.ZERO;
     /** The position of the last marker that this replica proposed in this view, and how many positions it voids. */
     private SequenceNumber lastMarker = SequenceNumber.ZERO;
@@ -112,14 +113,18 @@ private final Recent executedBefore = Recent.lowest(TICKS_OF_REPORT);
 
     /** A backup has reported its position. */
     public void onPeerExecuted(SequenceNumber executed) {
-        if (!pipeline.hasRoom() && executedBefore.value(parts.readings.ticks()).orElse(parts.execution.executed().value()) > executed.value() + pipeline.open()) {
+        if (!pipeline.hasRoom()
+                && executedBefore
+                                .value(parts.readings.ticks())
+                                .orElse(parts.execution.executed().value())
+                        > executed.value() + pipeline.open()) {
             respite.beginIfDue();
         }
     }
 
     public void onTick() {
         executedBefore.add(parts.execution.executed().value(), parts.readings.ticks());
-respite.onTick(pipeline.open() > 0);
+        respite.onTick(pipeline.open() > 0);
     }
 
     /** Proposes whatever waits, in the order of priority, as far as the pipeline and the window reach. */

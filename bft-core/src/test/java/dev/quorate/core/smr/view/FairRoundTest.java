@@ -62,12 +62,12 @@ class FairRoundTest {
         assertThat(round.ticks(0)).isZero();
     }
 
-@Test
-void theViewTimeoutMayBeShorterThanAStatusInterval() {
-FairRound round = new FairRound(Limits.defaults().with(Limit.VIEW_TIMEOUT, 50), 4);
-round.onOrdered(new ClientId(0), 100);
+    @Test
+    void theViewTimeoutMayBeShorterThanAStatusInterval() {
+        FairRound round = new FairRound(Limits.defaults().with(Limit.VIEW_TIMEOUT, 50), 4);
+        round.onOrdered(new ClientId(0), 100);
 
-assertThat(round.ticks(100)).isZero();
-assertThat(round.isCrowded()).isFalse();
-}
+        assertThat(round.ticks(100)).isZero();
+        assertThat(round.isCrowded()).isFalse();
+    }
 }
