@@ -28,8 +28,11 @@ final class LocalFaults {
     static final List<PlantedFault> ALL = List.of(
             new PlantedFault(
                     Invariant.SOUND_EVIDENCE,
-                    "the protocol's rules are not validated",
-                    new Edit("wire/MessageValidator", "[[violation.isPresent()]]", "false"),
+                    "the protocol's rules are validated only for a REJOIN",
+                    new Edit(
+                            "wire/MessageValidator",
+                            "[[violation.isPresent()]]",
+                            "violation.isPresent() && message instanceof Rejoin"),
                     pbft().withLiar(IMPROVISES)),
             new PlantedFault(
                     Invariant.NO_FORGERY,
