@@ -137,6 +137,11 @@ public final class Limits {
         return Duration.ofMillis(get(limit));
     }
 
+    /** Returns a limit that is given in milliseconds as a number of status intervals, rounded down. */
+    public long ticks(Limit limit) {
+        return get(limit) / get(Limit.STATUS_INTERVAL);
+    }
+
     /** What differs from the defaults. */
     public Map<Limit, Integer> changed() {
         return changed;

@@ -209,7 +209,7 @@ public final class Fetches<K extends Comparable<K>> {
                 .forEach(source -> send(source, key));
     }
 
-    /** Has the primary owe a wanted item, whoever else does. */
+    /** Requests an item from the primary, even if other replicas have already been asked. */
     public void askPrimary(K key) {
         ranked(source -> source.isPrimary() && source.mayBeAsked() && !source.owed.containsKey(key))
                 .forEach(source -> send(source, key));

@@ -90,8 +90,7 @@ final class BackupSource {
             Effects effects) {
         this.config = config;
         this.self = self;
-        this.holdTicks =
-                1L + config.limits().get(Limit.CLIENT_TIMEOUT) / config.limits().get(Limit.STATUS_INTERVAL);
+        this.holdTicks = 1 + config.limits().ticks(Limit.CLIENT_TIMEOUT);
         this.sealer = sealer;
         this.checkpoints = checkpoints;
         this.requests = requests;

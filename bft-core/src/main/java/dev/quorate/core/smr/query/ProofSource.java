@@ -83,7 +83,7 @@ final class ProofSource {
         this.self = self;
         this.quorum = config.protocol().quorum(config.n());
         this.waitingPerClient = limits.get(Limit.REQUESTS_PER_SESSION);
-        this.longestWaitTicks = 1L + limits.get(Limit.CLIENT_TIMEOUT) / limits.get(Limit.STATUS_INTERVAL);
+        this.longestWaitTicks = 1 + limits.ticks(Limit.CLIENT_TIMEOUT);
         this.sealer = sealer;
         this.checkpoints = checkpoints;
         this.effects = effects;

@@ -33,7 +33,7 @@ final class CoolDown {
         this.window = window;
         this.execution = execution;
 
-        this.longestTicks = limits.get(Limit.CLIENT_TIMEOUT) / limits.get(Limit.STATUS_INTERVAL);
+        this.longestTicks = limits.ticks(Limit.CLIENT_TIMEOUT);
     }
 
     /** A status interval has passed, and the service has recently taken {@code lag} ticks for a batch. */

@@ -15,7 +15,7 @@ import java.util.Deque;
  * that it spends in queues. The depth is chosen so that about one proposal is in a queue.
  *
  * <p>The depth does not bound bytes: on a full link, a few large proposals could outlast the view timeout. So proposals also pass
- * a {@link CongestionWindow}, which keeps their time in queues below a quarter of that timeout.
+ * a {@link CongestionWindow}, which keeps their time in queues below a quarter of that timeout, or half of it with stripes.
  */
 final class Pipeline {
     /** For how long the best time counts at least. */
@@ -28,7 +28,7 @@ final class Pipeline {
     private record Open(SequenceNumber at, long sinceMillis, int bytes) {}
 
     private final int deepest;
-    /** The uplinks on which a proposal queues in turn: with stripes, also those of the relays. Each gets a window's target and its batches. */
+    /** How many uplinks a proposal crosses: the primary's and, with stripes, a relay's. The allowed queueing time scales with it. */
     private final int hops;
 
     private final CongestionWindow window = new CongestionWindow();

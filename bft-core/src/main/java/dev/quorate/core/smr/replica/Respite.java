@@ -30,7 +30,7 @@ final class Respite {
 
     Respite(Limits limits, Pipeline pipeline) {
         this.pipeline = pipeline;
-        long timeoutTicks = Math.max(1, limits.get(Limit.VIEW_TIMEOUT) / limits.get(Limit.STATUS_INTERVAL));
+        long timeoutTicks = Math.max(1, limits.ticks(Limit.VIEW_TIMEOUT));
         pauseTicks = timeoutTicks / 4;
         mostTicksToWork = MOST_TIMEOUTS_OF_WORK * timeoutTicks;
     }

@@ -73,7 +73,7 @@ public final class Retransmission {
 
     /** How many status intervals make an idle one: nothing is repeated more rarely than that. */
     public static long idleTicks(Limits limits) {
-        return Math.max(1, limits.get(Limit.IDLE_STATUS_INTERVAL) / limits.get(Limit.STATUS_INTERVAL));
+        return Math.max(1, limits.ticks(Limit.IDLE_STATUS_INTERVAL));
     }
 
     public void start() {

@@ -58,7 +58,7 @@ public final class AdmissionQueue {
         this.throughput = new Throughput(limits, config.n());
         this.turnsPerClient = limits.get(Limit.SESSIONS_PER_CLIENT);
         this.largest = Math.max(limits.get(Limit.MAX_OPERATION_BYTES), CongestionWindow.MIN_BYTES);
-        this.retryTicks = Math.max(1, limits.get(Limit.CLIENT_RETRY) / limits.get(Limit.STATUS_INTERVAL));
+        this.retryTicks = Math.max(1, limits.ticks(Limit.CLIENT_RETRY));
         this.credit = burst();
     }
 

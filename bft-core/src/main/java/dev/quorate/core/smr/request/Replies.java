@@ -59,7 +59,7 @@ public final class Replies {
                 && config.usig().isEmpty()
                 && !config.fastReads()
                 && config.n() >= 2 * config.f() + 2;
-        this.timeoutTicks = 1L + limits.get(Limit.CLIENT_TIMEOUT) / limits.get(Limit.STATUS_INTERVAL);
+        this.timeoutTicks = 1 + limits.ticks(Limit.CLIENT_TIMEOUT);
         this.wholeBytes = limits.get(Limit.WHOLE_REPLY_BYTES);
         this.sealer = sealer;
         this.effects = effects;

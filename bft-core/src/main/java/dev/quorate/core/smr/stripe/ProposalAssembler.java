@@ -99,8 +99,8 @@ public final class ProposalAssembler {
             Verified<Stripe> stripe = message.as(Stripe.class);
             Optional<Complete> complete = collect(stripe);
             Optional<Validation> restored = complete.map(it -> restore(stripe.message(), it.stripes()));
-            // Not earlier, because the host takes an exception for a rejection. Not later, because other backups wait
-            // for the relay.
+            // If decoding throws, the host treats the stripe as rejected, so it must not have been delivered yet.
+            // It precedes the proposal because other backups are waiting for it to be relayed.
             delivery.run();
             restored.ifPresent(proposal -> onDecoded(complete.orElseThrow().assembly(), stripe, proposal));
         } else {

@@ -87,14 +87,13 @@ public final class Relay {
 
     public Relay(ClusterConfig config, ReplicaId self, Sources peers, Supplier<View> presentView, Effects effects) {
         Limits limits = config.limits();
-        long interval = limits.get(Limit.STATUS_INTERVAL);
         this.config = config;
         this.self = self;
         this.peers = peers;
         this.presentView = presentView;
         this.effects = effects;
-        this.retryTicks = Math.max(1, limits.get(Limit.CLIENT_RETRY) / interval);
-        this.ticksToKeep = TIMEOUTS_TO_KEEP * Math.max(1, limits.get(Limit.VIEW_TIMEOUT) / interval);
+        this.retryTicks = Math.max(1, limits.ticks(Limit.CLIENT_RETRY));
+        this.ticksToKeep = TIMEOUTS_TO_KEEP * Math.max(1, limits.ticks(Limit.VIEW_TIMEOUT));
         this.kept = new ProposalBuffer<>(limits, held -> held.stripe().message().proposalBytes(), evicted -> {});
     }
 
