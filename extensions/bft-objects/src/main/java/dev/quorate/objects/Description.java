@@ -1,9 +1,11 @@
 package dev.quorate.objects;
 
 import dev.quorate.core.message.CrossCheck;
+import dev.quorate.objects.codec.GrownEnums;
 import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.codec.Version;
+import dev.quorate.objects.codec.Warnings;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -55,11 +57,8 @@ final class Description {
         List<String> all = lines(Version.NEWEST);
         List<String> inForce = lines(version);
         // The cluster's level is unknown here, and erased entries cannot be brought back.
-        List<String> shrinking = recorder.rules().shrinkingAfter(version);
-        if (!shrinking.isEmpty()) {
-            throw new UnfitException(String.join("\n", shrinking));
-        }
-        Set<String> mistakes = new LinkedHashSet<>();
+        Set<String> mistakes = new LinkedHashSet<>(recorder.rules().shrinkingAfter(version));
+        objects.values().forEach(object -> checkEnumUses(object, version, mistakes));
         for (String line : old) {
             if (!all.contains(line) && !inForce.contains(line)) {
                 mistakes.add(shortened(line, inForce)
@@ -90,6 +89,18 @@ final class Description {
         if (!mistakes.isEmpty()) {
             throw new UnfitException("the two cannot run side by side in service version " + version
                     + ". Mend these, or upgrade with a stop:\n" + String.join("\n", mistakes));
+        }
+    }
+
+    /** A read gets only a warning: it stores nothing, and may merely look the constant up. */
+    private static void checkEnumUses(HostedObject object, int version, Set<String> mistakes) {
+        for (Signature signature : object.signatures()) {
+            GrownEnums.unguardedUse(object.implementation(), signature.method(), version)
+                    .filter(any -> signature.since() <= version)
+                    .map(
+                            use -> signature.name() + " calls " + use
+                                    + ", which can return a constant that the earlier code lacks: check Agreed.serviceVersion() first")
+                    .ifPresent(signature.isReadOnly() ? Warnings::logOnce : mistakes::add);
         }
     }
 

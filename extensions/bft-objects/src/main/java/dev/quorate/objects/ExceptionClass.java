@@ -4,6 +4,7 @@ import com.google.protobuf.CodedOutputStream;
 import dev.quorate.objects.codec.Access;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Codecs;
+import dev.quorate.objects.codec.Decoder;
 import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.codec.Version;
@@ -12,6 +13,7 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -106,11 +108,7 @@ final class ExceptionClass {
     }
 
     List<Object> readFields(Codec.Source in) throws IOException {
-        List<Object> values = new ArrayList<>();
-        for (Codec<Object> codec : codecs) {
-            values.add(codec.read(in));
-        }
-        return values;
+        return Arrays.asList(Decoder.readAll(codecs, in));
     }
 
     /** Creates an instance without its own constructors, as serialization does. Empty unless the instance then has this message. */

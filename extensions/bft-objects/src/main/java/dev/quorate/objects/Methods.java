@@ -8,6 +8,7 @@ import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Decoder;
+import dev.quorate.objects.codec.DefaultsBudget;
 import dev.quorate.objects.codec.Evolution;
 import dev.quorate.objects.codec.MethodShape;
 import dev.quorate.objects.codec.ObjectFormat;
@@ -24,7 +25,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,15 +47,23 @@ final class Methods {
     private final SortedMap<Long, Signature> byId = new TreeMap<>();
     private final SortedMap<String, Signature> byDescription = new TreeMap<>();
 
-    /** By the descriptions that clients send. */
+    /** By the descriptions whose arguments a method gets exactly as they are written. */
     private final SortedMap<String, Form> forms = new TreeMap<>();
     /** The methods that exist in each version that was in force so far. */
     private final Map<Integer, Methods> byVersion = new ConcurrentSkipListMap<>();
 
     private int maxDescription;
 
-    /** A method, and the form of it in which a client sends the arguments. */
-    private record Form(Signature signature, Signature sent) {}
+    /** A method, the form in which a client sends its arguments, what precedes them, and what the reply says about the result. */
+    private record Form(Signature signature, Signature sent, Bytes head, String resultShape) {
+        Call read(Bytes operation, Codec.Source in) throws IOException {
+            Object[] arguments = Decoder.readAll(sent.parameters(), in);
+            if (!Arrays.equals(sent.call(head, arguments), operation.unsafeArray())) {
+                throw new IOException("the arguments are written in another way");
+            }
+            return new Call(signature, arguments, Optional.of(resultShape));
+        }
+    }
 
     /** A method, and how to read the arguments of an earlier version of it. */
     private record Match(Signature signature, List<Decoder<Object>> parameters, String resultShape) {}
@@ -88,7 +96,12 @@ final class Methods {
             throw new UnfitException("two methods are known as " + signature.description() + ": rename one");
         }
         byId.put(signature.id(), signature);
-        signature.forms().forEach(form -> forms.putIfAbsent(form.sentDescription(), new Form(signature, form)));
+        forms.put(signature.description(), new Form(signature, signature, signature.head(), ""));
+        for (Signature form : signature.forms().toList()) {
+            forms.computeIfAbsent(
+                    form.sentDescription(),
+                    sent -> new Form(signature, form, Signature.head(sent), signature.replyShape()));
+        }
         maxDescription = Math.max(maxDescription, signature.description().length() + MAX_SURPLUS);
         byVersion.clear();
     }
@@ -147,8 +160,7 @@ final class Methods {
      */
     Found find(Operation operation) throws OperationRefusedException {
         if (operation.needsReceipt()
-                && byId.values().stream().noneMatch(each -> each.describes(operation.bytes()))
-                && forms.values().stream().noneMatch(form -> form.sent().isFormOf(operation.bytes()))) {
+                && forms.values().stream().noneMatch(form -> Signature.begins(operation.bytes(), form.head()))) {
             throw new OperationRefusedException(
                     "The replicas have not read this call. A call with a receipt needs exactly the service's method and types: upgrade the client"
                             + (operation.rules().has(Versions.Feature.EXPLAINED_MISMATCHES) ? TOO_EARLY : ""));
@@ -161,7 +173,9 @@ final class Methods {
         Codec.Source in = new Codec.Source(
                 CodedInputStream.newInstance(operation.unsafeArray()),
                 true,
-                rules.has(Versions.Feature.CONTAINED_CALLS));
+                rules.has(Versions.Feature.CONTAINED_CALLS),
+                false,
+                new DefaultsBudget(version));
         return refusingMistakes(rules, TOO_EARLY, () -> {
             long id = operation.length() < Long.BYTES ? 0 : in.in().readFixed64();
             return id == ObjectFormat.DESCRIBED
@@ -171,44 +185,22 @@ final class Methods {
     }
 
     private Found described(String description, Bytes operation, Codec.Source in, CallRules rules) {
-        Signature same = byDescription.get(description);
-        if (same != null) {
-            return new Found(
-                    same,
-                    rules,
-                    () -> new Call(same, exactArguments(same, same::describedCall, operation, in), Optional.of("")));
-        } else if (forms.containsKey(description)) {
-            Signature signature = forms.get(description).signature();
-            Signature sent = forms.get(description).sent();
-            return new Found(
-                    signature,
-                    rules,
-                    () -> new Call(
-                            signature,
-                            exactArguments(sent, sent::callInThisForm, operation, in),
-                            Optional.of(signature.replyShape())));
+        Form form = forms.get(description);
+        if (form != null) {
+            return new Found(form.signature(), rules, () -> form.read(operation, in));
         } else if (description.length() > maxDescription) {
             throw new UnfitException(
                     "its description is longer than " + maxDescription + " characters: upgrade the client");
         }
         Match match = match(MethodShape.parse(description), rules);
         return new Found(match.signature(), rules, () -> {
-            Object[] arguments = arguments(match.parameters(), in);
+            Object[] arguments = Decoder.readAll(match.parameters(), in);
             if (!in.in().isAtEnd()) {
                 throw new IOException("bytes follow the arguments");
             }
             match.signature().describedCall(arguments); // Refuses what could not be written again.
             return new Call(match.signature(), arguments, Optional.of(match.resultShape()));
         });
-    }
-
-    private static Object[] exactArguments(
-            Signature form, Function<Object[], byte[]> writer, Bytes operation, Codec.Source in) throws IOException {
-        Object[] arguments = arguments(form.parameters(), in);
-        if (!Arrays.equals(writer.apply(arguments), operation.unsafeArray())) {
-            throw new IOException("the arguments are written in another way");
-        }
-        return arguments;
     }
 
     /** A refusal cannot say which version a call needs, because replicas with earlier code must give the same one. */
@@ -246,7 +238,7 @@ final class Methods {
     private static Call firstFormat(Signature signature, Bytes operation, Codec.Source in)
             throws OperationRefusedException {
         try {
-            Object[] arguments = arguments(signature.parameters(), in);
+            Object[] arguments = Decoder.readAll(signature.parameters(), in);
             if (Arrays.equals(signature.firstFormat(arguments), operation.unsafeArray())) {
                 return new Call(signature, arguments, Optional.empty());
             }
@@ -255,14 +247,6 @@ final class Methods {
         }
         throw new OperationRefusedException(
                 "the arguments of " + signature.withExceptions() + " are written in another way");
-    }
-
-    private static Object[] arguments(List<? extends Decoder<Object>> parameters, Codec.Source in) throws IOException {
-        Object[] arguments = new Object[parameters.size()];
-        for (int i = 0; i < arguments.length; i++) {
-            arguments[i] = parameters.get(i).read(in);
-        }
-        return arguments;
     }
 
     /** Throws an {@link UnfitException} unless this version serves clients that have the method with this description. */
@@ -297,7 +281,7 @@ final class Methods {
     }
 
     private static Match match(MethodShape earlier, Signature signature, CallRules rules) {
-        Evolution evolution = Evolution.forOneCall(
+        Evolution evolution = Evolution.forCalls(
                 rules.has(Versions.Feature.CONTAINED_CALLS), rules.has(Versions.Feature.EXPLAINED_MISMATCHES));
         List<Decoder<Object>> parameters = new ArrayList<>();
         for (Codec<Object> parameter : signature.parameters()) {

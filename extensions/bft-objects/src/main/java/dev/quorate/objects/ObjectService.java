@@ -203,7 +203,8 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
 
     /**
      * Checks the same, and that replicas with this code and with the earlier one can run in one cluster, as they do in an upgrade
-     * without a stop. It compares names and types only. It cannot see what methods, constructors and converters do, nor a change of
+     * without a stop. It compares names and types, and refuses a writing method that calls {@code values()} or {@code valueOf} of an enum with a later
+     * constant, but not {@link Agreed#serviceVersion}. It cannot see what else methods, constructors and converters do, nor a change of
      * {@code throws}, {@link ReadOnly} or {@link Guarded}, nor a {@code SinceVersion} that was removed too early: test with both versions.
      *
      * @param earlier the {@link #description} of the earlier code

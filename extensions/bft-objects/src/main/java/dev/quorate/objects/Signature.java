@@ -236,12 +236,7 @@ final class Signature {
         return begins(call, head);
     }
 
-    /** Whether a call has the description that clients send with this form. */
-    boolean isFormOf(Bytes call) {
-        return begins(call, sentHead);
-    }
-
-    private static boolean begins(Bytes call, Bytes head) {
+    static boolean begins(Bytes call, Bytes head) {
         return call.length() >= head.length()
                 && Bytes.wrap(call.unsafeArray(), 0, head.length()).equals(head);
     }
@@ -260,7 +255,7 @@ final class Signature {
         while (form.earlier != null && fitsInto(form.earlier, arguments)) {
             form = form.earlier;
         }
-        return form.callInThisForm(arguments);
+        return form.call(form.sentHead, arguments);
     }
 
     private boolean fitsInto(Signature form, Object[] arguments) {
@@ -278,16 +273,12 @@ final class Signature {
         }
     }
 
-    byte[] callInThisForm(Object[] arguments) {
-        return withHead(sentHead, arguments);
-    }
-
     /** A call that this form {@link #describes}. */
     byte[] describedCall(Object[] arguments) {
-        return withHead(head, arguments);
+        return call(head, arguments);
     }
 
-    private byte[] withHead(Bytes head, Object[] arguments) {
+    byte[] call(Bytes head, Object[] arguments) {
         return Codec.bytesOf(out -> {
             out.writeRawBytes(head.unsafeArray());
             writeArguments(arguments, out);
@@ -317,8 +308,7 @@ final class Signature {
         AlteredCalls calls = new AlteredCalls(random);
         MethodShape altered = calls.alter(shape());
         return Codec.bytesOf(out -> {
-            out.writeFixed64NoTag(ObjectFormat.DESCRIBED);
-            out.writeStringNoTag(altered.withoutConstants().toString());
+            out.writeRawBytes(head(altered.withoutConstants().toString()).unsafeArray());
             for (Shape parameter : altered.parameters()) {
                 calls.write(parameter, out);
             }

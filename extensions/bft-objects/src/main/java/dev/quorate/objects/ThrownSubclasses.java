@@ -5,15 +5,14 @@ import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.codec.UnknownCaseException;
 import dev.quorate.objects.codec.Version;
+import dev.quorate.objects.codec.Warnings;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,7 +23,6 @@ import java.util.stream.Stream;
  * <p>From level 5 on, the declared exception is followed by the message, the subclass's shape, and its fields. Earlier clients ignore the last two.
  */
 final class ThrownSubclasses {
-    private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 
     private final Map<String, ExceptionClass> byShape = new TreeMap<>();
 
@@ -75,12 +73,9 @@ final class ThrownSubclasses {
                     return true;
                 }
             }
-            if (isCatchable(type) && !ExceptionClass.isOfJdk(type) && WARNED.add(type.getName())) {
-                System.getLogger(ObjectService.class.getName())
-                        .log(
-                                System.Logger.Level.WARNING,
-                                "Callers cannot catch " + type.getName()
-                                        + ", because it arrives as a superclass: add it to the method's throws clause");
+            if (isCatchable(type) && !ExceptionClass.isOfJdk(type)) {
+                Warnings.logOnce("Callers cannot catch " + type.getName()
+                        + ", because it arrives as a superclass: add it to the method's throws clause");
             }
         }
         return false;

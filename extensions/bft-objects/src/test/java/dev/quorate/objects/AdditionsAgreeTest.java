@@ -3,8 +3,11 @@ package dev.quorate.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.objects.evolution.Defaults;
 import dev.quorate.objects.evolution.KnownAs;
 import dev.quorate.objects.evolution.SinceVersion;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -120,5 +123,80 @@ class AdditionsAgreeTest {
     void replicasCompareTheSubclassesThatRepliesName() {
         assertThat(ObjectService.of(NewBank.class, NewBranch::new).declarations(0))
                 .isNotEqualTo(ObjectService.of(Bank.class, Branch::new).declarations(0));
+    }
+
+    record Row(int id, @SinceVersion(1) List<Boolean> seats) {
+        @Defaults
+        Row(int id) {
+            this(id, Collections.nCopies(999, false));
+        }
+    }
+
+    interface Hall {
+        default int add(List<Row> rows) {
+            return rows.size();
+        }
+    }
+
+    static final class Theatre implements Hall {}
+
+    @Test
+    void defaultsAreLimitedOnceEveryReplicaHasThem() {
+        Hall before = client(Hall.class, ObjectService.of(Hall.class, Theatre::new));
+        Hall after =
+                client(Hall.class, ObjectService.of(Hall.class, Theatre::new).serviceVersions(0, 1));
+        List<Row> rows = Collections.nCopies(251, new Row(1));
+
+        assertThat(before.add(rows)).isEqualTo(251);
+        assertThat(after.add(rows.subList(0, 250))).isEqualTo(250);
+        assertThatThrownBy(() -> after.add(rows)).hasMessageContaining("more than 250000 defaults");
+    }
+
+    enum Currency {
+        EUR,
+        @SinceVersion(1)
+        CHF
+    }
+
+    interface Exchange {
+        default int count() {
+            return Currency.values().length;
+        }
+
+        default String parse(String text) {
+            return Optional.of(text).map(Currency::valueOf).toString();
+        }
+
+        int guarded();
+
+        @SinceVersion(1)
+        default int later() {
+            return count();
+        }
+    }
+
+    static final class Desk implements Exchange {
+        private final Agreed agreed;
+
+        Desk(Agreed agreed) {
+            this.agreed = agreed;
+        }
+
+        @Override
+        public int guarded() {
+            return agreed.serviceVersion() == 0 ? 1 : Currency.values().length;
+        }
+    }
+
+    @Test
+    void aMethodThatCanGetALaterConstantMustAskForTheVersion() {
+        ObjectService service = ObjectService.of(Exchange.class, Desk::new).serviceVersions(0, 1);
+        String earlier = service.description().replaceAll(".*later.*\n", "");
+
+        assertThatThrownBy(() -> service.requireSideBySideWith(earlier, 0))
+                .hasMessageContainingAll(
+                        "Exchange.count calls Currency.values", "Exchange.parse calls Currency.valueOf")
+                .hasMessageNotContainingAny("guarded", "later");
+        service.requireSideBySideWith(service.description(), 1);
     }
 }

@@ -14,7 +14,11 @@ import org.objectweb.asm.Opcodes;
 /** Searches bytecode for a call into the JDK. It follows calls and lambdas, but no overriding methods, so it may miss one. */
 final class CallSearch extends MethodVisitor {
     /** A method or a constructor, as class files name it. */
-    record Code(String owner, String name, String descriptor) {}
+    record Code(String owner, String name, String descriptor) {
+        String simpleName() {
+            return owner.replaceAll(".*[/$]", "") + "." + name;
+        }
+    }
 
     private final Deque<List<Code>> unread = new ArrayDeque<>();
     private final Set<Code> seen = new HashSet<>();

@@ -36,10 +36,12 @@ public interface Codec<T> extends Decoder<T> {
      * @param isForeign whether they come from a client, which may be hostile; else this cluster wrote them
      * @param isLimited whether values are refused that take more than linear time to read or to use
      * @param isAtClient whether a client reads them. Unlike a replica, it may decide by the hash codes in its process
+     * @param defaults pays for the components that the bytes lack
      */
-    record Source(CodedInputStream in, boolean isForeign, boolean isLimited, boolean isAtClient) {
+    record Source(
+            CodedInputStream in, boolean isForeign, boolean isLimited, boolean isAtClient, DefaultsBudget defaults) {
         public Source(CodedInputStream in, boolean isForeign, boolean isLimited) {
-            this(in, isForeign, isLimited, false);
+            this(in, isForeign, isLimited, false, DefaultsBudget.UNLIMITED);
         }
 
         public Source(CodedInputStream in, boolean isForeign) {
@@ -48,7 +50,7 @@ public interface Codec<T> extends Decoder<T> {
 
         /** For a client that reads what another one has stored. */
         public static Source ofOtherClient(CodedInputStream in) {
-            return new Source(in, true, false, true);
+            return new Source(in, true, false, true, DefaultsBudget.UNLIMITED);
         }
     }
 

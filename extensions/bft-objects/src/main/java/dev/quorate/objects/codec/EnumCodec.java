@@ -6,15 +6,11 @@ import java.lang.reflect.Field;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 
 /** An enum: the name of the constant, so that later versions may add constants anywhere. */
 final class EnumCodec implements Codec<Enum<?>> {
-    /** The enums whose names were warned of. */
-    private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
     private final String shape;
     /** In the order of their declaration. */
@@ -24,12 +20,10 @@ final class EnumCodec implements Codec<Enum<?>> {
 
     EnumCodec(Class<?> type, Version version) {
         this.shape = Names.of(type);
-        if (Scalars.named(shape) != null && REPORTED.add(type.getName())) {
-            System.getLogger(EnumCodec.class.getName())
-                    .log(
-                            System.Logger.Level.WARNING,
-                            "The enum " + type.getName()
-                                    + " has the name of a built-in type, so receipts, exports and dumps cannot show its values. Rename it before you store any");
+        if (Scalars.named(shape) != null) {
+            Warnings.logOnce(
+                    "The enum " + type.getName()
+                            + " has the name of a built-in type, so receipts, exports and dumps cannot show its values. Rename it before you store any");
         }
         for (Object each : type.getEnumConstants()) {
             Enum<?> constant = (Enum<?>) each;

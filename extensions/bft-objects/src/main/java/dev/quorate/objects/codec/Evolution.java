@@ -7,7 +7,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.IntConsumer;
 
 /**
  * Reads values that were written with another version of their type, as Avro's schema resolution does. The bytes are read by the
@@ -16,42 +15,30 @@ import java.util.function.IntConsumer;
  */
 public final class Evolution {
     /** For replicas: refuses to discard anything that is not declared as dropped. */
-    public static final Evolution STRICT = new Evolution(true, false, false, count -> {});
+    public static final Evolution STRICT = new Evolution(true, false, false);
 
     /** For clients, which may be older than the writer: skips unknown components, and fails only at a value that it cannot make. */
-    public static final Evolution LENIENT = new Evolution(false, false, false, count -> {});
+    public static final Evolution LENIENT = new Evolution(false, false, false);
 
     private static final List<String> PRIMITIVE_INTEGERS = List.of("byte", "short", "int", "long");
     private static final List<String> BOXED_INTEGERS = List.of("Byte", "Short", "Integer", "Long");
 
-    private static final int MAX_DEFAULTS = 250_000;
-
     private final boolean isStrict;
     /** Whether only {@link PlainConstructors} may give defaults. */
     private final boolean checksConstructors;
-    /** Called before each record is made, with the number of its components that get defaults. */
-    private final IntConsumer onDefaults;
 
     /** Whether messages use stored names, so that replicas before and after a rename refuse a call in the same words. */
     private final boolean usesStoredNames;
 
-    private Evolution(boolean isStrict, boolean checksConstructors, boolean usesStoredNames, IntConsumer onDefaults) {
+    private Evolution(boolean isStrict, boolean checksConstructors, boolean usesStoredNames) {
         this.usesStoredNames = usesStoredNames;
         this.checksConstructors = checksConstructors;
         this.isStrict = isStrict;
-        this.onDefaults = onDefaults;
     }
 
-    /** Like {@link #STRICT}, for the arguments of one call. It limits defaults, which take memory but none of the client's bytes. */
-    public static Evolution forOneCall(boolean checksConstructors, boolean usesStoredNames) {
-        int[] total = {0};
-        return new Evolution(true, checksConstructors, usesStoredNames, count -> {
-            total[0] += count;
-            if (total[0] > MAX_DEFAULTS) {
-                throw new UnfitException("its records need more than " + MAX_DEFAULTS
-                        + " defaults: send fewer at a time, or upgrade the client");
-            }
-        });
+    /** Like {@link #STRICT}, for the arguments of calls. */
+    public static Evolution forCalls(boolean checksConstructors, boolean usesStoredNames) {
+        return new Evolution(true, checksConstructors, usesStoredNames);
     }
 
     /** Reads values of the shape {@code written} as values of {@code codec}. */
@@ -218,12 +205,8 @@ public final class Evolution {
                 .filter(name -> !written.labels().contains(name))
                 .count();
         return in -> {
-            onDefaults.accept(defaults);
-            Object[] values = new Object[decoders.size()];
-            for (int i = 0; i < values.length; i++) {
-                values[i] = decoders.get(i).read(in);
-            }
-            return maker.make(values, onDefaults);
+            in.defaults().spend(defaults, 0);
+            return maker.make(Decoder.readAll(decoders, in), in.defaults());
         };
     }
 

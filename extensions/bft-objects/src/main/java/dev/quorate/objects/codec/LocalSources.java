@@ -99,7 +99,7 @@ public final class LocalSources {
         }
     }
 
-    private static boolean isOwn(String owner, Class<?> object) {
+    static boolean isOwn(String owner, Class<?> object) {
         return organization(Type.getInternalName(object)).equals(organization(owner));
     }
 
@@ -111,7 +111,7 @@ public final class LocalSources {
                         code -> LOCAL.matcher(code.owner() + "." + code.name() + code.descriptor())
                                 .matches())
                 .stream()
-                .map(code -> code.owner().replaceAll(".*[/$]", "") + "." + code.name())
+                .map(Code::simpleName)
                 .reduce((caller, called) -> caller + " -> " + called);
     }
 
@@ -150,7 +150,7 @@ public final class LocalSources {
         return Stream.concat(Arrays.stream(type.getDeclaredMethods()), Arrays.stream(type.getDeclaredConstructors()));
     }
 
-    private static Code codeOf(Executable member) {
+    static Code codeOf(Executable member) {
         String owner = Type.getInternalName(member.getDeclaringClass());
         return member instanceof Method method
                 ? new Code(owner, method.getName(), Type.getMethodDescriptor(method))

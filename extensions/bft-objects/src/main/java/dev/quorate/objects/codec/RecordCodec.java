@@ -10,14 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
 
 /** A record: its components, in their order. Its constructor checks what it is given, also from clients. */
 final class RecordCodec<T> implements Codec<T> {
     private final Class<T> type;
     private final List<RecordComponent> declared;
-    private final Function<Object[], Object> creator;
+    private final BiFunction<Object[], DefaultsBudget, Object> creator;
     private final List<Method> accessors = new ArrayList<>();
     private final List<String> names = new ArrayList<>();
     private final List<Codec<Object>> components;
@@ -55,9 +55,9 @@ final class RecordCodec<T> implements Codec<T> {
         this.creator = newest.isPresent() ? RecordMaker.ofEarlierForm(newest.get(), names) : canonical(type, declared);
     }
 
-    private static Function<Object[], Object> canonical(Class<?> type, List<RecordComponent> all) {
+    private static BiFunction<Object[], DefaultsBudget, Object> canonical(Class<?> type, List<RecordComponent> all) {
         Constructor<?> constructor = RecordMaker.constructor(type, all).orElseThrow();
-        return values -> create(constructor, values);
+        return (values, defaults) -> create(constructor, values);
     }
 
     List<RecordComponent> declared() {
@@ -110,15 +110,11 @@ final class RecordCodec<T> implements Codec<T> {
 
     @Override
     public T read(Source in) throws IOException {
-        Object[] values = new Object[components.size()];
-        for (int i = 0; i < values.length; i++) {
-            values[i] = components.get(i).read(in);
-        }
-        return create(values);
+        return type.cast(creator.apply(Decoder.readAll(components, in), in.defaults()));
     }
 
     T create(Object[] values) {
-        return type.cast(creator.apply(values));
+        return type.cast(creator.apply(values, DefaultsBudget.UNLIMITED));
     }
 
     static <T> T create(Constructor<T> constructor, Object[] values) {

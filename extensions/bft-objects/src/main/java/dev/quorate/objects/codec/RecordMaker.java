@@ -9,8 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.function.IntConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
@@ -60,13 +59,14 @@ public final class RecordMaker {
     }
 
     /** Makes records from the components of an earlier service version. Throws an {@link UnfitException} if replicas may get different defaults. */
-    static Function<Object[], Object> ofEarlierForm(RecordCodec<?> newest, List<String> written) {
+    static BiFunction<Object[], DefaultsBudget, Object> ofEarlierForm(RecordCodec<?> newest, List<String> written) {
         RecordMaker maker = new RecordMaker(newest, written, true, false);
         if (maker.constructor == null && DrawingConstructors.draws(newest.type())) {
             throw new UnfitException("the constructor of " + maker.name + " draws a random number or reads the clock:"
                     + " add a deterministic one without the new components, and mark it with @Defaults");
         }
-        return maker::withDefaults;
+        int[] since = newest.declared().stream().mapToInt(Version::since).toArray();
+        return (values, defaults) -> maker.withDefaults(values, since, defaults);
     }
 
     /** The parameters of the constructor that makes a record from the components of a service version. */
@@ -111,11 +111,8 @@ public final class RecordMaker {
                 + ": add a constructor that takes only the other components, or use Optional");
     }
 
-    /**
-     * @param values of the written components
-     * @param onDefaults gets the number of elements in each default that is about to be copied
-     */
-    Object make(Object[] values, IntConsumer onDefaults) {
+    /** @param values of the written components */
+    Object make(Object[] values, DefaultsBudget defaults) {
         Object[] arguments = arguments(values);
         Object made = constructor == null ? codec.create(arguments) : RecordCodec.create(constructor, arguments);
         if (isChosenByClient && DrawingConstructors.draws(codec.type())) {
@@ -123,7 +120,7 @@ public final class RecordMaker {
         }
         if (arguments.length < codec.names().size()) {
             requireKept(codec, made, values);
-            return isChosenByClient ? asIfSent(codec, made, onDefaults) : made;
+            return isChosenByClient ? asIfSent(codec, made, defaults) : made;
         }
         return made;
     }
@@ -136,17 +133,28 @@ public final class RecordMaker {
         return arguments;
     }
 
-    /** Passes the values to the canonical constructor, as the code without the other components did. Unlike {@link #make}, it adds no refusal. */
-    private Object withDefaults(Object[] values) {
-        if (constructor == null) {
-            return codec.create(arguments(values));
-        }
-        Object[] all = codec.valuesOf(RecordCodec.create(constructor, arguments(values)));
+    /** Passes the values to the canonical constructor, as the code without the other components did. Unlike {@link #make}, it accepts what a constructor changes. */
+    private Object withDefaults(Object[] values, int[] since, DefaultsBudget defaults) {
+        Object[] all = constructor == null
+                ? arguments(values)
+                : codec.valuesOf(RecordCodec.create(constructor, arguments(values)));
         for (int i = 0; i < all.length; i++) {
             int source = written.indexOf(codec.names().get(i));
-            all[i] = source < 0 ? codec.components().get(i).readBack(all[i]) : values[source];
+            if (source >= 0) {
+                all[i] = values[source];
+            } else {
+                defaults.spend(1 + elementsIn(all[i]), since[i]);
+                all[i] =
+                        constructor == null ? all[i] : codec.components().get(i).readBack(all[i]);
+            }
         }
         return codec.create(all);
+    }
+
+    private static int elementsIn(Object value) {
+        return value instanceof Collection || value instanceof Map
+                ? Trees.keys(value).size()
+                : 0;
     }
 
     /** A call of the present shape is refused if a constructor changes anything. One of another shape may need that change. */
@@ -163,12 +171,11 @@ public final class RecordMaker {
     }
 
     /** A default such as {@code Set.of(a, b)} has another order in each process. One that was written and read has not. */
-    private <T> T asIfSent(RecordCodec<T> record, Object made, IntConsumer onDefaults) {
+    private <T> T asIfSent(RecordCodec<T> record, Object made, DefaultsBudget defaults) {
         Object[] components = record.valuesOf(made);
         for (int i = 0; i < components.length; i++) {
-            if (!written.contains(record.names().get(i))
-                    && (components[i] instanceof Collection || components[i] instanceof Map)) {
-                onDefaults.accept(Trees.keys(components[i]).size());
+            if (!written.contains(record.names().get(i))) {
+                defaults.spend(elementsIn(components[i]), 0);
             }
         }
         return record.readBack(record.type().cast(made));

@@ -8,6 +8,7 @@ import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.codec.Version;
+import dev.quorate.objects.codec.Warnings;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -18,10 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -31,7 +30,6 @@ import java.util.stream.Stream;
  * value which never changes.
  */
 public final class StateFields {
-    private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 
     private final Class<?> owner;
     private final Predicate<Field> isStored;
@@ -159,13 +157,10 @@ public final class StateFields {
     /** Earlier releases accepted such a field, and one that only counts for a metric does no harm. So it is not refused. */
     private static void warnIfMutable(Field field) {
         String kind = field.getType().getName();
-        if ((kind.startsWith("java.util.concurrent.") || RandomGenerator.class.isAssignableFrom(field.getType()))
-                && WARNED.add(field.toString())) {
-            System.getLogger("dev.quorate.objects.ObjectService")
-                    .log(
-                            System.Logger.Level.WARNING,
-                            field.getDeclaringClass().getSimpleName() + "." + field.getName()
-                                    + " is static and can change, but is in no snapshot. If a result depends on it, replicas will differ: make it a plain field");
+        if (kind.startsWith("java.util.concurrent.") || RandomGenerator.class.isAssignableFrom(field.getType())) {
+            Warnings.logOnce(
+                    field.getDeclaringClass().getSimpleName() + "." + field.getName()
+                            + " is static and can change, but is in no snapshot. If a result depends on it, replicas will differ: make it a plain field");
         }
     }
 

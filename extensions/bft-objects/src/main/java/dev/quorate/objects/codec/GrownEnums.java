@@ -1,0 +1,43 @@
+package dev.quorate.objects.codec;
+
+import dev.quorate.objects.codec.CallSearch.Code;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds unchanged code that a new enum constant makes diverge: {@code values()} and {@code valueOf} return it in every service version. */
+public final class GrownEnums {
+    private static final Code GUARD = new Code("dev/quorate/objects/Agreed", "serviceVersion", "()I");
+
+    private GrownEnums() {}
+
+    /** The call by which an object's method can get a constant of a later version, unless that method also asks for the version. */
+    public static Optional<String> unguardedUse(Class<?> object, Method declared, int version) {
+        ClassLoader loader = object.getClassLoader();
+        List<Code> roots = Arrays.stream(object.getMethods())
+                .filter(each -> each.getName().equals(declared.getName())
+                        && Arrays.equals(each.getParameterTypes(), declared.getParameterTypes()))
+                .map(LocalSources::codeOf)
+                .toList();
+        List<Code> reached = new ArrayList<>();
+        CallSearch.find(
+                loader, roots, code -> reached.add(code) && LocalSources.isOwn(code.owner(), object), code -> false);
+        return reached.stream()
+                .filter(code -> code.name().matches("values|valueOf") && growsAfter(version, code.owner(), loader))
+                .findFirst()
+                .filter(any -> !reached.contains(GUARD))
+                .map(Code::simpleName);
+    }
+
+    private static boolean growsAfter(int version, String owner, ClassLoader loader) {
+        try {
+            return Arrays.stream(Class.forName(owner.replace('/', '.'), false, loader)
+                            .getFields())
+                    .anyMatch(field -> field.isEnumConstant() && Version.since(field) > version);
+        } catch (ClassNotFoundException | LinkageError e) {
+            return false; // An optional dependency.
+        }
+    }
+}
