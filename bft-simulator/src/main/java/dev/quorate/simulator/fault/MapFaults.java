@@ -22,10 +22,8 @@ final class MapFaults {
     static void transfers(PlanBuilder plan, Randomness random) {
         long phase = plan.phaseNanos;
         List<Peer> fetcher = List.of(random.pick(plan.replicas));
-        plan.limit(Limit.HISTORY_BYTES, 0);
         plan.addLie(ByzantineKind.LIES_ABOUT_NODES, random);
-        Kind away = random.pick(List.of(Kind.PARTITION, Kind.CRASH));
-        plan.add(away, random.between(0, phase / 8), random.between(phase / 8, phase / 2), fetcher, 0);
+        fallBehind(plan, fetcher, random);
         if (random.chance(0.4)) {
             plan.add(Kind.NARROW_LINKS, 0, phase, fetcher, random.pick(List.of(150, 300, 900)));
         }
@@ -33,6 +31,13 @@ final class MapFaults {
             Kind kind = random.chance(0.6) ? random.pick(STOPS) : Kind.PARTITION;
             plan.addAt(Moment.IMPORTS_NODES, random.between(1, 5), kind, fetcher, 0, random);
         }
+    }
+
+    private static void fallBehind(PlanBuilder plan, List<Peer> replica, Randomness random) {
+        long phase = plan.phaseNanos;
+        plan.limit(Limit.HISTORY_BYTES, 0);
+        Kind away = random.pick(List.of(Kind.PARTITION, Kind.CRASH));
+        plan.add(away, random.between(0, phase / 8), random.between(phase / 8, phase / 2), replica, 0);
     }
 
     static void checkpointCrashes(PlanBuilder plan, Randomness random) {
@@ -46,6 +51,13 @@ final class MapFaults {
             plan.addLie(ByzantineKind.LIES_ABOUT_NODES, random);
             for (int times = random.between(1, 3); times > 0; times--) {
                 damageOnce(plan, List.of(victim), random);
+            }
+            if (plan.has(Feature.MAP_TRANSFERS) && random.chance(0.5)) {
+                fallBehind(plan, List.of(victim), random);
+                // Lesser damage seldom shows while the state is being installed.
+                MapDamage how = random.pick(List.of(MapDamage.LOST_ENGINE, MapDamage.CORRUPT_FILES));
+                int strength = 1 + List.of(MapDamage.values()).indexOf(how);
+                plan.addAt(Moment.COMPLETES_IMPORT, 1, Kind.DAMAGED_MAP, List.of(victim), strength, random);
             }
         });
     }

@@ -36,6 +36,9 @@ public record Trigger(Moment moment, int occurrence, long delayNanos, boolean hi
         STORES_MAP,
 
         IMPORTS_NODES,
+        /** Its engine has all nodes of a fetched state, which it has not installed yet. */
+        COMPLETES_IMPORT,
+
         NOTICES_DAMAGE
     }
 

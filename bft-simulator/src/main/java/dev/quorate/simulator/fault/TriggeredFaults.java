@@ -53,7 +53,7 @@ final class TriggeredFaults {
             case SENDS_REJOIN, EXECUTES_REJOIN -> !forgetful.isEmpty();
             case SENDS_HANDOVER, ENTERS_EPOCH -> !forgetful.isEmpty() || plan.has(Feature.CHANGES);
             case NOTICES_DIVERGENCE -> plan.has(Feature.DIVERGENCE);
-            case STORES_MAP, IMPORTS_NODES, NOTICES_DAMAGE -> false; // MapFaults draws these.
+            case STORES_MAP, IMPORTS_NODES, COMPLETES_IMPORT, NOTICES_DAMAGE -> false; // MapFaults draws these.
             default -> true;
         };
     }

@@ -81,8 +81,11 @@ final class Triggers {
         } else if (observation instanceof Observation.MapStored stored) {
             reached(Moment.STORES_MAP, stored.replica());
         } else if (observation instanceof Observation.Handled handled
-                && handled.event() instanceof Event.NodesImported) {
+                && handled.event() instanceof Event.NodesImported imported) {
             reached(Moment.IMPORTS_NODES, handled.replica());
+            if (imported.progress().isWhole()) {
+                reached(Moment.COMPLETES_IMPORT, handled.replica());
+            }
         }
     }
 
