@@ -211,8 +211,8 @@ class Shape:
         self.is_scalar = not self.kind and BOXES.get(self.name, self.name) in SCALARS
         self.is_optional = (self.name, self.kind) == ("Optional", "<")
 
-    def has_component(self, record, label):
-        return (self.name == record and label in self.labels) or any(part.has_component(record, label) for part in self.parts)
+    def declares(self, name, *labels):
+        return (self.name == name and set(labels) <= set(self.labels)) or any(part.declares(name, *labels) for part in self.parts)
 
 
 def tokens_of(description):
@@ -402,119 +402,116 @@ PROBLEMS = {  # The title, status and outcome with which a gateway may answer.
 }
 
 
-class Answer(dict):
-    """The members of a gateway's answer, which must agree with its receipt."""
+VERIFIED, UNVERIFIED, CONTRADICTED = range(3)  # The worst verdict on a part holds for the whole.
 
-    def __init__(self, members=()):
-        super().__init__(members)
-        self.names = self["signedAs"] if isinstance(self.get("signedAs"), dict) else {}
-        self.unconfirmed = set()  # Differences that may be due to either an edit or the gateway's version of the types.
 
-    def agrees(self, member, call):
-        shown, facts, outcome = self[member], call.facts, call.facts["outcome"]
-        if member == "result" and outcome == "returned":
-            return Comparison(self, call).agrees(call.written, facts["result"], shown) if call.expected else shown is None
-        if member == "exception" and outcome == "threw":
-            return "exception" not in facts or self.is_exception(call, shown)
-        if member == "detail" and "title" in self and isinstance(shown, str):
-            reason = facts.get("reason") if outcome == "refused" or "exception" in self else None
-            start = re.sub("[\ud800-\udbff]$", "", shown[:-3])
-            return reason in (None, shown) or (len(shown) > 1000 and shown.endswith("...") and reason.startswith(start))
-        return member in ("receipt", "signedAs") or (member, outcome) == ("result", "answered") or any(
-            (member, shown) in [("type", "urn:quorate:problem:" + title), ("title", title), ("status", status), ("outcome", effect)]
-            for title, status, effect in PROBLEMS[outcome])
+def verified_if(holds):
+    return VERIFIED if holds else CONTRADICTED
 
-    def is_exception(self, call, shown):
-        with contextlib.suppress(*MALFORMED):
-            (name, fields), = shown.items()
-            (signed, values), = call.facts["exception"].items()
-            if name != signed:
-                require(not self.names or self.names["." + name] == signed, "another exception")
-                self.unconfirmed.add(f"{name} is signed as {signed}")
-            if len(fields) < len(values):
-                self.unconfirmed.add(f"a field of {signed} is not shown")
-            rest = zip(call.written.parts, values)
-            return all(any(Comparison(self, call).agrees(part, value, field) for part, value in rest) for field in fields.values())
-        return False
+
+def unverified_if(holds):
+    return UNVERIFIED if holds else CONTRADICTED
 
 
 class Comparison:
-    """Compares one signed value with the JSON that a gateway has made of it."""
+    """Compares a gateway's answer with its call. A difference is a contradiction unless another version of the types explains it."""
 
     def __init__(self, answer, call):
-        self.answer, self.expected = answer, call.expected
-        self.shown_labels, self.choices, self.differences = {}, {}, set()
+        self.answer, self.call, self.misses_left = answer, call, 1_000_000
+        self.expected = call.expected if call.facts["outcome"] == "returned" else None
+        self.lists_renames = isinstance(answer.get("signedAs"), dict)
+        self.names = answer["signedAs"] if self.lists_renames else {}
 
-    def agrees(self, shape, signed, shown):
-        with contextlib.suppress(*MALFORMED):
-            self.canonical(shape, signed, False)  # Finds the signed choices.
-            require(self.canonical(shape, shown, True) == self.canonical(shape, signed, False), "another value")
-            self.answer.unconfirmed |= self.differences
-            return True
-        return False
+    def member(self, member):
+        shown, call, facts, outcome = self.answer[member], self.call, self.call.facts, self.call.facts["outcome"]
+        if member == "result" and outcome == "returned":
+            return self.value(call.written, facts["result"], shown) if call.expected else verified_if(shown is None)
+        if member == "exception" and outcome == "threw":
+            return self.exception(call.written, facts["exception"], shown) if "exception" in facts else UNVERIFIED
+        if member == "detail" and "title" in self.answer and isinstance(shown, str):
+            reason = facts.get("reason") if outcome == "refused" or "exception" in self.answer else None
+            start = re.sub("[\ud800-\udbff]$", "", shown[:-3])
+            return verified_if(reason in (None, shown) or (len(shown) > 1000 and shown.endswith("...") and reason.startswith(start)))
+        return verified_if(member in ("receipt", "signedAs") or (member, outcome) == ("result", "answered") or any(
+            (member, shown) in [("type", "urn:quorate:problem:" + title), ("title", title), ("status", status), ("outcome", effect)]
+            for title, status, effect in PROBLEMS[outcome]))
 
-    def renamed(self, shape, shown, signed):
-        if shown != signed:
-            self.differences.add(f"{shape.name}.{shown} is signed as {signed}")
-        return signed
+    def exception(self, shape, signed, shown):
+        if not isinstance(shown, dict) or [type(fields) for fields in shown.values()] != [dict]:
+            return CONTRADICTED
+        (name, fields), = shown.items()
+        rest = zip(shape.parts, signed[shape.name])  # The names of fields are not signed.
+        found = all(any(self.value(part, value, field) != CONTRADICTED for part, value in rest) for field in fields.values())
+        return max(self.name("", [], shape.name, name), unverified_if(found) if shape.parts else verified_if(found))
 
-    def signed_name(self, shape, name):
-        return self.renamed(shape, name, self.answer.names.get(f"{shape.name}.{name}", name))
+    def signed_name(self, owner, shown):
+        signed = self.names.get(f"{owner}.{shown}")
+        return shown if signed is None else signed
 
-    def choice(self, shape, name, is_shown):
-        """The signed name of a constant or case. Without signedAs, a name that the type is known to lack is matched by its place."""
-        seen, known = self.choices.setdefault((shape, is_shown), {}), shape.labels or shape.named
-        place = seen.setdefault(name, len(seen))
-        if is_shown and known and name not in known and not self.answer.names:
-            return self.renamed(shape, name, list(self.choices[shape, False])[place])
-        return self.signed_name(shape, name) if is_shown else name
+    def name(self, owner, known, signed, shown):
+        if signed == self.signed_name(owner, shown):
+            return VERIFIED if signed == shown else UNVERIFIED
+        return unverified_if(not self.lists_renames and (not self.expected or self.expected.declares(owner)) and shown not in known)
 
-    def components(self, shape, shown):
-        named = unique([(self.signed_name(shape, name), value) for name, value in shown.items()])
-        missing, components = [label for label in shape.labels if label not in named], {}
-        for name, value in named.items():
-            if name in shape.labels or missing:
-                components[name if name in shape.labels else self.renamed(shape, name, missing.pop(0))] = value
+    def value(self, shape, signed, shown):
+        if signed is None or shown is None:
+            return verified_if(signed is shown)
+        if shape.kind == "<":
+            return self.container(shape, signed, shown)
+        if shape.kind == "(" and isinstance(shown, dict):
+            return max(self.components(shape, signed, shown), default=VERIFIED)
+        if shape.kind == "{" and isinstance(shown, dict) and len(shown) == 1 and len(shape.named) == len(shape.parts):
+            (case,), (name,) = signed, shown
+            return max(self.name(shape.name, shape.named, case, name), self.value(shape.named[case], signed[case], shown[name]))
+        if isinstance(signed, dict) or isinstance(shown, (dict, list)):
+            return CONTRADICTED
+        if not shape.is_scalar:
+            return self.name(shape.name, shape.labels, signed, shown)
+        if isinstance(signed, float):
+            with contextlib.suppress(ValueError, OverflowError):
+                return verified_if(len({struct.pack(shape.name[0].lower(), float(str(each))) for each in (signed, shown)}) == 1)
+        return verified_if(shown == (signed if isinstance(signed, bool) else str(signed)))
+
+    def components(self, shape, signed, shown):
+        labels = [self.signed_name(shape.name, name) for name in shown]
+        missing = [label for label in shape.labels if label not in labels]
+        for name, label in zip(shown, labels):
+            if label in shape.labels or missing:
+                label = label if label in shape.labels else missing.pop(0)
+                yield max(self.name(shape.name, [], label, name), self.value(shape.named[label], signed[label], shown[name]))
             else:
-                require(name in self.answer.names.values(), "a further component")
-                self.differences.add(f"{shape.name}.{name} is not signed")
+                yield unverified_if(label in self.names.values())  # A default.
         for label in missing:
-            require(not (self.expected and self.expected.has_component(shape.name, label)), "a missing component")
-            self.differences.add(f"{shape.name}.{label} is not shown")
-        require(self.shown_labels.setdefault(shape, set(components)) == set(components), "two versions of a record")
-        return components
+            yield unverified_if(not (self.expected and self.expected.declares(shape.name, label)))
 
-    def canonical(self, shape, value, is_shown):
-        """A form that only equal values share. The shown value has to come first, because it selects the components."""
-        def rename(name):
-            return name if shape.is_scalar else self.choice(shape, name, is_shown)
-
-        def inner(part, content):
-            return self.canonical(part, content, is_shown)
-
-        if value is None:
-            return None
-        if shape.kind in ("", "["):
-            require(not isinstance(value, (dict, list)), "not a scalar")
-            if BOXES.get(shape.name, shape.name) in ("float", "double"):
-                return struct.pack(shape.name[0].lower(), float(str(value)))
-            return value if isinstance(value, bool) else rename(str(value))
-        if shape.kind == "{":
-            (name, content), = value.items()
-            return rename(name), inner(shape.named[rename(name)], content)
-        if shape.kind == "(":
-            value = self.components(shape, value) if is_shown else value
-            return [inner(shape.named[label], value[label]) for label in sorted(self.shown_labels.get(shape, shape.labels))]
-        first, is_map = shape.parts[0], len(shape.parts) == 2
+    def container(self, shape, signed, shown):
+        first, is_map = shape.parts[0], len(shape.parts) == 2 and not shape.is_optional
         if shape.is_optional and not first.is_optional:
-            return inner(first, value)
-        if is_map and isinstance(value, dict):
-            value = [{"key": key, "value": content} for key, content in value.items()]
-        require(isinstance(value, list), "not an array")
-        if is_map:
-            return sorted(((len(e), inner(first, e["key"]), inner(shape.parts[1], e["value"])) for e in value), key=repr)
-        elements = [inner(first, element) for element in value]
-        return sorted(elements, key=repr) if shape.name.endswith("Set") else elements
+            return self.value(first, signed, shown)
+        signed, shown = ([{"key": key, "value": value} for key, value in each.items()] if is_map and isinstance(each, dict) else each
+                         for each in (signed, shown))
+        if not isinstance(shown, list) or len(shown) != len(signed):
+            return CONTRADICTED
+        if not is_map and not shape.name.endswith("Set"):
+            return max((self.value(first, *pair) for pair in zip(signed, shown)), default=VERIFIED)
+        # Sorting lines up equal elements, so that only those of another version need a search.
+        signed, shown = (sorted(each, key=lambda element: repr(element).replace("'", "")) for each in (signed, shown))
+        worst = VERIFIED
+        for i, element in enumerate(shown):
+            for j in range(i, min(len(signed), i + self.misses_left)):
+                verdict = self.entry(shape, signed[j], element) if is_map else self.value(first, signed[j], element)
+                if verdict != CONTRADICTED:
+                    signed[j], worst = signed[i], max(worst, verdict)
+                    break
+                self.misses_left -= 1
+            else:
+                return unverified_if(self.misses_left <= 0)
+        return worst
+
+    def entry(self, shape, signed, shown):
+        if not isinstance(shown, dict) or shown.keys() != signed.keys():
+            return CONTRADICTED
+        return max(self.value(part, signed[name], shown[name]) for part, name in zip(shape.parts, signed))
 
 
 def unique(members):
@@ -530,16 +527,16 @@ def pasted(text):
 def unwrap(file):
     """The bytes of the receipt in a file, and the gateway's answer that holds it, if any."""
     if file.startswith(MAGIC):
-        return file, Answer()
+        return file, {}
     text = file.decode("utf-16" if file[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig", "replace")
     start, end, answer = max(0, text.find("{")), text.rfind("}") + 1, {}
     for body in text[start:end], re.sub(r"[\r\n][\s>|]*", "", pasted(text[start:end]), flags=re.ASCII):
         with contextlib.suppress(*MALFORMED):
-            answer = answer or Answer(json.loads(body, object_pairs_hook=unique, parse_int=str, parse_float=str))
+            answer = answer or dict(json.loads(body, object_pairs_hook=unique, parse_int=str, parse_float=str))
     if isinstance(answer.get("receipt"), str):
         text = text[:start] + answer["receipt"] + text[end:]  # Without the result, which may look like a receipt.
     else:
-        answer = Answer()
+        answer = {}
     text = pasted(text)
     require(not re.search(r'"receipt"\s*:', text), "save the gateway's answer unchanged")
     blocks = [block.partition("END-QUORATE-RECEIPT") for block in text.split("BEGIN-QUORATE-RECEIPT")[1:]]
@@ -582,9 +579,10 @@ def check(cluster, data, history=None, answer=()):
     require(stated.take(32) == sha256(call), "the call is not the one that the replicas have signed")
     decoded = Call(call[49:] if call.startswith(KEYED) and len(call) >= 49 else call, OUTCOMES[stated.number(1)], stated.read())
     for member in answer:
-        require(answer.agrees(member, decoded), f"the member {member!r} contradicts the receipt")
-    if answer and answer.unconfirmed:
-        decoded.facts["unconfirmed"] = sorted(answer.unconfirmed)
+        verdict = Comparison(answer, decoded).member(member)
+        require(verdict != CONTRADICTED, f"the member {member!r} contradicts the receipt")
+        if verdict == UNVERIFIED:
+            decoded.facts["answerVerified"] = False
     return {**facts, **decoded.facts}
 
 
@@ -604,7 +602,7 @@ if __name__ == "__main__":
         sys.exit(f"refused: {sys.argv[1]} is not a cluster.yaml")
     except (OSError, ValueError) as cause:
         sys.exit(f"refused: {cause}")
-    print("valid")
+    print("valid" if facts.get("answerVerified", True) else "UNVERIFIED answer: only the following is signed")
     for name, value in facts.items():
         print(f"{name}: {value!r}", flush=True)
     if answer:

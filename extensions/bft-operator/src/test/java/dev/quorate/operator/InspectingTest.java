@@ -12,8 +12,10 @@ import dev.quorate.crypto.Digest;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.EntryProof;
 import dev.quorate.objects.ObjectClient;
+import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.Prefix;
 import dev.quorate.objects.Span;
+import dev.quorate.objects.StoredMap;
 import dev.quorate.operator.cli.JsonText;
 import dev.quorate.operator.cli.OneLineErrors;
 import java.io.IOException;
@@ -28,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,9 +54,13 @@ class InspectingTest {
     static final class Top {}
 
     static String run(int exitCode, Object... args) {
+        return run(Depot::service, exitCode, args);
+    }
+
+    private static String run(Supplier<ObjectService> service, int exitCode, Object... args) {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text, true);
-        int ended = OneLineErrors.in(OperatorCommand.addTo(new CommandLine(new Top()), Depot::service))
+        int ended = OneLineErrors.in(OperatorCommand.addTo(new CommandLine(new Top()), service))
                 .setOut(out)
                 .setErr(out)
                 .execute(Stream.of(args).map(String::valueOf).toArray(String[]::new));
@@ -163,16 +170,35 @@ class InspectingTest {
         String entry = "{'key':{'hall':'EAST','shelf':7},'value':{'goods':'tin','grams':'500'}}";
         String answer = "{'position':'%d','entries':[%s],'complete':true,'proof':%s}"
                 .formatted(proof.check(cluster.config()).position().value(), entry, JsonText.of(proof.toText()));
-        assertThat(checkAnswer(0, answer)).doesNotContain("unconfirmed");
+        assertThat(checkAnswer(0, answer)).doesNotContain("answerVerified");
         for (String other :
                 List.of("", entry + "," + entry, "{}", entry.replace("500", "5"), entry.replace("EAST", "WEST"))) {
             assertThat(checkAnswer(2, answer.replace(entry, other))).contains("'entries' contradicts");
         }
-        assertThat(checkAnswer(0, answer.replace("'500'", "{'kilos':'0.5'}")))
-                .contains("Crate.grams is signed with another type");
+        assertThat(checkAnswer(0, answer.replace("'500'", "{'kilos':'0.5'}"))).contains("'answerVerified': false");
         checkAnswer(2, answer.replace("'position':'", "'position':'1"));
         assertThat(checkAnswer(0, answer.replace("'EAST'", "'ORIENT'").replace("'500'", "'500','memo':null")))
-                .contains("['Crate.memo is not signed','Hall.ORIENT is signed as EAST']");
+                .contains("'answerVerified': false");
+
+        checkAnswer(2, answer.replace("500", "0.5"));
+        assertThat(run(
+                        () -> ObjectService.of(Depot.class, InKilos::new),
+                        0,
+                        "check-proof",
+                        cluster.folder().path(),
+                        dir.resolve("proof")))
+                .contains("'answerVerified': false");
+    }
+
+    /** A later version, whose entries need a converter. */
+    static final class InKilos implements Depot {
+        private final StoredMap<Place, Double> crates = new StoredMap<>();
+
+        @Override
+        public long store(Place place, Crate crate) {
+            crates.put(place, crate.grams() / 1000.0);
+            return 0;
+        }
     }
 
     private String checkAnswer(int exitCode, String answer) throws IOException {

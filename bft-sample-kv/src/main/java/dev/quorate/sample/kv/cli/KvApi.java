@@ -21,6 +21,7 @@ import dev.quorate.gateway.json.Mistake;
 import dev.quorate.objects.Entries;
 import dev.quorate.objects.Watch;
 import dev.quorate.operator.cli.JsonText;
+import dev.quorate.operator.inspect.ProblemKind;
 import dev.quorate.sample.kv.FormatException;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.KvLimits;
@@ -129,7 +130,7 @@ record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fr
                     .toString();
         } catch (CharacterCodingException e) {
             throw new Problem(
-                    Problem.Kind.NO_RESULT, "A key or a value is not text in UTF-8. Use the paths below /bytes");
+                    ProblemKind.NO_RESULT, "A key or a value is not text in UTF-8. Use the paths below /bytes");
         }
     }
 
@@ -204,7 +205,7 @@ record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fr
         KvResult result = ResultFormat.decode(Bytes.wrap(answer));
         if (result instanceof KvResult.Refused refused) {
             throw new Problem(
-                    Problem.Kind.REFUSED,
+                    ProblemKind.REFUSED,
                     refused.reason() == KvResult.Reason.STORE_FULL
                             ? "The store is full. Delete entries, or raise its quota with 'kv limits set DIR quotaMib=N'"
                             : "The store does not understand the operation. Run the same release of kv as the replicas");

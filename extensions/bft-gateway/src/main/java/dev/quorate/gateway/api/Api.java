@@ -4,6 +4,7 @@ import dev.quorate.core.InvocationException;
 import dev.quorate.gateway.json.Mappings;
 import dev.quorate.objects.Entries;
 import dev.quorate.objects.RemoteMethod;
+import dev.quorate.operator.inspect.ProblemKind;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
@@ -116,7 +117,7 @@ public record Api(String name, List<Call> calls, Map<String, Watchable<?, ?>> co
                 throw e;
             }
             throw new Problem(
-                    Problem.Kind.REFUSED,
+                    ProblemKind.REFUSED,
                     "The method threw an exception that the gateway cannot read (" + e.getMessage()
                             + "). Give the gateway the interface that the replicas have");
         }

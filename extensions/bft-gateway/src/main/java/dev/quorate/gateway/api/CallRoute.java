@@ -9,6 +9,7 @@ import dev.quorate.gateway.json.Json;
 import dev.quorate.gateway.json.Mapping;
 import dev.quorate.gateway.json.Mappings;
 import dev.quorate.gateway.json.Mistake;
+import dev.quorate.operator.inspect.ProblemKind;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,7 +37,7 @@ final class CallRoute {
     private final Mapping exceptions;
 
     /** Lets a checker compare an answer with its receipt after a rename. */
-    private final ObjectNode storedNames;
+    private final Optional<ObjectNode> storedNames;
 
     CallRoute(BftClient client, String path, Api.Call call, Mappings mappings) {
         this.client = client;
@@ -137,15 +138,15 @@ final class CallRoute {
                 out.writeStartObject();
                 out.writeFieldName("result");
                 value.writeTo(out);
-                if (!storedNames.isEmpty()) {
-                    out.writeObjectField(SIGNED_AS, storedNames);
+                if (storedNames.isPresent()) {
+                    out.writeObjectField(SIGNED_AS, storedNames.get());
                 }
                 out.writeStringField(RECEIPT, receipt.toText());
                 out.writeEndObject();
             };
         } catch (InvocationException | Problem e) {
             Problem problem = Problem.of(e, mayThrow()).with(RECEIPT, out -> out.writeString(receipt.toText()));
-            throw storedNames.isEmpty() ? problem : problem.with(SIGNED_AS, out -> out.writeTree(storedNames));
+            throw storedNames.isEmpty() ? problem : problem.with(SIGNED_AS, out -> out.writeTree(storedNames.get()));
         }
     }
 
@@ -156,9 +157,9 @@ final class CallRoute {
             if (e.hasMore()) {
                 return thrown(request, e);
             }
-            throw e.kind() == Problem.Kind.RESULT_DROPPED && !isRepeatable
+            throw e.kind() == ProblemKind.RESULT_DROPPED && !isRepeatable
                     ? new Problem(
-                            Problem.Kind.NO_RESULT,
+                            ProblemKind.NO_RESULT,
                             "The call has run, but the gateway has no room for its result. Give such calls an " + KEY)
                     : e;
         }
@@ -170,12 +171,12 @@ final class CallRoute {
             return new Route.Reply(
                     request.answers().get().add(exception::writeTo), Optional.of(exception), Optional.empty());
         } catch (Problem e) {
-            if (exception.kind() == Problem.Kind.NO_RESULT) {
+            if (exception.kind() == ProblemKind.NO_RESULT) {
                 throw exception.withoutMore();
             }
-            throw e.kind() == Problem.Kind.RESULT_DROPPED
+            throw e.kind() == ProblemKind.RESULT_DROPPED
                     ? Problem.full()
-                    : new Problem(Problem.Kind.REFUSED, exception.getMessage());
+                    : new Problem(ProblemKind.REFUSED, exception.getMessage());
         }
     }
 
@@ -189,7 +190,7 @@ final class CallRoute {
         } catch (Exception e) {
             if (call.exceptions().containsKey(e.getClass())) {
                 String detail = Objects.toString(e.getMessage(), e.getClass().getSimpleName());
-                throw new Problem(Problem.Kind.EXCEPTION, detail).with("exception", out -> exceptions.write(e, out));
+                throw new Problem(ProblemKind.EXCEPTION, detail).with("exception", out -> exceptions.write(e, out));
             }
             throw unreadable(e);
         }
@@ -198,7 +199,7 @@ final class CallRoute {
     /** The method has returned, but reading its result has failed. */
     static Problem unreadable(Exception why) {
         return new Problem(
-                Problem.Kind.NO_RESULT,
+                ProblemKind.NO_RESULT,
                 "The call has run, but the gateway cannot read its result (" + why.getMessage()
                         + "). Give the gateway the interface that the replicas have");
     }

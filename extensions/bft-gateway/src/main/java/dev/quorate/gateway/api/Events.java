@@ -8,6 +8,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.gateway.json.Mapping;
 import dev.quorate.gateway.json.Mistake;
 import dev.quorate.operator.cli.Text;
+import dev.quorate.operator.inspect.ProblemKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -104,7 +105,7 @@ public final class Events<K, V> {
                 return part(event, this::next);
             } else if (failure instanceof InvocationException) {
                 return repeatAfterTimeout(failure, this::next);
-            } else if (failure instanceof Problem problem && problem.kind() == Problem.Kind.RESULT_DROPPED) {
+            } else if (failure instanceof Problem problem && problem.kind() == ProblemKind.RESULT_DROPPED) {
                 return resume(position, ": the gateway is short of memory; still trying\n\n");
             }
             return skip(Problem.of(failure));

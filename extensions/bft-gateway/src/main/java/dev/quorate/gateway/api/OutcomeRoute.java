@@ -7,6 +7,7 @@ import dev.quorate.core.CallKey;
 import dev.quorate.core.InvocationException;
 import dev.quorate.gateway.json.Json;
 import dev.quorate.gateway.json.Mistake;
+import dev.quorate.operator.inspect.ProblemKind;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +42,7 @@ record OutcomeRoute(BftClient client, Map<String, CallRoute> calls) {
         return Futures.map(key.outcome(client), found -> {
             CallKey.Outcome outcome = found.orElseThrow(
                     () -> new Problem(
-                            Problem.Kind.NO_OUTCOME,
+                            ProblemKind.NO_OUTCOME,
                             "No call with this key has run so far, or its outcome has expired. One that is under way may still run, so repeat it, unless the first attempt is older than keyedCallSeconds"));
             return request.reply(out -> write(outcome, out));
         });
@@ -70,7 +71,7 @@ record OutcomeRoute(BftClient client, Map<String, CallRoute> calls) {
         if (!calls.containsKey(outcome.method())) {
             // The answer may also be a declared exception.
             throw new Problem(
-                    Problem.Kind.OUTCOME_UNKNOWN,
+                    ProblemKind.OUTCOME_UNKNOWN,
                     "The gateway has no method of this name, or several. Repeat the call to get its result");
         }
         return calls.get(outcome.method()).decode(answer);

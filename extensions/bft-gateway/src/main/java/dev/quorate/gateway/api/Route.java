@@ -3,6 +3,7 @@ package dev.quorate.gateway.api;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.gateway.json.Json;
 import dev.quorate.gateway.json.Mistake;
+import dev.quorate.operator.inspect.ProblemKind;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,7 +97,7 @@ public record Route(
             return handler.apply(request);
         } catch (IllegalArgumentException e) {
             return CompletableFuture.failedFuture(
-                    new Problem(Problem.Kind.INVALID_REQUEST, String.valueOf(e.getMessage())));
+                    new Problem(ProblemKind.INVALID_REQUEST, String.valueOf(e.getMessage())));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.quorate.core.BftClient;
 import dev.quorate.gateway.json.Json;
 import dev.quorate.gateway.json.Mappings;
+import dev.quorate.operator.inspect.ProblemKind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +64,7 @@ public final class Routes {
     public Route find(String path) {
         Route route = byPath.get(path);
         if (route == null) {
-            throw new Problem(Problem.Kind.NOT_FOUND, "There is no such path. GET " + DESCRIPTION + " lists them all");
+            throw new Problem(ProblemKind.NOT_FOUND, "There is no such path. GET " + DESCRIPTION + " lists them all");
         }
         return route;
     }

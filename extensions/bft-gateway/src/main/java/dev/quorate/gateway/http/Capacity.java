@@ -4,6 +4,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.gateway.api.Problem;
 import dev.quorate.gateway.api.Route;
+import dev.quorate.operator.inspect.ProblemKind;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -79,7 +80,7 @@ public final class Capacity {
     private static void enter(Connection connection, Set<Connection> places, int most, String what) {
         if (!places.contains(connection) && places.size() >= most) {
             throw new Problem(
-                    Problem.Kind.OVERLOADED,
+                    ProblemKind.OVERLOADED,
                     "The gateway has " + most + " " + what + " already. Close some, or try again later");
         }
         places.add(connection);
@@ -102,7 +103,7 @@ public final class Capacity {
     void requireFit(long bodyBytes) {
         if (bodyBytes > maxBodyBytes) {
             throw new Problem(
-                    Problem.Kind.TOO_LARGE,
+                    ProblemKind.TOO_LARGE,
                     "A body may have " + maxBodyBytes + " bytes. Split the work into several calls");
         }
     }

@@ -6,6 +6,7 @@ import dev.quorate.gateway.api.Futures;
 import dev.quorate.gateway.api.Problem;
 import dev.quorate.gateway.api.Route;
 import dev.quorate.gateway.api.Routes;
+import dev.quorate.operator.inspect.ProblemKind;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -103,7 +104,7 @@ final class Exchange {
             }
         }
         if (!methods().contains(head.method().name())) {
-            throw new Problem(Problem.Kind.WRONG_METHOD, "Use " + methods().get(0) + " for this path");
+            throw new Problem(ProblemKind.WRONG_METHOD, "Use " + methods().get(0) + " for this path");
         }
         shared.capacity().requireFit(HttpUtil.getContentLength(head, 0L));
         if (is(Route.Kind.WRITE)) {
@@ -185,8 +186,8 @@ final class Exchange {
         RouteQueue queue = shared.capacity().queue(route);
         if (failure != null) {
             Problem problem = Problem.of(failure);
-            boolean isDropped = problem.kind() == Problem.Kind.RESULT_DROPPED;
-            if (isDropped || problem.kind() == Problem.Kind.NO_RESULT) {
+            boolean isDropped = problem.kind() == ProblemKind.RESULT_DROPPED;
+            if (isDropped || problem.kind() == ProblemKind.NO_RESULT) {
                 queue.onAnswer(Long.MAX_VALUE);
             }
             fail(isDropped && !is(Route.Kind.WRITE) ? Problem.full() : problem);
@@ -252,7 +253,7 @@ final class Exchange {
 
     private void sendWhole(int status, String mediaType, Body content) {
         HttpResponse response = Responses.whole(status, mediaType, content.length());
-        if (status == Problem.Kind.WRONG_METHOD.status()) {
+        if (status == ProblemKind.WRONG_METHOD.status()) {
             response.headers().set(HttpHeaderNames.ALLOW, String.join(", ", methods()));
         }
         sendHead(response);
@@ -295,7 +296,7 @@ final class Exchange {
     void expire() {
         String time = Capacity.PATIENCE.toSeconds() + " seconds";
         if (!isAnswered) {
-            fail(new Problem(Problem.Kind.TOO_SLOW, "Send the body within " + time));
+            fail(new Problem(ProblemKind.TOO_SLOW, "Send the body within " + time));
         } else if (!isSent) {
             connection.drop("stalled", "the caller has not read its answer within " + time);
         }

@@ -7,6 +7,7 @@ import dev.quorate.crypto.KeyFiles;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.TextFiles;
 import dev.quorate.gateway.api.Problem;
+import dev.quorate.operator.inspect.ProblemKind;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.NetUtil;
@@ -116,13 +117,13 @@ public final class Guard {
     void requireOwn(String host, HttpHeaders headers, boolean isTls) {
         if (!isOwn(host)) {
             throw new Problem(
-                    Problem.Kind.FOREIGN_REQUEST,
+                    ProblemKind.FOREIGN_REQUEST,
                     "The header Host does not name this gateway. Use its IP address, or start it with --name");
         }
         String own = (isTls ? "https://" : "http://") + host;
         if (!headers.getAll(HttpHeaderNames.ORIGIN).stream().allMatch(own::equalsIgnoreCase)) {
             throw new Problem(
-                    Problem.Kind.FOREIGN_REQUEST, "Web pages may not call this gateway. Call it from your server");
+                    ProblemKind.FOREIGN_REQUEST, "Web pages may not call this gateway. Call it from your server");
         }
     }
 
@@ -134,10 +135,10 @@ public final class Guard {
                 : null;
         if (mayWrite == null) {
             throw new Problem(
-                    Problem.Kind.UNAUTHORIZED,
+                    ProblemKind.UNAUTHORIZED,
                     "Send the header 'Authorization: Bearer TOKEN', with the token from the gateway's token file");
         } else if (isWrite && !mayWrite) {
-            throw new Problem(Problem.Kind.READ_ONLY, "This token may only read. Use one that is not marked read-only");
+            throw new Problem(ProblemKind.READ_ONLY, "This token may only read. Use one that is not marked read-only");
         }
     }
 

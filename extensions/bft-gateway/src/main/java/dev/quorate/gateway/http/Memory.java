@@ -2,6 +2,7 @@ package dev.quorate.gateway.http;
 
 import dev.quorate.gateway.api.Body;
 import dev.quorate.gateway.api.Problem;
+import dev.quorate.operator.inspect.ProblemKind;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -70,7 +71,7 @@ final class Memory {
                 while (!tryTake(more, maxBytes)) {
                     if (bytes + more > maxBytes) {
                         throw new Problem(
-                                Problem.Kind.NO_RESULT,
+                                ProblemKind.NO_RESULT,
                                 "The result exceeds " + maxBytes
                                         + " bytes as JSON. Ask for less, or give the gateway a larger heap");
                     } else if (isClosed || waitNanos <= 0) {

@@ -1,6 +1,7 @@
 package dev.quorate.gateway.http;
 
 import dev.quorate.gateway.api.Problem;
+import dev.quorate.operator.inspect.ProblemKind;
 import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
@@ -34,9 +35,9 @@ final class RequestDecoder extends HttpRequestDecoder {
     /** Why a message could not be decoded. */
     static Problem problem(HttpObject broken) {
         return broken instanceof HttpRequest && broken.decoderResult().cause() instanceof TooLongHttpLineException
-                ? new Problem(Problem.Kind.URL_TOO_LONG, "The URL exceeds 4 KiB. Name a shorter key, or a prefix")
+                ? new Problem(ProblemKind.URL_TOO_LONG, "The URL exceeds 4 KiB. Name a shorter key, or a prefix")
                 : new Problem(
-                        Problem.Kind.INVALID_REQUEST,
+                        ProblemKind.INVALID_REQUEST,
                         "This is not valid HTTP, or its headers exceed 8 KiB or " + MAX_HEADERS + " lines");
     }
 }

@@ -2,6 +2,7 @@ package dev.quorate.gateway.http;
 
 import dev.quorate.core.service.LogText;
 import dev.quorate.gateway.api.Problem;
+import dev.quorate.operator.inspect.ProblemKind;
 import dev.quorate.transport.channel.LogThrottle;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -52,7 +53,7 @@ final class RequestLog {
     void problem(boolean hasToken, Supplier<String> request, Problem problem) {
         Supplier<String> line = () -> request.get() + " " + problem.kind().title() + ": " + problem.getMessage()
                 + (problem.getCause() == null ? "" : where(problem.getCause().getStackTrace()));
-        if (problem.kind() == Problem.Kind.EXCEPTION || problem.kind() == Problem.Kind.NO_OUTCOME) {
+        if (problem.kind() == ProblemKind.EXCEPTION || problem.kind() == ProblemKind.NO_OUTCOME) {
             info(hasToken, line);
         } else {
             warn(hasToken, problem.kind().title(), line);

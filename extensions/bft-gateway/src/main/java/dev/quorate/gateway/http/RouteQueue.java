@@ -1,6 +1,7 @@
 package dev.quorate.gateway.http;
 
 import dev.quorate.gateway.api.Problem;
+import dev.quorate.operator.inspect.ProblemKind;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -75,7 +76,7 @@ final class RouteQueue {
         while (!waiting.isEmpty() && ticks - waiting.values().iterator().next() > longest) {
             takeOldest()
                     .fail(new Problem(
-                            Problem.Kind.OVERLOADED, "Too many requests for this path are under way. Try again later"));
+                            ProblemKind.OVERLOADED, "Too many requests for this path are under way. Try again later"));
         }
     }
 }

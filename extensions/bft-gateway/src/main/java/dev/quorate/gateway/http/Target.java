@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quorate.gateway.api.Problem;
+import dev.quorate.operator.inspect.ProblemKind;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -27,9 +28,9 @@ record Target(String host, String path, Map<String, List<String>> query) {
     static Target of(HttpRequest head) {
         List<String> hosts = head.headers().getAll(HttpHeaderNames.HOST);
         if (hosts.size() > 1 || (hosts.isEmpty() && !head.protocolVersion().equals(HttpVersion.HTTP_1_0))) {
-            throw new Problem(Problem.Kind.INVALID_REQUEST, "Send the header Host once");
+            throw new Problem(ProblemKind.INVALID_REQUEST, "Send the header Host once");
         } else if (!isEncoded(head.uri())) {
-            throw new Problem(Problem.Kind.INVALID_REQUEST, "Percent-encode the URL, in UTF-8");
+            throw new Problem(ProblemKind.INVALID_REQUEST, "Percent-encode the URL, in UTF-8");
         }
         Matcher whole = WHOLE_URL.matcher(head.uri());
         boolean isWhole = whole.matches();

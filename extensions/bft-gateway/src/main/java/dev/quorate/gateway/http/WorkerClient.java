@@ -13,6 +13,7 @@ import dev.quorate.core.runtime.ClientView;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.gateway.api.Futures;
 import dev.quorate.gateway.api.Problem;
+import dev.quorate.operator.inspect.ProblemKind;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -146,7 +147,7 @@ final class WorkerClient extends ClientView {
         return isRepeatable
                 ? Problem.resultDropped()
                 : new Problem(
-                        Problem.Kind.OUTCOME_UNKNOWN,
+                        ProblemKind.OUTCOME_UNKNOWN,
                         "The gateway had no room for the cluster's answer. Give such calls an Idempotency-Key");
     }
 

@@ -41,6 +41,7 @@ public final class Mappings {
     private final Map<JavaType, Mapping> named = new HashMap<>();
     private final ObjectNode schemas = Json.object();
     private final ObjectNode renamed = Json.object();
+    private boolean hasChoices;
 
     /** A class with type arguments. */
     public static Type generic(Class<?> type, Type... arguments) {
@@ -55,13 +56,14 @@ public final class Mappings {
 
     /**
      * The stored names of those parts of a method's result and exceptions that a receipt names differently, as in {@code {"Status.SETTLED": "PAID"}},
-     * or that it lacks below some service version.
+     * or that it lacks below some service version. For enums and sealed types, even an empty list helps: it rules out a rename.
      */
-    public static ObjectNode storedNames(Type result, Map<Class<? extends Exception>, List<Field>> exceptions) {
+    public static Optional<ObjectNode> storedNames(
+            Type result, Map<Class<? extends Exception>, List<Field>> exceptions) {
         Mappings used = new Mappings();
         var unused = List.of(used.of(result), used.exceptions(exceptions));
         exceptions.keySet().forEach(type -> used.noteName("", type.getSimpleName(), type));
-        return used.renamed;
+        return Optional.of(used.renamed).filter(names -> used.hasChoices || !names.isEmpty());
     }
 
     private void noteName(String owner, String name, AnnotatedElement element) {
@@ -75,6 +77,7 @@ public final class Mappings {
     public Mapping of(Type declared) {
         JavaType type = TYPES.constructType(declared);
         Class<?> raw = type.getRawClass();
+        hasChoices |= raw.isEnum() || (raw.isInterface() && raw.isSealed());
         if (raw.isEnum()) {
             Stream.of(raw.getFields()).forEach(constant -> noteName(Names.of(raw), constant.getName(), constant));
         }

@@ -14,6 +14,7 @@ import dev.quorate.gateway.ScriptedClient;
 import dev.quorate.gateway.json.Json;
 import dev.quorate.gateway.json.Mappings;
 import dev.quorate.objects.LocalClient;
+import dev.quorate.operator.inspect.ProblemKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -287,7 +288,7 @@ class RoutesTest {
     @Test
     void theGuideListsEveryProblem() throws IOException {
         String guide = Files.readString(Path.of("../../docs/guides/gateway.md"));
-        for (Problem.Kind kind : Problem.Kind.values()) {
+        for (ProblemKind kind : ProblemKind.values()) {
             assertThat(guide).contains("| " + kind.status() + " | `" + kind.title() + "` | " + kind.outcome() + " |");
         }
     }

@@ -73,6 +73,10 @@ class CheckersAgreeTest {
         NOTES
     }
 
+    sealed interface State {}
+
+    record Open() implements State {}
+
     record Numbers(boolean a, byte b, Short c, char d, int e, long f, float g, Double h, BigInteger i, BigDecimal j) {}
 
     record Times(
@@ -126,6 +130,14 @@ class CheckersAgreeTest {
         @ReadOnly
         default All echo(All all) {
             return all;
+        }
+
+        default State state() {
+            return new Open();
+        }
+
+        default Map<Cash, Double> till() {
+            return Map.of(Cash.COINS, 1.5, Cash.NOTES, 2.5);
         }
 
         default Pay card() {
@@ -280,35 +292,41 @@ class CheckersAgreeTest {
     }
 
     @Test
-    void differencesThatAnotherVersionMayExplainAreListed() throws Exception {
+    void whatAnotherVersionMayExplainIsNeverVerified() throws Exception {
         open(Protocol.PBFT, Versions.newest().level());
         String sold = sell(Shop.class, "ann", 90);
-        expectUnconfirmed("returned", sold);
-        expectUnconfirmed(
+        expectVerified(true, "returned", sold);
+        expectVerified(
+                false,
                 "returned",
                 sold.replace("\"COINS\"", "\"GOLD\"")
-                        .replace("\"signedAs\":{", "\"signedAs\":{\"Cash.GOLD\":\"COINS\","),
-                "Cash.GOLD is signed as COINS");
-        expectUnconfirmed("returned", sell(NewShop.class, "ann", 90), "Sale.memo is not signed");
-        expectUnconfirmed("returned", sold.replace(",\"cash\":\"COINS\"", ""), "Sale.cash is not shown");
+                        .replace("\"signedAs\":{", "\"signedAs\":{\"Cash.GOLD\":\"COINS\","));
+        expectVerified(false, "returned", sell(NewShop.class, "ann", 90));
+        expectVerified(false, "returned", sold.replace(",\"cash\":\"COINS\"", ""));
 
         String signedAs = ",\"signedAs\":\\{.*?}"; // Release 84570080 does not write it.
         String card = post(Shop.class, "card", "{}").replaceFirst(signedAs, "");
-        expectUnconfirmed("returned", card, "Pay.Card is signed as Plastic", "Plastic.number is signed as digits");
-        refuseEdits(card, "'12' -> '13'", "'Card' -> 'Cash'");
+        expectVerified(false, "returned", card);
+        refuseEdits(card, "'12' -> '13'", "'Card' -> 'Cash'", "'12' -> ['12']");
+        String till = post(Shop.class, "till", "{}").replaceFirst(signedAs, "");
+        expectVerified(false, "returned", till);
+        refuseEdits(till, ":1.5 -> :2.5", ":1.5 -> :'much'", "'key' -> 'Key'");
         String denied = sell(Shop.class, "ann", 500).replaceFirst(signedAs, "");
-        String renamed = "DeniedException is signed as Denied";
-        expectUnconfirmed("threw", denied, renamed);
-        expectUnconfirmed(
-                "threw", denied.replace("\"lacking\":\"400\"", ""), renamed, "a field of Denied is not shown");
-        assertScriptAgreesOn("outcome", "unconfirmed");
+        expectVerified(false, "threw", denied);
+        expectVerified(false, "threw", denied.replace("\"lacking\":\"400\"", ""));
+        expectVerified(
+                false, "threw", denied.replace("DeniedException", "Denied").replace("lacking", "paid"));
+
+        String state = post(Shop.class, "state", "{}");
+        expectVerified(true, "returned", state);
+        refuseEdits(state, "'Open' -> 'Paid'");
+        assertScriptAgreesOn("outcome", "answerVerified");
     }
 
-    private void expectUnconfirmed(String outcome, String answer, String... differences) throws IOException {
+    private void expectVerified(boolean isVerified, String outcome, String answer) throws IOException {
         expect(outcome, answer);
-        assertThat(printed.get(printed.size() - 1).path("unconfirmed"))
-                .map(JsonNode::asText)
-                .containsExactly(differences);
+        assertThat(printed.get(printed.size() - 1).path("answerVerified").asBoolean(true))
+                .isEqualTo(isVerified);
     }
 
     @Test
@@ -343,7 +361,7 @@ class CheckersAgreeTest {
                 expect("returned", answer);
             }
         }
-        assertScriptAgreesOn("outcome", "arguments", "unconfirmed");
+        assertScriptAgreesOn("outcome", "arguments", "answerVerified");
     }
 
     @ParameterizedTest

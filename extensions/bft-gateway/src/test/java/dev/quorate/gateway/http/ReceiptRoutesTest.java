@@ -16,6 +16,7 @@ import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.ReadOnly;
 import dev.quorate.objects.evolution.KnownAs;
 import dev.quorate.operator.OperatorCommand;
+import dev.quorate.operator.inspect.ProblemKind;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -133,7 +134,7 @@ class ReceiptRoutesTest {
                 .contains("'result': " + lookalike);
     }
 
-    private Problem.Kind withoutMemory(BftClient client, String path, String body, String... key) {
+    private ProblemKind withoutMemory(BftClient client, String path, String body, String... key) {
         Route.Request request = new Route.Request(
                 Map.of(),
                 name -> List.of(key),
@@ -158,12 +159,12 @@ class ReceiptRoutesTest {
                 },
                 0);
         String large = "'" + "x".repeat(Memory.SMALL_BYTES) + "'";
-        assertThat(withoutMemory(client, INVITE, GUESTS)).isEqualTo(Problem.Kind.NO_RESULT);
-        assertThat(withoutMemory(client, INVITE, GUESTS, "k")).isEqualTo(Problem.Kind.RESULT_DROPPED);
-        assertThat(withoutMemory(client, INVITE, "{'guests':null}")).isEqualTo(Problem.Kind.OVERLOADED);
-        assertThat(withoutMemory(client, INVITE, "{'guests':[" + large + "]}")).isEqualTo(Problem.Kind.OUTCOME_UNKNOWN);
+        assertThat(withoutMemory(client, INVITE, GUESTS)).isEqualTo(ProblemKind.NO_RESULT);
+        assertThat(withoutMemory(client, INVITE, GUESTS, "k")).isEqualTo(ProblemKind.RESULT_DROPPED);
+        assertThat(withoutMemory(client, INVITE, "{'guests':null}")).isEqualTo(ProblemKind.OVERLOADED);
+        assertThat(withoutMemory(client, INVITE, "{'guests':[" + large + "]}")).isEqualTo(ProblemKind.OUTCOME_UNKNOWN);
         assertThat(withoutMemory(client, "/Club/echo/receipt", "{'text':" + large + "}"))
-                .isEqualTo(Problem.Kind.RESULT_DROPPED);
+                .isEqualTo(ProblemKind.RESULT_DROPPED);
     }
 
     @Test

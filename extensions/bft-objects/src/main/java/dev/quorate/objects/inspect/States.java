@@ -104,14 +104,19 @@ public final class States {
         return shown;
     }
 
-    /** The type of an entry that {@link #proven} has decoded, as a record of its key and value. */
-    public Shape entryShape(Bytes value) {
+    /** The types of the key and value of an entry that {@link #proven} has decoded. */
+    public List<Shape> entryTypes(Bytes value) {
         Declared declared = versions.get(Declared.version(value));
-        return new Shape(
-                Shape.Kind.RECORD,
-                declared.name(),
-                List.of("key", "value"),
-                List.of(declared.keys(), declared.values()));
+        return List.of(declared.keys(), declared.values());
+    }
+
+    /** Whether these declarations differ from the type of such an entry by more than additions, so that a converter may apply. */
+    public boolean isOutdated(Bytes value, List<String> declarations) {
+        Declared stored = versions.get(Declared.version(value));
+        return declarations.stream()
+                .map(Declared::parse)
+                .anyMatch(current -> current.name().equals(stored.name())
+                        && current.values().resultConflict(stored.values()).isPresent());
     }
 
     /** For bytes that the replicas have written. */

@@ -15,6 +15,7 @@ import dev.quorate.objects.codec.Untyped;
 import dev.quorate.objects.inspect.States;
 import dev.quorate.operator.cli.CliException;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
@@ -75,13 +76,19 @@ public final class CheckProofCommand implements Callable<Integer> {
         } catch (InvalidProofException e) {
             throw from.refused(e.getMessage(), e);
         }
-        if (proven.entries().isEmpty() && ForwardingService.unwrap(service.get()) instanceof ObjectService objects) {
-            objects.description()
-                    .lines()
-                    .filter(line -> line.startsWith(STORED))
-                    .forEach(line -> state.learn(line.substring(STORED.length())));
+        boolean needsClasses =
+                proven.entries().isEmpty() || !from.answer().members().isEmpty();
+        List<String> current = needsClasses && ForwardingService.unwrap(service.get()) instanceof ObjectService objects
+                ? objects.description()
+                        .lines()
+                        .filter(line -> line.startsWith(STORED))
+                        .map(line -> line.substring(STORED.length()))
+                        .toList()
+                : List.of();
+        if (proven.entries().isEmpty()) {
+            current.forEach(state::learn);
         }
-        from.refuseIfPresent(from.answer().contradiction(proven, state), "proof");
+        from.compareMembers("proof", member -> from.answer().compare(member, proven, state, current));
         Map<String, Object> shown = Untyped.object("epoch", proven.epoch().number());
         shown.put("position", proven.position().value());
         shown.put("serviceVersion", proven.serviceVersion());

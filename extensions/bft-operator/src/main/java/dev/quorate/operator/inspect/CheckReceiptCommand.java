@@ -41,8 +41,13 @@ public class CheckReceiptCommand implements Callable<Integer> {
         } catch (InvalidProofException e) {
             throw evidence.refused(e.getMessage(), e);
         }
-        evidence.refuseIfPresent(evidence.answer().contradiction(DecodedCall.of(call)), "receipt");
-        evidence.refuseIfPresent(contradiction(call, evidence.answer().members()), "receipt");
+        DecodedCall decoded = DecodedCall.of(call);
+        String wrong = contradiction(call, evidence.answer().members()).orElse(null);
+        evidence.compareMembers(
+                "receipt",
+                member -> member.equals(wrong)
+                        ? Verdict.CONTRADICTED
+                        : evidence.answer().compare(member, decoded));
         decisions.load(evidence.cluster());
         decisions.withdrawing(call.epoch(), call.client(), call.position()).ifPresent(decision -> {
             throw evidence.refused(

@@ -17,11 +17,8 @@ import java.io.InputStream;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.Function;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -41,7 +38,9 @@ public final class Evidence {
     private Path file;
 
     /** Has no members unless {@link #unwrap} has found a gateway's answer. */
-    private GatewayAnswer answer = new GatewayAnswer(Map.of(), Set.of());
+    private GatewayAnswer answer = new GatewayAnswer(Map.of());
+
+    private Verdict verdict = Verdict.VERIFIED;
 
     public ClusterConfig cluster() throws IOException {
         return configuration(cluster);
@@ -86,7 +85,7 @@ public final class Evidence {
         int end = Math.max(start, text.lastIndexOf('}') + 1);
         Map<String, Object> members = membersOf(text.substring(start, end));
         if (members.get(noun) instanceof String signed) {
-            answer = new GatewayAnswer(members, new TreeSet<>());
+            answer = new GatewayAnswer(members);
             return Bytes.wrap((text.substring(0, start) + signed + text.substring(end)).getBytes(UTF_8));
         } else if (members.get("detail") instanceof String detail) {
             throw refused("the gateway has sent no " + noun + ", only a problem: " + LogText.of(detail), null);
@@ -112,18 +111,21 @@ public final class Evidence {
     }
 
     /** Refuses the file if a member of the answer contradicts the proof or receipt. */
-    void refuseIfPresent(Optional<String> contradicting, String noun) {
-        if (contradicting.isPresent()) {
-            throw refused(
-                    "the member '" + LogText.of(contradicting.get()) + "' contradicts the " + noun
-                            + ". To see what is signed, check the output of 'jq -r ." + noun + "'",
-                    null);
+    void compareMembers(String noun, Function<String, Verdict> comparison) {
+        for (String member : answer.members().keySet()) {
+            verdict = verdict.and(comparison.apply(member));
+            if (verdict == Verdict.CONTRADICTED) {
+                throw refused(
+                        "the member '" + LogText.of(member) + "' contradicts the " + noun
+                                + ". To see what is signed, check the output of 'jq -r ." + noun + "'",
+                        null);
+            }
         }
     }
 
     void print(Map<String, Object> proven) {
-        if (!answer.unconfirmed().isEmpty()) {
-            proven.put("unconfirmed", List.copyOf(answer.unconfirmed()));
+        if (verdict == Verdict.UNVERIFIED) {
+            proven.put("answerVerified", false);
         }
         JsonText.print(proven, spec.commandLine().getOut());
         if (!answer.members().isEmpty()) {

@@ -1,6 +1,14 @@
 package dev.quorate.operator.inspect;
 
+import static dev.quorate.operator.inspect.Verdict.CONTRADICTED;
+import static dev.quorate.operator.inspect.Verdict.UNVERIFIED;
+import static dev.quorate.operator.inspect.Verdict.VERIFIED;
+import static dev.quorate.operator.inspect.Verdict.unverifiedIf;
+import static dev.quorate.operator.inspect.Verdict.verifiedIf;
+import static dev.quorate.operator.inspect.Verdict.worstOf;
+
 import dev.quorate.core.ProvenEntries;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.DecodedCall;
 import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.inspect.States;
@@ -8,93 +16,76 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.IntStream;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
-/**
- * Compares the readable members of a gateway's answer with its receipt or proof, by the rules in docs/guides/receipts.md.
- *
- * @param unconfirmed collects the differences that may be due to either an edit or the gateway's version of the types
- */
-record GatewayAnswer(Map<String, Object> members, Set<String> unconfirmed) {
+/** Compares the readable members of a gateway's answer with its receipt or proof, by the rules in docs/guides/receipts.md. */
+record GatewayAnswer(Map<String, Object> members) {
     private static final String SIGNED_AS = "signedAs";
 
     /** A gateway may shorten a detail, but not below this length. */
     private static final int MIN_SHORTENED = 1000;
 
-    /** The name of the first member that contradicts the call, or that no gateway writes for such a call. */
-    Optional<String> contradiction(DecodedCall call) {
-        return members.keySet().stream()
-                .filter(name -> !agrees(name, members.get(name), call))
-                .findFirst();
-    }
-
-    /** The name of the first member that contradicts the proof. */
-    Optional<String> contradiction(ProvenEntries proven, States state) {
-        return members.keySet().stream()
-                .filter(name -> !agrees(name, members.get(name), proven, state))
-                .findFirst();
-    }
-
-    private boolean agrees(String member, Object shown, ProvenEntries proven, States state) {
-        return switch (member) {
-            case "proof" -> true;
-            case "position" -> Long.toString(proven.position().value()).equals(shown);
-            case "complete" ->
-                shown instanceof Boolean isComplete
-                        && (!isComplete || proven.rest().isEmpty());
-            case "entries" -> shown instanceof List<?> entries && areEntries(entries, proven, state);
-            default -> false;
-        };
-    }
-
-    private boolean areEntries(List<?> shown, ProvenEntries proven, States state) {
-        List<?> signed = (List<?>) state.proven(proven).get("entries");
-        return shown.size() == signed.size()
-                && IntStream.range(0, shown.size()).allMatch(i -> {
-                    if (!((Map<?, ?>) signed.get(i)).containsKey("key")) {
-                        unconfirmed.add("entries in an unknown format are not compared");
-                        return true;
-                    }
-                    Shape type = state.entryShape(proven.entries().get(i).value());
-                    return shown.get(i) instanceof Map<?, ?> entry
-                            && entry.keySet().equals(Set.copyOf(type.labels()))
-                            && new ValueComparison(Map.of(), Optional.empty(), true)
-                                    .agrees(type, signed.get(i), entry, unconfirmed);
+    /** @param current the declarations of the stored collections, if the command has the service's classes */
+    Verdict compare(String member, ProvenEntries proven, States state, List<String> current) {
+        Object shown = members.get(member);
+        if (member.equals("entries")
+                && shown instanceof List<?> entries
+                && entries.size() == proven.entries().size()) {
+            List<?> all = (List<?>) state.proven(proven).get("entries");
+            ValueComparison values = new ValueComparison(Optional.empty(), Optional.empty(), true);
+            return worstOf(all.size(), i -> {
+                Map<?, ?> signed = (Map<?, ?>) all.get(i);
+                if (!signed.containsKey("key")) {
+                    return UNVERIFIED; // The service has a format of its own.
+                }
+                Bytes value = proven.entries().get(i).value();
+                Verdict verdict = values.entry(state.entryTypes(value), signed, entries.get(i));
+                return verdict == CONTRADICTED ? unverifiedIf(state.isOutdated(value, current)) : verdict;
+            });
+        }
+        return verifiedIf(
+                switch (member) {
+                    case "position" -> Long.toString(proven.position().value()).equals(shown);
+                    case "complete" ->
+                        shown instanceof Boolean isComplete
+                                && (!isComplete || proven.rest().isEmpty());
+                    default -> member.equals("proof");
                 });
     }
 
-    private boolean agrees(String member, Object shown, DecodedCall call) {
-        boolean isUnknown = call.outcome() == DecodedCall.Outcome.ANSWERED;
+    Verdict compare(String member, DecodedCall call) {
+        Object shown = members.get(member);
         return switch (member) {
-            case "receipt", SIGNED_AS -> true;
-            case "result" -> isUnknown || (call.outcome() == DecodedCall.Outcome.RETURNED && isResult(shown, call));
+            case "receipt", SIGNED_AS -> VERIFIED;
+            case "result" -> result(shown, call);
             case "exception" ->
-                call.outcome() == DecodedCall.Outcome.THREW && (call.exception().isEmpty() || isException(shown, call));
-            case "type", "title", "status", "outcome" ->
-                problems(call).anyMatch(problem -> problem.get(member).equals(shown));
-            case "detail" -> members.containsKey("title") && shown instanceof String detail && isReason(detail, call);
-            default -> false;
+                call.exception().isPresent()
+                        ? exception(shown, call)
+                        : unverifiedIf(call.outcome() == DecodedCall.Outcome.THREW);
+            case "type" -> problem(shown, call, ProblemKind::type);
+            case "title" -> problem(shown, call, ProblemKind::title);
+            case "status" -> problem(shown, call, kind -> Integer.toString(kind.status()));
+            case "outcome" ->
+                call.outcome() == DecodedCall.Outcome.TOO_LARGE && "unknown".equals(shown)
+                        ? VERIFIED
+                        : problem(shown, call, ProblemKind::outcome);
+            case "detail" ->
+                verifiedIf(members.containsKey("title") && shown instanceof String detail && isReason(detail, call));
+            default -> CONTRADICTED;
         };
     }
 
-    /** The problems with which a gateway may answer such a call. */
-    private static Stream<Map<String, String>> problems(DecodedCall call) {
-        Map<String, String> refused = problem("refused", "409", "refused");
-        Map<String, String> unreadable = problem("no-result", "502", "executed");
-        return switch (call.outcome()) {
-            case RETURNED -> Stream.of(unreadable);
-            case THREW -> Stream.of(problem("exception", "409", "refused"), refused);
-            case REFUSED -> Stream.of(refused);
-            case FAILED -> Stream.of(problem("service-failed", "500", "refused"));
-            case TOO_LARGE -> Stream.of(unreadable, problem("no-result", "502", "unknown"));
-            case ANSWERED -> Stream.of(unreadable, refused);
-        };
-    }
-
-    private static Map<String, String> problem(String title, String status, String outcome) {
-        return Map.of("type", "urn:quorate:problem:" + title, "title", title, "status", status, "outcome", outcome);
+    private static Verdict problem(Object shown, DecodedCall call, Function<ProblemKind, String> member) {
+        Stream<ProblemKind> possible =
+                switch (call.outcome()) {
+                    case RETURNED, TOO_LARGE -> Stream.of(ProblemKind.NO_RESULT);
+                    case THREW -> Stream.of(ProblemKind.EXCEPTION, ProblemKind.REFUSED);
+                    case REFUSED -> Stream.of(ProblemKind.REFUSED);
+                    case FAILED -> Stream.of(ProblemKind.SERVICE_FAILED);
+                    case ANSWERED -> Stream.of(ProblemKind.NO_RESULT, ProblemKind.REFUSED);
+                };
+        return verifiedIf(possible.map(member).anyMatch(text -> text.equals(shown)));
     }
 
     private boolean isReason(String detail, DecodedCall call) {
@@ -106,44 +97,37 @@ record GatewayAnswer(Map<String, Object> members, Set<String> unconfirmed) {
                         && reason.startsWith(detail.substring(0, detail.length() - 3)));
     }
 
-    private boolean isResult(Object shown, DecodedCall call) {
+    private Verdict result(Object shown, DecodedCall call) {
+        if (call.outcome() != DecodedCall.Outcome.RETURNED) {
+            return verifiedIf(call.outcome() == DecodedCall.Outcome.ANSWERED); // Left to the service's own command.
+        }
         return call.expectedShape().isEmpty()
-                ? shown == null
-                : isValue(call.replyShape().get(), call.result(), shown, call);
+                ? verifiedIf(shown == null)
+                : new ValueComparison(signedAs(), call.expectedShape(), false)
+                        .compare(call.replyShape().get(), call.result(), shown);
     }
 
     /** The names of fields are not signed, and a gateway omits a field that a subclass hides. */
-    private boolean isException(Object shown, DecodedCall call) {
-        Shape type = call.replyShape().orElseThrow();
+    private Verdict exception(Object shown, DecodedCall call) {
         if (!(shown instanceof Map<?, ?> choice)
                 || choice.size() != 1
                 || !(choice.values().iterator().next() instanceof Map<?, ?> fields)) {
-            return false;
+            return CONTRADICTED;
         }
-        Object name = choice.keySet().iterator().next();
-        if (!name.equals(type.name())) {
-            if (!signedAs().isEmpty() && !type.name().equals(signedAs().get("." + name))) {
-                return false;
-            }
-            unconfirmed.add(name + " is signed as " + type.name());
-        }
+        Shape type = call.replyShape().orElseThrow();
+        ValueComparison comparison = new ValueComparison(signedAs(), Optional.empty(), false);
         List<?> values = new ArrayList<>(fields.values());
         List<Object> signed = call.exception().orElseThrow().fields();
         int found = 0;
         for (int i = 0; i < signed.size() && found < values.size(); i++) {
-            found += isValue(type.parts().get(i), signed.get(i), values.get(found), call) ? 1 : 0;
+            found += comparison.compare(type.parts().get(i), signed.get(i), values.get(found)) == CONTRADICTED ? 0 : 1;
         }
-        if (found < signed.size()) {
-            unconfirmed.add("a field of " + type.name() + " is not shown");
-        }
-        return found == values.size();
+        return comparison
+                .name("", List.of(), type.name(), choice.keySet().iterator().next())
+                .and(signed.isEmpty() ? verifiedIf(values.isEmpty()) : unverifiedIf(found == values.size()));
     }
 
-    private boolean isValue(Shape type, Object signed, Object shown, DecodedCall call) {
-        return new ValueComparison(signedAs(), call.expectedShape(), false).agrees(type, signed, shown, unconfirmed);
-    }
-
-    private Map<?, ?> signedAs() {
-        return members.get(SIGNED_AS) instanceof Map<?, ?> names ? names : Map.of();
+    private Optional<Map<?, ?>> signedAs() {
+        return members.get(SIGNED_AS) instanceof Map<?, ?> names ? Optional.of(names) : Optional.empty();
     }
 }

@@ -1,194 +1,177 @@
 package dev.quorate.operator.inspect;
 
+import static dev.quorate.operator.inspect.Verdict.CONTRADICTED;
+import static dev.quorate.operator.inspect.Verdict.UNVERIFIED;
+import static dev.quorate.operator.inspect.Verdict.VERIFIED;
+import static dev.quorate.operator.inspect.Verdict.unverifiedIf;
+import static dev.quorate.operator.inspect.Verdict.verifiedIf;
+import static dev.quorate.operator.inspect.Verdict.worstOf;
+
 import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.Untyped;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.IdentityHashMap;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Compares one signed value with the JSON that a gateway has made of it, which follows the gateway's own classes. Where an edit
- * looks like another version of these classes, it reports the difference as unconfirmed.
+ * Compares a signed value with a gateway's JSON. Only the same names and values are verified. A difference is a contradiction unless
+ * another version of the types explains it. Nobody signs that explanation, so it leaves the value unverified.
  */
 final class ValueComparison {
-    private final Map<?, ?> signedAs;
+    private final Optional<Map<?, ?>> signedAs;
     private final Optional<Shape> expected;
     private final boolean isStored;
-    private final Set<String> differences = new HashSet<>();
 
-    /** The constants or cases at each place in the type, in the order in which they first occur. */
-    private final IdentityHashMap<Shape, List<Object>> signedChoices = new IdentityHashMap<>();
-
-    private final IdentityHashMap<Shape, List<Object>> shownChoices = new IdentityHashMap<>();
-
-    /** The components that the gateway shows of each record. */
-    private final IdentityHashMap<Shape, Set<Object>> shownLabels = new IdentityHashMap<>();
+    /** Bounds the search for the elements of sets and maps. */
+    private int missesLeft = 1_000_000;
 
     /**
+     * @param signedAs the gateway's list of renames. Without it, anything that it has asked for may have been renamed
      * @param expected the type that the gateway has asked for in a signed call
      * @param isStored whether the value is from a proof, which says nothing about the gateway's types
      */
-    ValueComparison(Map<?, ?> signedAs, Optional<Shape> expected, boolean isStored) {
+    ValueComparison(Optional<Map<?, ?>> signedAs, Optional<Shape> expected, boolean isStored) {
         this.signedAs = signedAs;
         this.expected = expected;
         this.isStored = isStored;
     }
 
-    /** If the values agree, adds their remaining differences to {@code unconfirmed}. */
-    boolean agrees(Shape shape, Object signed, Object shown, Set<String> unconfirmed) {
+    Verdict compare(Shape type, Object signed, Object shown) {
+        if (signed == null || shown == null) {
+            return verifiedIf(signed == null && shown == null);
+        } else if (type.kind() == Shape.Kind.GENERIC) {
+            return container(type, signed, shown);
+        } else if (signed instanceof Map<?, ?> left && shown instanceof Map<?, ?> right) {
+            return type.kind() == Shape.Kind.SEALED ? choice(type, left, right) : record(type, left, right);
+        } else if (signed instanceof Map || shown instanceof Map || shown instanceof List) {
+            return unverifiedIf(isStored); // As after @ConvertedBy.
+        }
+        return Untyped.isScalar(type)
+                ? verifiedIf(isScalar(signed, shown))
+                : name(type.name(), type.labels(), signed, shown);
+    }
+
+    /** Compares the names of a constant, case or exception. One of the {@code known} signed names is no new name for another. */
+    Verdict name(String owner, List<String> known, Object signed, Object shown) {
+        if (signed.equals(signedName(owner, shown))) {
+            return signed.equals(shown) ? VERIFIED : UNVERIFIED;
+        }
+        boolean isAskedFor = expected.stream().allMatch(all -> declares(all, owner, List.of()));
+        return unverifiedIf(signedAs.isEmpty() && isAskedFor && !known.contains(shown));
+    }
+
+    private Object signedName(String owner, Object shown) {
+        return signedAs.<Object>map(names -> names.get(owner + "." + shown)).orElse(shown);
+    }
+
+    private static boolean isScalar(Object signed, Object shown) {
         try {
-            var unused = canonical(shape, signed, false); // Fills signedChoices.
-            require(canonical(shape, shown, true).equals(canonical(shape, signed, false)));
-            unconfirmed.addAll(differences);
-            return true;
-        } catch (RuntimeException e) {
-            return false; // The values differ, perhaps even in their structure.
-        }
-    }
-
-    /** A text that only equal values share. The shown value has to come first, because it selects the components. */
-    private String canonical(Shape shape, Object value, boolean isShown) {
-        if (value == null) {
-            return "null";
-        }
-        return switch (shape.kind()) {
-            case SIMPLE, ENUM ->
-                scalar(shape, Untyped.isScalar(shape) ? value : choice(shape, shape.labels(), (String) value, isShown));
-            case RECORD -> {
-                Map<?, ?> components = isShown ? components(shape, (Map<?, ?>) value) : (Map<?, ?>) value;
-                yield join(shape.labels().stream()
-                        .filter(label -> !shownLabels.containsKey(shape)
-                                || shownLabels.get(shape).contains(label))
-                        .map(label -> canonical(
-                                shape.parts().get(shape.labels().indexOf(label)), components.get(label), isShown)));
-            }
-            case SEALED -> {
-                require(((Map<?, ?>) value).size() == 1);
-                Map.Entry<?, ?> only = ((Map<?, ?>) value).entrySet().iterator().next();
-                List<String> cases = shape.parts().stream().map(Shape::name).toList();
-                int chosen = cases.indexOf(choice(shape, cases, (String) only.getKey(), isShown));
-                yield chosen + " " + canonical(shape.parts().get(chosen), only.getValue(), isShown);
-            }
-            case GENERIC -> generic(shape, value, isShown);
-        };
-    }
-
-    /** The signed name of a constant or case. Without {@code signedAs}, a name that the type is known to lack is matched by its place. */
-    private Object choice(Shape type, List<String> known, String name, boolean isShown) {
-        if (!known.isEmpty() && signedAs.isEmpty()) {
-            List<Object> seen =
-                    (isShown ? shownChoices : signedChoices).computeIfAbsent(type, first -> new ArrayList<>());
-            if (!seen.contains(name)) {
-                seen.add(name);
-            }
-            if (isShown && !known.contains(name)) {
-                return renamed(type, name, signedChoices.get(type).get(seen.indexOf(name)));
-            }
-        }
-        return isShown ? signedName(type, name) : name;
-    }
-
-    private static boolean isComposite(Object value) {
-        return value instanceof Map || value instanceof List;
-    }
-
-    private static String scalar(Shape shape, Object value) {
-        require(!isComposite(value));
-        return switch (shape.name()) {
             // Java's versions print some numbers with different digits.
-            case "float", "Float" -> Float.valueOf(value.toString()).toString();
-            case "double", "Double" -> Double.valueOf(value.toString()).toString();
-            default -> value instanceof Boolean ? value.toString() : "'" + value;
-        };
-    }
-
-    private String generic(Shape shape, Object value, boolean isShown) {
-        Shape first = shape.parts().get(0);
-        if (Untyped.isOptional(shape) && !Untyped.isOptional(first)) {
-            return canonical(first, value, isShown);
-        } else if (shape.parts().size() == 1) {
-            Stream<String> elements = ((List<?>) value).stream().map(each -> canonical(first, each, isShown));
-            return join(shape.name().endsWith("Set") ? elements.sorted() : elements);
-        }
-        Stream<Map<?, ?>> entries = value instanceof Map<?, ?> map
-                ? map.entrySet().stream().map(entry -> Untyped.object("key", entry.getKey(), "value", entry.getValue()))
-                : ((List<?>) value).stream().map(entry -> (Map<?, ?>) entry);
-        return join(entries.map(entry -> entry(shape.parts(), entry, isShown)).sorted());
-    }
-
-    private String entry(List<Shape> types, Map<?, ?> entry, boolean isShown) {
-        require(entry.keySet().equals(Set.of("key", "value")));
-        return join(Stream.of(
-                canonical(types.get(0), entry.get("key"), isShown),
-                canonical(types.get(1), entry.get("value"), isShown)));
-    }
-
-    /** A record by its signed names. Gateways of 84570080 write no {@code signedAs}, so unknown names stand for the missing ones, in their order. */
-    private Map<Object, Object> components(Shape record, Map<?, ?> shown) {
-        Map<Object, Object> named = new LinkedHashMap<>();
-        shown.forEach((name, value) -> named.put(signedName(record, name), value));
-        require(named.size() == shown.size());
-        Iterator<String> missing = record.labels().stream()
-                .filter(label -> !named.containsKey(label))
-                .iterator();
-        Map<Object, Object> components = new LinkedHashMap<>();
-        named.forEach((name, value) -> {
-            int index = record.labels().indexOf(name);
-            if (index >= 0
-                    && isStored
-                    && isComposite(value)
-                    && Untyped.isScalar(record.parts().get(index))) {
-                differences.add(record.name() + "." + name + " is signed with another type"); // As after @ConvertedBy.
-            } else if (index >= 0) {
-                components.put(name, value);
-            } else if (missing.hasNext() && !isStored) {
-                components.put(renamed(record, name, missing.next()), value);
-            } else {
-                require(isStored || signedAs.containsValue(name)); // The gateway may have filled in a default.
-                differences.add(record.name() + "." + name + " is not signed");
+            if (signed instanceof Float) {
+                return signed.equals(Float.valueOf(shown.toString()));
+            } else if (signed instanceof Double) {
+                return signed.equals(Double.valueOf(shown.toString()));
             }
-        });
-        missing.forEachRemaining(label -> {
-            require(expected.stream().noneMatch(type -> hasComponent(type, record.name(), label)));
-            differences.add(record.name() + "." + label + " is not shown");
-        });
-        require(shownLabels
-                .computeIfAbsent(record, first -> components.keySet())
-                .equals(components.keySet()));
-        return components;
-    }
-
-    private static boolean hasComponent(Shape type, String record, String label) {
-        return (type.name().equals(record) && type.labels().contains(label))
-                || type.parts().stream().anyMatch(part -> hasComponent(part, record, label));
-    }
-
-    private Object signedName(Shape type, Object name) {
-        return signedAs.get(type.name() + "." + name) instanceof String signed ? renamed(type, name, signed) : name;
-    }
-
-    private Object renamed(Shape type, Object shown, Object signed) {
-        if (!shown.equals(signed)) {
-            differences.add(type.name() + "." + shown + " is signed as " + signed);
+            return shown.equals(signed instanceof Boolean ? signed : signed.toString());
+        } catch (NumberFormatException e) {
+            return false;
         }
-        return signed;
     }
 
-    private static String join(Stream<String> parts) {
-        return parts.map(part -> part.length() + ":" + part).collect(Collectors.joining());
-    }
-
-    private static void require(boolean fits) {
-        if (!fits) {
-            throw new IllegalArgumentException("a value does not fit its type");
+    private Verdict choice(Shape type, Map<?, ?> signed, Map<?, ?> shown) {
+        List<String> cases = type.parts().stream().map(Shape::name).toList();
+        if (shown.size() != 1 || Set.copyOf(cases).size() != cases.size()) {
+            return CONTRADICTED;
         }
+        Object chosen = signed.keySet().iterator().next();
+        Object name = shown.keySet().iterator().next();
+        return name(type.name(), cases, chosen, name)
+                .and(compare(type.parts().get(cases.indexOf(chosen)), signed.get(chosen), shown.get(name)));
+    }
+
+    /** In a result, unknown names stand for the missing components, in their order. */
+    private Verdict record(Shape type, Map<?, ?> signed, Map<?, ?> shown) {
+        Deque<String> missing = new ArrayDeque<>(type.labels());
+        shown.keySet().forEach(name -> missing.remove(signedName(type.name(), name)));
+        Verdict verdict = VERIFIED;
+        for (Object name : shown.keySet()) {
+            Object claimed = signedName(type.name(), name);
+            Object label = signed.containsKey(claimed) || isStored || missing.isEmpty() ? claimed : missing.remove();
+            int index = type.labels().indexOf(label);
+            verdict = verdict.and(
+                    index < 0
+                            ? unverifiedIf(isStored || signedAs.orElse(Map.of()).containsValue(label)) // A default.
+                            : name(type.name(), List.of(), label, name)
+                                    .and(compare(type.parts().get(index), signed.get(label), shown.get(name))));
+        }
+        return missing.stream()
+                .map(label ->
+                        unverifiedIf(expected.stream().noneMatch(all -> declares(all, type.name(), List.of(label)))))
+                .reduce(verdict, Verdict::and);
+    }
+
+    private static boolean declares(Shape type, String name, List<String> labels) {
+        return (type.name().equals(name) && type.labels().containsAll(labels))
+                || type.parts().stream().anyMatch(part -> declares(part, name, labels));
+    }
+
+    private Verdict container(Shape type, Object signed, Object shown) {
+        Shape first = type.parts().get(0);
+        boolean isMap = type.parts().size() == 2 && !Untyped.isOptional(type);
+        if (Untyped.isOptional(type) && !Untyped.isOptional(first)) {
+            return compare(first, signed, shown);
+        } else if (!(entries(signed) instanceof List<?> left)
+                || !((isMap ? entries(shown) : shown) instanceof List<?> right)
+                || left.size() != right.size()) {
+            return CONTRADICTED;
+        } else if (isMap || type.name().endsWith("Set")) {
+            return unordered(type.parts(), sorted(left), sorted(right));
+        } else {
+            return worstOf(left.size(), i -> compare(first, left.get(i), right.get(i)));
+        }
+    }
+
+    private static Object entries(Object value) {
+        return value instanceof Map<?, ?> map
+                ? map.entrySet().stream()
+                        .map(each -> Untyped.object("key", each.getKey(), "value", each.getValue()))
+                        .toList()
+                : value;
+    }
+
+    /** Sorting lines up equal elements, so that only those of another version need a search. */
+    private static List<?> sorted(List<?> elements) {
+        return elements.stream()
+                .sorted(Comparator.comparing(String::valueOf))
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    private Verdict unordered(List<Shape> types, List<?> signed, List<?> shown) {
+        return worstOf(shown.size(), i -> {
+            for (int j = i; j < signed.size() && missesLeft > 0; j++, missesLeft--) {
+                Verdict verdict = types.size() == 1
+                        ? compare(types.get(0), signed.get(j), shown.get(i))
+                        : entry(types, (Map<?, ?>) signed.get(j), shown.get(i));
+                if (verdict != CONTRADICTED) {
+                    Collections.swap(signed, i, j);
+                    return verdict;
+                }
+            }
+            return unverifiedIf(missesLeft <= 0);
+        });
+    }
+
+    Verdict entry(List<Shape> types, Map<?, ?> signed, Object shown) {
+        return shown instanceof Map<?, ?> entry && entry.keySet().equals(signed.keySet())
+                ? compare(types.get(0), signed.get("key"), entry.get("key"))
+                        .and(compare(types.get(1), signed.get("value"), entry.get("value")))
+                : CONTRADICTED;
     }
 }
