@@ -89,7 +89,8 @@ public final class KeyedCalls {
         this.hasRights = hasRights;
         service.keepOutcomesWith(this);
         service.serviceMap()
-                .measureQuota(
+                .quotas()
+                .add(
                         Limit.KEYED_CALL_MIB,
                         read -> (double)
                                         outcomes(service.state()).usedBytes(KeptOutcomes.id(read.client(), Bytes.EMPTY))

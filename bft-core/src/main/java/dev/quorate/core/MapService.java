@@ -165,7 +165,7 @@ public abstract class MapService implements ReplicatedService {
      * @param usedRatio returns the used part, where 1 is full. It runs between batches as a fast read without bytes, and must be cheap
      */
     public void measureQuota(Limit limit, ToDoubleFunction<Operation> usedRatio) {
-        map.measureQuota(limit, usedRatio);
+        map.quotas().add(limit, usedRatio);
     }
 
     /** How a replica reaches the map. Not for programs. */

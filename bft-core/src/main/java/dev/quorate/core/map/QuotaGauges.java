@@ -33,7 +33,8 @@ public final class QuotaGauges {
 
     private final Map<Limit, Quota> quotas = new EnumMap<>(Limit.class);
 
-    void add(Limit limit, ToDoubleFunction<Operation> gauge) {
+    /** See {@link dev.quorate.core.MapService#measureQuota}. */
+    public void add(Limit limit, ToDoubleFunction<Operation> gauge) {
         quotas.put(limit, new Quota(gauge, new TreeMap<>(), new TreeMap<>()));
     }
 

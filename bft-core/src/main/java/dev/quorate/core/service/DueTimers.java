@@ -27,6 +27,9 @@ public final class DueTimers {
     /** Each client's fired timers less its calls. A call pays for one timer, so that timers keep up with the calls that set them. */
     private final Map<ClientId, Integer> unpaid = new TreeMap<>();
 
+    /** One instance for the batch, so that the source can skip the clients whose turn is over. */
+    private final Predicate<ClientId> withTurn = this::hasTurn;
+
     private int allUnpaid;
     private int fired;
 
@@ -47,13 +50,14 @@ public final class DueTimers {
                                         MOST_AT_LEVEL_4, turn.rules().limits().get(Limit.MAX_BATCH_REQUESTS))) {
             return Optional.empty();
         }
-        Optional<Timer> timer = due(timers, turn.agreed(), turn.rules(), owner -> !isFair || hasTurn(owner));
-        if (timer.isEmpty()) {
-            return Optional.empty();
-        } else if (unpaid.merge(timers.ownerOf(timer.get()), 1, Integer::sum) > 0) {
-            allUnpaid++;
-        }
-        return Optional.of(operation(timer.get(), batch.sequenceNumber(), turn.agreed(), turn.rules(), fired++));
+        return due(timers, turn.agreed(), turn.rules(), isFair ? withTurn : any -> true)
+                .map(timer -> {
+                    ClientId owner = timers.ownerOf(timer);
+                    if (unpaid.merge(hasTurn(owner) ? owner : timer.client(), 1, Integer::sum) > 0) {
+                        allUnpaid++;
+                    }
+                    return operation(timer, batch.sequenceNumber(), turn.agreed(), turn.rules(), fired++);
+                });
     }
 
     /** A batch has room for two full turns. After that, each other client still gets one timer, so no group of clients can shut it out. */
@@ -69,14 +73,14 @@ public final class DueTimers {
      */
     public static Optional<Operation> next(
             TimerSource timers, SequenceNumber at, AgreedValues agreed, CallRules rules, int fired) {
-        return due(timers, agreed, rules, owner -> true).map(timer -> operation(timer, at, agreed, rules, fired));
+        return due(timers, agreed, rules, any -> true).map(timer -> operation(timer, at, agreed, rules, fired));
     }
 
     private static Optional<Timer> due(
-            TimerSource timers, AgreedValues agreed, CallRules rules, Predicate<ClientId> owners) {
+            TimerSource timers, AgreedValues agreed, CallRules rules, Predicate<ClientId> clients) {
         return rules.limits().get(Limit.TIMERS_PER_BATCH) == 0
                 ? Optional.empty()
-                : timers.earliestDue(agreed.time(), owners);
+                : timers.earliestDue(agreed.time(), clients);
     }
 
     private static Operation operation(

@@ -41,12 +41,12 @@ import dev.quorate.crypto.Digest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
@@ -79,8 +79,8 @@ public final class ServiceRunner {
     private final QuotaGauges quotas;
     private final AtomicLong failedTimers = new AtomicLong();
 
-    /** The clients whose quotas are measured after this batch. */
-    private final Set<ClientId> unmeasured = new TreeSet<>();
+    /** The clients whose calls or timers have run since their quotas were measured, in the order of arrival. */
+    private final Set<ClientId> unmeasured = new LinkedHashSet<>();
 
     private volatile List<ClientId> clients = List.of();
 
@@ -332,7 +332,7 @@ public final class ServiceRunner {
         boolean isUndone =
                 effect.migration().isPresent() && !migrate(effect.migration().getAsInt(), effect.sequenceNumber());
         executed = effect.sequenceNumber();
-        measureQuotas();
+        measureQuotas(nextToMeasure());
         return new Event.Executed(
                 executed,
                 results,
@@ -342,14 +342,20 @@ public final class ServiceRunner {
                 deadlineMillis());
     }
 
-    /** Also measures one more client in turn, because the calls of others may free its room. */
-    private void measureQuotas() {
+    /** One caller, however large the batch. Every fourth batch adds any client in turn, because the calls of others may free its room. */
+    private List<ClientId> nextToMeasure() {
+        List<ClientId> next = new ArrayList<>();
+        unmeasured.stream().findFirst().ifPresent(next::add);
         List<ClientId> all = clients;
-        if (!all.isEmpty()) {
-            unmeasured.add(all.get(Math.floorMod(executed.value(), all.size())));
+        if (!all.isEmpty() && executed.value() % 4 == 0) {
+            next.add(all.get(Math.floorMod(executed.value() / 4, all.size())));
         }
-        unmeasured.forEach(client -> quotas.measure(fastRead(client, Bytes.EMPTY)));
-        unmeasured.clear();
+        next.forEach(unmeasured::remove);
+        return next;
+    }
+
+    private void measureQuotas(List<ClientId> of) {
+        of.forEach(client -> quotas.measure(fastRead(client, Bytes.EMPTY)));
         if (maps.hasFault()) {
             checkMap(executed);
         }
@@ -666,9 +672,9 @@ public final class ServiceRunner {
         version = effect.serviceVersion();
         executed = effect.sequenceNumber();
         quotas.clear();
-        unmeasured.addAll(clients);
+        unmeasured.clear();
         try {
-            measureQuotas();
+            measureQuotas(clients);
             return new Event.StateInstalled(
                     executed, map.isPresent() && map.get().store().hasTrees(), deadlineMillis());
         } catch (UncheckedIOException e) {

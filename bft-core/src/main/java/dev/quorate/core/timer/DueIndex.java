@@ -4,35 +4,38 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Remembers where each owner's due timers lie among the entries that {@link MapTimers} orders by deadline, so that a backlog is not scanned
+ * Remembers where each client's due timers lie among the entries that {@link MapTimers} orders by deadline, so that a backlog is not scanned
  * again for each batch. Answers depend only on the map: a remembered range may have become empty, but every scanned timer lies in one.
  */
 final class DueIndex {
-    /** A range spans at most this many consecutive timers of other owners. That bounds both a search and the number of ranges. */
+    /** A range spans at most this many consecutive timers of other clients. That bounds both a search and the number of ranges. */
     private static final int LONGEST_GAP = 1024;
 
     private static final class Ranges {
         /** Disjoint, and both ends are included. */
         private final NavigableMap<Bytes, Bytes> lastByFirst = new TreeMap<>();
 
-        /** The value of {@link DueIndex#scanned} at the owner's last timer. */
+        /** The value of {@link DueIndex#scanned} at the client's last timer. */
         private long seenAt;
     }
 
-    private final Map<ClientId, Ranges> byOwner = new TreeMap<>();
+    private final Map<ClientId, Ranges> byClient = new TreeMap<>();
 
-    /** The owners by the starts of their first ranges. An owner is taken out while its start changes. */
-    private final Set<ClientId> inOrder =
-            new TreeSet<>(Comparator.comparing(this::startOf).thenComparing(Comparator.naturalOrder()));
+    /** The clients that {@link #filter} has not rejected yet, by the starts of their first ranges. */
+    private final Queue<ClientId> candidates = new PriorityQueue<>(Comparator.comparing(this::startOf));
+
+    /** That of the last search; null if the candidates are out of date. */
+    private Predicate<ClientId> filter;
 
     private Bytes unscanned;
     private long scanned;
@@ -46,6 +49,12 @@ final class DueIndex {
         return new ClientId(value.last(Integer.BYTES).unsafeBuffer().getInt());
     }
 
+    private static List<ClientId> clientsOf(StateMap.Entry timer) {
+        return List.of(
+                ownerIn(timer.value()),
+                new ClientId(timer.value().unsafeBuffer().getInt()));
+    }
+
     /** A timer is being written under this key. The write may still be undone. */
     void onPut(Bytes key) {
         if (key.compareTo(unscanned) < 0) {
@@ -53,60 +62,63 @@ final class DueIndex {
         }
     }
 
-    /** The first timer of these owners before {@code end}, which never decreases. Only between transactions. */
-    Optional<StateMap.Entry> first(StateMap state, Bytes end, Predicate<ClientId> owners) {
-        state.range(unscanned, Optional.of(end)).forEach(this::add);
+    /** The first timer of these clients before {@code end}, which never decreases. Only between transactions. */
+    Optional<StateMap.Entry> first(StateMap state, Bytes end, Predicate<ClientId> clients) {
+        for (StateMap.Entry timer : state.range(unscanned, Optional.of(end))) {
+            clientsOf(timer).forEach(client -> add(client, timer.key()));
+            scanned++;
+            filter = null;
+        }
         unscanned = end;
-        while (true) {
-            Optional<ClientId> owner = inOrder.stream().filter(owners).findFirst();
-            if (owner.isEmpty()) {
-                return Optional.empty();
-            }
-            Bytes start = startOf(owner.get());
-            inOrder.remove(owner.get());
-            Optional<StateMap.Entry> found = trimFirstRange(state, owner.get());
-            owner.filter(byOwner::containsKey).ifPresent(inOrder::add);
-            if (found.isPresent() && found.get().key().equals(start)) {
-                return found;
+        if (!clients.equals(filter)) {
+            filter = clients;
+            candidates.clear();
+            candidates.addAll(byClient.keySet());
+        }
+        while (!candidates.isEmpty()) {
+            ClientId client = candidates.remove();
+            if (clients.test(client)) {
+                Bytes start = startOf(client);
+                Optional<StateMap.Entry> found = trimFirstRange(state, client);
+                if (byClient.containsKey(client)) {
+                    candidates.add(client);
+                }
+                if (found.isPresent() && found.get().key().equals(start)) {
+                    return found;
+                }
             }
         }
+        return Optional.empty();
     }
 
-    private Bytes startOf(ClientId owner) {
-        return byOwner.get(owner).lastByFirst.firstKey();
+    private Bytes startOf(ClientId client) {
+        return byClient.get(client).lastByFirst.firstKey();
     }
 
-    private void add(StateMap.Entry timer) {
-        ClientId owner = ownerIn(timer.value());
-        Ranges own = byOwner.computeIfAbsent(owner, any -> new Ranges());
-        Map.Entry<Bytes, Bytes> before = own.lastByFirst.floorEntry(timer.key());
-        if (before == null) {
-            if (!own.lastByFirst.isEmpty()) {
-                inOrder.remove(owner);
-            }
-            own.lastByFirst.put(timer.key(), timer.key());
-            inOrder.add(owner);
-        } else if (before.getValue().compareTo(timer.key()) < 0) {
-            boolean isNear = scanned - own.seenAt <= LONGEST_GAP;
-            own.lastByFirst.put(isNear ? before.getKey() : timer.key(), timer.key());
+    private void add(ClientId client, Bytes key) {
+        Ranges own = byClient.computeIfAbsent(client, any -> new Ranges());
+        Map.Entry<Bytes, Bytes> before = own.lastByFirst.floorEntry(key);
+        if (before == null || before.getValue().compareTo(key) < 0) {
+            boolean isNear = before != null && scanned - own.seenAt <= LONGEST_GAP;
+            own.lastByFirst.put(isNear ? before.getKey() : key, key);
         }
-        own.seenAt = ++scanned;
+        own.seenAt = scanned;
     }
 
-    /** Lets an owner's first range begin with its first timer, and returns that timer. Drops a range that has none. */
-    private Optional<StateMap.Entry> trimFirstRange(StateMap state, ClientId owner) {
-        NavigableMap<Bytes, Bytes> ranges = byOwner.get(owner).lastByFirst;
+    /** Lets a client's first range begin with its first timer, and returns that timer. Drops a range that has none. */
+    private Optional<StateMap.Entry> trimFirstRange(StateMap state, ClientId client) {
+        NavigableMap<Bytes, Bytes> ranges = byClient.get(client).lastByFirst;
         Map.Entry<Bytes, Bytes> range = ranges.pollFirstEntry();
         for (StateMap.Entry timer : state.range(range.getKey(), Optional.empty())) {
             if (timer.key().compareTo(range.getValue()) > 0) {
                 break;
-            } else if (ownerIn(timer.value()).equals(owner)) {
+            } else if (clientsOf(timer).contains(client)) {
                 ranges.put(timer.key(), range.getValue());
                 return Optional.of(timer);
             }
         }
         if (ranges.isEmpty()) {
-            byOwner.remove(owner);
+            byClient.remove(client);
         }
         return Optional.empty();
     }

@@ -175,12 +175,12 @@ public final class MapTimers implements TimerSource {
     }
 
     @Override
-    public Optional<Timer> earliestDue(Instant now, Predicate<ClientId> owners) {
+    public Optional<Timer> earliestDue(Instant now, Predicate<ClientId> clients) {
         offered = earliest().filter(first -> !first.deadline().isAfter(now));
         if (offered.isEmpty()) {
             resetIndex();
-        } else if (!owners.test(ownerOf(offered.get()))) {
-            offered = due.first(service.state(), byDeadline(now.toEpochMilli() + 1, Bytes.EMPTY), owners)
+        } else if (!clients.test(offered.get().client())) {
+            offered = due.first(service.state(), byDeadline(now.toEpochMilli() + 1, Bytes.EMPTY), clients)
                     .map(this::timerOf);
         }
         return offered;

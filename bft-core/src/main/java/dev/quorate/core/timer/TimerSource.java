@@ -21,14 +21,16 @@ public interface TimerSource {
     Optional<Timer> earliest();
 
     /**
-     * The earliest timer of these {@linkplain #ownerOf owners}, if it is due. Override this so that one client's backlog does not delay the timers of others:
-     * the default never looks beyond {@link #earliest}. If this throws, the replica stops.
+     * The earliest due timer that one of these clients {@linkplain #ownerOf owns} or has set last. Override this so that one client's backlog does not delay the timers of others:
+     * the default never looks beyond {@link #earliest}. A predicate that has rejected a client must keep rejecting it. If this throws, the replica stops.
      */
-    default Optional<Timer> earliestDue(Instant now, Predicate<ClientId> owners) {
-        return earliest().filter(timer -> !timer.deadline().isAfter(now) && owners.test(ownerOf(timer)));
+    default Optional<Timer> earliestDue(Instant now, Predicate<ClientId> clients) {
+        return earliest()
+                .filter(timer -> !timer.deadline().isAfter(now)
+                        && (clients.test(ownerOf(timer)) || clients.test(timer.client())));
     }
 
-    /** The client in whose turn a waiting timer fires during a backlog. */
+    /** During a backlog, a timer fires in the turn of this client, or else in that of {@link Timer#client}. */
     default ClientId ownerOf(Timer timer) {
         return timer.client();
     }

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -185,6 +186,50 @@ class MapTimersTest {
         assertThat(service.state().get(Bytes.fromHex("fe010000000000000003616761696e")))
                 .contains(Bytes.fromHex("0000000100000007"));
         assertThat(List.of(firedAt(3), firedAt(4))).containsOnly("1a");
+    }
+
+    @Test
+    void aCreatorsBacklogDelaysNoDeadlineThatAnotherClientHasSet() {
+        useTurnsOf(1);
+        setMany(1, 20, 1);
+        at(0, "again 2", "b 2");
+        caller = SETTER;
+        at(0, "again 3", "b 3");
+
+        assertThat(List.of(firedAt(3), firedAt(4), firedAt(5))).containsExactly("1a", "1b", "1a");
+    }
+
+    @Test
+    void aBatchAsksForEachClientsTurnOnlyAFewTimes() {
+        IntStream.range(0, 100).forEach(client -> setMany(client, 1, 1));
+        List<ClientId> served = new ArrayList<>();
+        List<ClientId> asked = new ArrayList<>();
+        Predicate<ClientId> withTurn = client -> asked.add(client) && !served.contains(client);
+        while (served.size() < 100) {
+            served.add(service.timers
+                    .earliestDue(Instant.ofEpochMilli(1), withTurn)
+                    .orElseThrow()
+                    .client());
+        }
+
+        assertThat(served).doesNotHaveDuplicates();
+        assertThat(asked).hasSizeLessThan(400);
+    }
+
+    @Test
+    void eachBatchMeasuresTheQuotasOfOneWaitingClient() {
+        IntStream.range(0, 3).forEach(client -> setMany(client, 1, 1));
+        List<Integer> measured = new ArrayList<>();
+        service.measureQuota(Limit.JOURNAL_MIB, read -> {
+            measured.add(read.client().value());
+            return 0;
+        });
+        caller = new ClientId(0);
+
+        at(1);
+        assertThat(measured).containsExactly(0);
+        IntStream.range(0, 3).forEach(batch -> at(1, "x"));
+        assertThat(measured).containsExactly(0, 1, 2, 0);
     }
 
     @Test

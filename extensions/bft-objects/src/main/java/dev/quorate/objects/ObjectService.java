@@ -72,7 +72,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     ObjectService(HostedObjects objects) {
         this.objects = objects;
         this.timers = new ObjectTimers(this, objects);
-        serviceMap().measureQuota(Limit.JOURNAL_MIB, read -> objects.recorder().usedRatio(read, state()));
+        super.measureQuota(Limit.JOURNAL_MIB, read -> objects.recorder().usedRatio(read, state()));
         serviceMap().checkRestoredWith(objects::requireReadable);
         serviceMap().watchEarlierCallsWith(objects::firstChangedIn);
     }

@@ -66,8 +66,8 @@ final class ObjectTimers implements TimerSource {
     }
 
     @Override
-    public Optional<Timer> earliestDue(Instant now, Predicate<ClientId> owners) {
-        return schedule.earliestDue(now, owners);
+    public Optional<Timer> earliestDue(Instant now, Predicate<ClientId> clients) {
+        return schedule.earliestDue(now, clients);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package dev.quorate.simulator.node.service;
 
 import dev.quorate.core.ClientId;
-import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limit;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
@@ -18,13 +17,17 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
  * Sets, moves and cancels timers at random, and keeps a list of its own of those that should wait. It halts its replica if a timer fires
- * early, twice, out of turn or after it was cancelled, or if one is lost. No result depends on these timers, but the state does.
+ * early, twice, out of turn or after it was cancelled, if one is lost, or if a batch passes over a client.
+ * No result depends on these timers, but the state does.
  */
 public final class Alarms implements TimerSource {
     private static final byte EXPECTED = (byte) 0xfd;
@@ -37,6 +40,11 @@ public final class Alarms implements TimerSource {
 
     /** The timer that was removed, and has not fired yet; null if there is none. */
     private Bytes removed;
+
+    private ClientId ownerOfRemoved;
+
+    /** The owners and the last setters of the timers that have fired in this batch. */
+    private final Set<ClientId> served = new TreeSet<>();
 
     /** Uses the keys that begin with 0xfc to 0xfe. */
     public Alarms(MapService service) {
@@ -64,12 +72,24 @@ public final class Alarms implements TimerSource {
     private void set(Operation operation, StateMap state, Bytes key, int millis) throws OperationRefusedException {
         Instant deadline = operation.time().plusMillis(millis);
         timers.set(operation, state, key, deadline);
-        state.put(
-                key,
-                Bytes.wrap(ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
-                        .putLong(deadline.toEpochMilli())
-                        .putInt(operation.client().value())
-                        .array()));
+        ByteBuffer value = ByteBuffer.allocate(Long.BYTES + 2 * Integer.BYTES)
+                .putLong(deadline.toEpochMilli())
+                .putInt(operation.client().value());
+        if (operation.rules().has(Versions.Feature.FAIR_TIMERS)) {
+            ClientId creator = operation.isTimer() ? ownerOfRemoved : operation.client();
+            value.putInt(expectedOwner(state, key).orElse(creator).value());
+        }
+        state.put(key, Bytes.read(value.flip(), value.remaining()));
+    }
+
+    private static Optional<ClientId> expectedOwner(StateMap state, Bytes key) {
+        return state.get(key)
+                .map(value ->
+                        new ClientId(value.last(Integer.BYTES).unsafeBuffer().getInt()));
+    }
+
+    private Stream<ClientId> clientsOf(Timer timer) {
+        return Stream.of(expectedOwner(service.state(), timer.key()).orElseThrow(), timer.client());
     }
 
     private void ring(Operation timer, StateMap state) throws OperationRefusedException {
@@ -96,10 +116,20 @@ public final class Alarms implements TimerSource {
     }
 
     @Override
-    public Optional<Timer> earliestDue(Instant now, Predicate<ClientId> owners) {
-        return checked(
-                timers.earliestDue(now, owners),
-                timer -> !timer.deadline().isAfter(now) && owners.test(ownerOf(timer)));
+    public Optional<Timer> earliestDue(Instant now, Predicate<ClientId> clients) {
+        Predicate<Timer> isDue = timer -> !timer.deadline().isAfter(now);
+        Optional<Timer> next = checked(
+                timers.earliestDue(now, clients),
+                isDue.and(timer -> clientsOf(timer).anyMatch(clients)));
+        if (next.isPresent()) {
+            clientsOf(next.get()).forEach(served::add);
+        } else {
+            require(
+                    waiting().filter(isDue).flatMap(this::clientsOf).allMatch(served::contains),
+                    "a batch fires none of a client's due timers");
+            served.clear();
+        }
+        return next;
     }
 
     @Override
@@ -109,14 +139,20 @@ public final class Alarms implements TimerSource {
 
     private Optional<Timer> checked(Optional<Timer> earliest, Predicate<Timer> among) {
         require(removed == null, "a timer was removed, and has not fired");
-        KeyRange all = KeyRange.withPrefix(Bytes.wrap(new byte[] {EXPECTED}));
-        Optional<Timer> expected = StreamSupport.stream(
-                        service.state().range(all.from(), all.to()).spliterator(), false)
-                .map(entry -> expected(entry.key(), entry.value()))
+        Optional<Timer> expected = waiting()
                 .filter(among)
                 .min(Comparator.comparing(Timer::deadline).thenComparing(Timer::key));
         require(expected.equals(earliest), "another timer should be the earliest");
         return earliest;
+    }
+
+    private Stream<Timer> waiting() {
+        return StreamSupport.stream(
+                        service.state()
+                                .withPrefix(Bytes.wrap(new byte[] {EXPECTED}))
+                                .spliterator(),
+                        false)
+                .map(entry -> expected(entry.key(), entry.value()));
     }
 
     private static Timer expected(Bytes key, Bytes value) {
@@ -132,6 +168,7 @@ public final class Alarms implements TimerSource {
                 .map(value -> expected(timer.bytes(), value).deadline());
         require(deadline.isPresent(), "a timer fires that does not wait");
         require(!deadline.get().isAfter(timer.time()), "a timer fires early");
+        ownerOfRemoved = expectedOwner(service.state(), timer.bytes()).orElseThrow();
         service.serviceMap().keepBooks(timer.sequenceNumber(), state -> state.delete(timer.bytes()));
         timers.remove(timer);
         removed = timer.bytes();
