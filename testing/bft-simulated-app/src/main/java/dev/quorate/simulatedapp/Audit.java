@@ -117,6 +117,27 @@ final class Audit {
         }
     }
 
+    /** Checks the slips of the first service version, once its timers have fired and the next version is in force. Returns false until then. */
+    boolean checkUpgrade(AppProcess process) throws Exception {
+        if (!readToEnd(process, next) || !isUpgraded()) {
+            return false;
+        }
+        List<Long> old = bookings.keySet().stream()
+                .filter(order -> bookings.get(order).serviceVersion() == 0)
+                .toList();
+        if (old.stream().anyMatch(waiting::containsKey)) {
+            return false;
+        }
+        for (long order : old) {
+            process.attempt(Executors.callable(() -> checkSlip(process, order), true));
+        }
+        return true;
+    }
+
+    private boolean isUpgraded() {
+        return !copy.isEmpty() && copy.lastEntry().getValue().serviceVersion() > 0;
+    }
+
     /** Clients of both releases must find the slip that the journal's entries about an order imply. */
     private void checkSlip(AppProcess process, long order) {
         Optional<JournalEntry> booking =
@@ -128,7 +149,7 @@ final class Audit {
         if (slip.isPresent() != booking.isPresent()
                 || (timer == null ? count > 1 : count != (hasSucceeded(timer) ? 1 : 0))) {
             process.violated(Invariant.TRUE_JOURNAL, "finds " + slip + " after " + booking + " and " + timer);
-        } else if (booking.isPresent() && copy.lastEntry().getValue().serviceVersion() > 0) {
+        } else if (booking.isPresent() && isUpgraded()) {
             Optional<Instant> expected =
                     booking.filter(entry -> entry.serviceVersion() > 0).map(JournalEntry::time);
             Optional<Releases.Second.Slip> whole =

@@ -172,12 +172,23 @@ public final class Shop implements Application {
             SimClient heir = random.pick(clients);
             launch(random.between(0, SECOND), clients.get(0), process -> process.run(() -> dieWithLock(process, heir)));
         }
+        if (plan.has(Feature.UPGRADES) && !clients.isEmpty()) {
+            launch(Rollout.BEGIN_NANOS, clients.get(0), process -> process.run(() -> bookAcrossUpgrade(process)));
+        }
         if (plan.has(Feature.OPERATORS) && !clients.isEmpty()) {
             launch(
                     random.between(faultPhaseNanos / 3, faultPhaseNanos - SECOND),
                     clients.get(Incident.CULPRIT.value()),
                     process -> process.run(() -> makeBadCall(process)));
         }
+    }
+
+    /** Faults may hold up the new service version, so this can outlast them. */
+    private void bookAcrossUpgrade(AppProcess process) throws Exception {
+        do {
+            orders.book(process);
+            process.pauseUntil(process.deadline(Duration.ofMillis(500)));
+        } while (!orders.audit().checkUpgrade(process) && world.now() < faultPhaseNanos + 5 * SECOND);
     }
 
     /** The booking before it often leaves a timer waiting. */
