@@ -44,7 +44,7 @@ public interface Ledger {
 
         /** When the timer of an order fires. Some timers wait long enough to outlast a change of the cluster. */
         static Instant deadline(long order, Instant booked) {
-            return booked.plusMillis(order % 3 == 1 ? 4_000 : 700 * (order % 4));
+            return booked.plusMillis(order % 3 == 2 ? 4_000 : 700 * (order % 4));
         }
 
         private void remind(long order) throws DeniedException {
