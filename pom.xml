@@ -464,7 +464,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Runs the mutants of bft-core in place of the tests: see docs/mutants.md. -->
+      <!-- Runs the mutants of bft-core in place of the tests: see docs/internals/simulator.md. -->
       <id>mutants</id>
       <properties>
         <skipTests>true</skipTests>
@@ -673,7 +673,7 @@
           <legacyMode>true</legacyMode>
           <notimestamp>true</notimestamp>
           <detectJavaApiLink>false</detectJavaApiLink>
-          <!-- The packages and types that docs/api.md names. StableApiTest compares the two lists. List whole packages:
+          <!-- The packages and types that docs/reference/api.md names. StableApiTest compares the two lists. List whole packages:
                the javadoc of Java 17 crashes when it meets a type that is nested in an unlisted record. -->
           <sourceFileIncludes>
             <include>dev/quorate/core/*.java</include>

@@ -70,7 +70,7 @@
 
   <profiles>
     <profile>
-      <!-- See docs/mutants.md. -->
+      <!-- See docs/internals/simulator.md. -->
       <id>mutants</id>
       <properties>
         <mutants.classes>dev.quorate.core.*</mutants.classes>

@@ -8,7 +8,7 @@
 #
 # Add each of your service's *.properties to the first command. With MinBFT, add --from-file=usig-2 to the third.
 # The last command matters: a replica that later loses its disk must not take itself for a new one.
-# Quorate's docs/guides/deploying.md explains addresses, updates, new keys and restores.
+# Quorate's docs/operate/deploying.md explains addresses, updates, new keys and restores.
 apiVersion: v1
 kind: Service
 metadata:

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The programs that docs/benchmarks.md names, at the smallest size. */
+/** The programs that docs/reference/benchmarks.md names, at the smallest size. */
 @Tag("long")
 @Isolated
 class FiguresTest {

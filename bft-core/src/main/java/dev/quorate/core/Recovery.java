@@ -86,7 +86,7 @@ public final class Recovery implements Closeable {
                 .filter(usigs -> "volatile".equals(usigs.settings().get("counter")))
                 .isPresent()) {
             throw new ConfigException(
-                    "the cluster's trusted counters are volatile, so its replicas cannot go on after they have all stopped. Restore it from the same backups instead: see docs/guides/restoring.md");
+                    "the cluster's trusted counters are volatile, so its replicas cannot go on after they have all stopped. Restore it from the same backups instead: see docs/operate/restoring.md");
         }
         BackupSet merged = BackupSet.read(
                         backups, Trust.in(inForce).withUsigOf(folder.path()), Optional.of(inForce), progress)

@@ -11,7 +11,7 @@ import java.util.Optional;
  */
 public record Trouble(Kind kind, SequenceNumber position, Optional<NamedCall> call, String name) {
     /** Ends each message about a bad call. */
-    public static final String ADVICE = "See docs/guides/bad-calls.md";
+    public static final String ADVICE = "See docs/operate/bad-calls.md";
 
     /** Later releases add constants. */
     public enum Kind {
@@ -39,7 +39,7 @@ public record Trouble(Kind kind, SequenceNumber position, Optional<NamedCall> ca
 
         /** Names the guide that says what to do. */
         public String advice() {
-            return this == DECLARATIONS_DIFFER ? "See docs/guides/upgrading.md" : ADVICE;
+            return this == DECLARATIONS_DIFFER ? "See docs/operate/upgrading.md" : ADVICE;
         }
     }
 

@@ -199,7 +199,7 @@ final class SimCluster implements Operator.Machines {
 
     /**
      * Whether the last change has exceeded the fault model, and no correct replica has the state with which the epoch begins.
-     * See docs/epochs.md.
+     * See docs/internals/epochs.md.
      */
     boolean hasLostState() {
         return mayLoseState
@@ -238,7 +238,7 @@ final class SimCluster implements Operator.Machines {
 
     /**
      * Restarts with the current configuration each correct replica that knows no other correct member any more, as
-     * docs/guides/changing.md tells operators to. Returns whether there was one.
+     * docs/operate/reconfiguration.md tells operators to. Returns whether there was one.
      */
     boolean restartStranded() {
         List<SimReplica> stranded =

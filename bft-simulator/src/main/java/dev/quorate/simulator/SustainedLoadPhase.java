@@ -34,7 +34,7 @@ final class SustainedLoadPhase {
     private static final int OPERATIONS_IN_ROUND = 20;
 
     /**
-     * Of each stream, a faulty primary can keep four windows (docs/minbft.md). Two more are stored in any case, and some of
+     * Of each stream, a faulty primary can keep four windows (docs/internals/minbft.md). Two more are stored in any case, and some of
      * them twice. A store holds more only while a STARTS waits, or while views change.
      */
     private static final int WINDOWS_IN_STORE = 8;

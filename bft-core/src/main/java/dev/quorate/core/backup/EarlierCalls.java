@@ -59,7 +59,7 @@ public final class EarlierCalls {
             throw new ConfigException(
                     "the log is from the epochs version, and would now give another state than was acknowledged: "
                             + changed.get()
-                            + ". The store is unchanged. Have that version of Quorate take a checkpoint: see 'Objects of the epochs version' in docs/guides/earlier-versions.md. To go on with the other state, start this replica once with acceptChangedResults");
+                            + ". The store is unchanged. Have that version of Quorate take a checkpoint: see 'Objects of the epochs version' in docs/operate/earlier-versions.md. To go on with the other state, start this replica once with acceptChangedResults");
         }
     }
 

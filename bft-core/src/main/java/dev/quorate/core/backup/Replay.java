@@ -359,7 +359,7 @@ final class Replay {
                 + " gives another state than the replicas have signed. Use the service and the settings that"
                 + " they ran. If you do, the service is not deterministic, or a faulty primary has filled a gap. A store"
                 + " may still hold the signed state: make the backups of all stores again, with each of these files after"
-                + " --with. If that does not help, see 'A state that cannot be rebuilt' in docs/guides/restoring.md");
+                + " --with. If that does not help, see 'A state that cannot be rebuilt' in docs/operate/restoring.md");
     }
 
     private StateImage snapshot(SequenceNumber at, Bookkeeping bookkeeping) throws IOException {

@@ -53,7 +53,7 @@ import java.util.stream.LongStream;
 
 /**
  * What frames from the logs of one epoch prove: stable checkpoints, a batch for each position, and the results that replicas gave. It chooses the batch as a view
- * change does, so a committed one wins wherever its frames are present. docs/state.md has the argument. Apart from a
+ * change does, so a committed one wins wherever its frames are present. docs/internals/state.md has the argument. Apart from a
  * record that voids its replica's earlier results, the order of the frames does not matter. Not thread-safe.
  */
 final class Tail {
@@ -303,7 +303,7 @@ final class Tail {
         return votes.getOrDefault(proposal.choice(), Map.of()).values();
     }
 
-    /** In MinBFT, a PREPARE needs no other vote if its view has begun and allows it: rule 7 of docs/minbft.md. */
+    /** In MinBFT, a PREPARE needs no other vote if its view has begun and allows it: rule 7 of docs/internals/minbft.md. */
     private boolean followsBeginning(Proposal proposal) {
         Choice choice = proposal.choice();
         return config.protocol() == Protocol.MINBFT

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * The versions of a replica's map in its engine: writes, fetches, checks and deletes them. docs/state.md explains the design.
+ * The versions of a replica's map in its engine: writes, fetches, checks and deletes them. docs/internals/state.md explains the design.
  *
  * <p>Thread-safe. Whatever changes the engine holds this object's lock, for a bounded amount of work. Reads take no lock. A
  * {@link StoreException} means that the engine has failed, and a {@link MapDamagedException} that the replica has to fetch a state.

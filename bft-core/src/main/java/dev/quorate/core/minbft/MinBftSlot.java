@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * What a replica holds for one sequence number.
  *
  * <p>Bound: for each view since the last stable checkpoint one proposal with its batch, and {@code n} votes. Rule 8 of
- * docs/minbft.md bounds the number of these views.
+ * docs/internals/minbft.md bounds the number of these views.
  */
 final class MinBftSlot {
     /** What happened here in one view. */

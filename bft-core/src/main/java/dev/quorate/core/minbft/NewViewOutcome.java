@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** The beginning that follows from a NEW-VIEW: rule 7 of docs/minbft.md. By L8 of the argument, it loses nothing. */
+/** The beginning that follows from a NEW-VIEW: rule 7 of docs/internals/minbft.md. By L8 of the argument, it loses nothing. */
 final class NewViewOutcome {
     private NewViewOutcome() {}
 

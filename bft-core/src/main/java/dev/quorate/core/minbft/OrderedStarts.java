@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Garbage collection (Veronese et al. 2013, section 4.4; rules 9 to 11 of docs/minbft.md). Once in a window the primary orders
+ * Garbage collection (Veronese et al. 2013, section 4.4; rules 9 to 11 of docs/internals/minbft.md). Once in a window the primary orders
  * CHECKPOINTs that say where the streams start, and replicas forget what lies before. A replica that knows much better CHECKPOINTs
  * asks to have them ordered, and all replicas time that like a request.
  *

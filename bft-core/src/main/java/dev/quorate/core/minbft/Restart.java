@@ -13,7 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.BinaryOperator;
 
-/** After a restart, handles all stored messages again, including this replica's own: rule 12 of docs/minbft.md. */
+/** After a restart, handles all stored messages again, including this replica's own: rule 12 of docs/internals/minbft.md. */
 record Restart(ReplicaParts parts, Streams streams, ViewChanges viewChanges, StoreGaps gaps) {
     void replay(Epoch epoch, Event.Recovered memory) {
         List<Verified<? extends Message>> records = memory.records();

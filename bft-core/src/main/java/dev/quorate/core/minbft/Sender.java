@@ -14,7 +14,7 @@ import java.util.TreeSet;
 
 /**
  * The sender of a stream, as its handled messages show it: its view, its votes there, and so what it may send next. This is rule 3
- * of docs/minbft.md. A message that does not {@linkplain #counts count} only takes up its counter.
+ * of docs/internals/minbft.md. A message that does not {@linkplain #counts count} only takes up its counter.
  */
 final class Sender {
     private final MinBftParts rules;

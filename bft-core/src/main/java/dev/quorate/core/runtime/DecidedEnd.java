@@ -34,7 +34,7 @@ import java.util.TreeMap;
 /**
  * The protocol of a replica that has carried out a {@link Decision}, for the rest of that epoch. Its store has the state with which
  * the epoch ends. It votes for nothing and executes nothing, but only vouches for that state. A quorum of these CHECKPOINTs is an
- * ordinary HANDOVER, which clients and other replicas follow. docs/epochs.md has the argument.
+ * ordinary HANDOVER, which clients and other replicas follow. docs/internals/epochs.md has the argument.
  */
 final class DecidedEnd implements ReplicaProtocol {
     private static final TimerId TICK = new TimerId(TimerId.Kind.STATUS, View.ZERO);

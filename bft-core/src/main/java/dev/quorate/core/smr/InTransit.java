@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Tells a late message from a lost one (docs/links.md). A channel keeps its order, and a peer answers a <i>probe</i> at once. So when the
+ * Tells a late message from a lost one (docs/internals/links.md). A channel keeps its order, and a peer answers a <i>probe</i> at once. So when the
  * answer arrives, everything that either side sent before the probe has arrived too, or is lost. That takes as long as the link and
  * both machines need, so nothing has to be tuned.
  *

@@ -20,7 +20,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A store in the files of one directory; docs/storage-format.md describes them. A thread that uses it must not be interrupted:
+ * A store in the files of one directory; docs/internals/storage-format.md describes them. A thread that uses it must not be interrupted:
  * that closes files, and the store fails.
  */
 public final class FileStore implements ReplicaStore {

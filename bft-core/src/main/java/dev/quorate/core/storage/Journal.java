@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * The file of a {@link JournalEngine}, open for appending. It has two copies of a {@link Head}, and then one group of entries for
- * each write, as in the log. docs/storage-format.md describes it.
+ * each write, as in the log. docs/internals/storage-format.md describes it.
  */
 final class Journal implements Closeable {
     /** Where the first group begins. */

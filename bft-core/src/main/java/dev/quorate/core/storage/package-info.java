@@ -1,7 +1,7 @@
 /**
  * Where a replica keeps its log and its snapshots: {@link dev.quorate.core.storage.ReplicaStore}, a store in files, and
  * one that keeps nothing. The rest of this text is about the files of {@link dev.quorate.core.storage.FileStore}. {@code
- * docs/storage-format.md} lists the versions of their format.
+ * docs/internals/storage-format.md} lists the versions of their format.
  *
  * <p>The store has a <em>log</em> of records, named <em>cells</em> of which the last value counts, and
  * <em>snapshots</em>. Numbers are big-endian. A <em>block</em> has 4096 bytes; its last 4 are the CRC32C of the others.
@@ -18,7 +18,7 @@
  *       dev.quorate.core.storage.StoppedStore} reads it. The first checkpoint after the rejoin deletes it
  *   <li>{@code spare} becomes the next segment; its content means nothing
  *   <li>{@code lock} is locked by the process that uses the store
- *   <li>{@code map-*} hold the map of a service; {@code docs/storage-format.md} describes them
+ *   <li>{@code map-*} hold the map of a service; {@code docs/internals/storage-format.md} describes them
  *   <li>{@code *.new} is unfinished, and deleted at the next start
  * </ul>
  *

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
-/** Judges the reports of PIT. Only the profile {@code mutants} runs it: see docs/mutants.md. */
+/** Judges the reports of PIT. Only the profile {@code mutants} runs it: see docs/internals/simulator.md. */
 class MutantsCheck {
     private static final double LOWEST_PERCENT = 93;
     private static final Path REASONS = Path.of("surviving-mutants.txt");

@@ -42,7 +42,7 @@ class DocumentationTest {
     @ParameterizedTest
     @EnumSource
     void everyLimitIsDocumentedAsItIs(Limit limit) {
-        assertThat(Pages.lines("docs/configuration.md"))
+        assertThat(Pages.lines("docs/reference/configuration.md"))
                 .contains("| `%s` | %d | %d–%d | %s |"
                         .formatted(
                                 limit.configName(),
@@ -54,7 +54,7 @@ class DocumentationTest {
 
     @Test
     void theWholeConfigurationIsValidAndHasEveryKeyThatIsWritten(@TempDir Path dir) throws IOException {
-        String shown = Pages.blocks(Pages.read(Pages.ROOT.resolve("docs/configuration.md")), "yaml")
+        String shown = Pages.blocks(Pages.read(Pages.ROOT.resolve("docs/reference/configuration.md")), "yaml")
                 .get(0);
         ClusterConfig config = ClusterConfig.load(Files.writeString(dir.resolve("cluster.yaml"), shown));
 
@@ -73,7 +73,7 @@ class DocumentationTest {
     @Test
     void everyScenarioHasATest() {
         Set<String> tested = inTests(TEST);
-        List<String> scenarios = ids("docs/scenarios.md", SCENARIO);
+        List<String> scenarios = ids("bft-simulator/src/test/scenarios.md", SCENARIO);
 
         assertThat(scenarios).doesNotHaveDuplicates().hasSizeGreaterThanOrEqualTo(102);
         assertThat(scenarios).isSubsetOf(tested);
@@ -83,7 +83,7 @@ class DocumentationTest {
     void everyHistoryIsPlayedByATest() {
         Set<String> played = inTests(TEST);
         played.addAll(inTests(MARK));
-        assertThat(ids("docs/histories.md", HISTORY)).hasSize(10).isSubsetOf(played);
+        assertThat(ids("docs/internals/histories.md", HISTORY)).hasSize(10).isSubsetOf(played);
     }
 
     private static Set<String> inTests(Pattern pattern) {
@@ -117,7 +117,7 @@ class DocumentationTest {
         String name = type.name().replaceFirst("^MIN_", "").replace('_', '-');
         boolean isOfMinBft = type.name().startsWith("MIN_") || type == MessageType.FETCH_LOG;
         String proof = proof(type.proof(), isOfMinBft);
-        assertThat(Pages.lines(isOfMinBft ? "docs/minbft.md" : "docs/pbft.md"))
+        assertThat(Pages.lines(isOfMinBft ? "docs/internals/minbft.md" : "docs/internals/pbft.md"))
                 .anyMatch(line -> names(line).contains(name) && line.endsWith("| " + proof + "|"));
     }
 
@@ -143,7 +143,7 @@ class DocumentationTest {
     void whatAClusterOfAnySizeTakesIsDocumented(int n) {
         QuorumSystem quorums = QuorumSystem.of(Protocol.PBFT, n);
         double newView = new MessageSizes(n, quorums.certificate(), 64, Limits.defaults(), false).newView() / 1e6;
-        assertThat(Pages.lines("docs/guides/sizing.md"))
+        assertThat(Pages.lines("docs/operate/sizing.md"))
                 .contains(String.format(
                         Locale.ROOT,
                         newView < 10 ? "| %d | %d | %d | %d | %.1f MB |" : "| %d | %d | %d | %d | %.0f MB |",

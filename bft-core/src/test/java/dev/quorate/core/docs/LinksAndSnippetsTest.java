@@ -19,8 +19,8 @@ class LinksAndSnippetsTest {
     /** TutorialTest, FirmsGuideTest and SpringBootGuideTest compile and run the code of these pages. */
     private static final List<Path> PROJECTS = List.of(
             Pages.ROOT.resolve("docs/tutorial.md"),
-            Pages.ROOT.resolve("docs/guides/firms.md"),
-            Pages.ROOT.resolve("docs/guides/spring-boot.md"));
+            Pages.ROOT.resolve("docs/build/parties.md"),
+            Pages.ROOT.resolve("docs/build/hosting.md"));
 
     static List<Path> pages() {
         return Pages.all();

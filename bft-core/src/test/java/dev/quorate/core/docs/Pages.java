@@ -21,7 +21,12 @@ final class Pages {
 
     /** All pages in Markdown. */
     static List<Path> all() {
-        List<Path> pages = Stream.of("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "starter/README.md")
+        List<Path> pages = Stream.of(
+                        "README.md",
+                        "CHANGELOG.md",
+                        "CONTRIBUTING.md",
+                        "starter/README.md",
+                        "bft-simulator/src/test/scenarios.md")
                 .map(ROOT::resolve)
                 .collect(Collectors.toCollection(ArrayList::new));
         pages.addAll(files(ROOT.resolve("docs"), ".md"));

@@ -39,7 +39,7 @@ class SecurityPageTest {
     /** Each name is in backticks, as on the page. The simulator's tests tie the table of invariants to the code. */
     private static List<String> knownChecks() {
         List<String> names = new ArrayList<>();
-        for (String line : Pages.lines("docs/invariants.md")) {
+        for (String line : Pages.lines("docs/internals/invariants.md")) {
             if (line.startsWith("| `")) {
                 names.add(line.substring(2, line.indexOf(" |")));
             }

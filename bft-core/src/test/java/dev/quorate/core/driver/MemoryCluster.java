@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A whole transport in one thread: the example of {@code docs/guides/transport.md}. Frames arrive in the order of their sending. */
+/** A whole transport in one thread: the example of {@code docs/build/transport.md}. Frames arrive in the order of their sending. */
 final class MemoryCluster {
     private final Deque<Runnable> underWay = new ArrayDeque<>();
     private final Map<ReplicaId, Machine> replicas = new TreeMap<>();

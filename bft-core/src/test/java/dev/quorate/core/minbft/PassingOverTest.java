@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A new primary passes over the positions that it has seen committed: rule 8 of docs/minbft.md. */
+/** A new primary passes over the positions that it has seen committed: rule 8 of docs/internals/minbft.md. */
 final class PassingOverTest extends History {
     @ParameterizedTest(name = "after {0} requests in its view")
     @ValueSource(ints = {0, 1})

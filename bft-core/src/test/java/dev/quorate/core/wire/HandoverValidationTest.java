@@ -101,7 +101,7 @@ class HandoverValidationTest {
         assertThat(rejected(handover(CLUSTER, LATER, RENEWAL))).isEqualTo(RejectionReason.BAD_SIGNATURE);
     }
 
-    /** The limit that docs/epochs.md states, and what protects against it. */
+    /** The limit that docs/internals/epochs.md states, and what protects against it. */
     @Test
     void keysOfRemovedReplicasMisleadOnlyThoseWhoStartFromAConfigurationOfTheirTime() {
         ClusterConfig newcomers =

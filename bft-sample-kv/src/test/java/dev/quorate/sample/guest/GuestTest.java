@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What docs/guides/hosting.md promises, each in a JVM of its own. */
+/** What docs/build/hosting.md promises, each in a JVM of its own. */
 @Tag("long")
 class GuestTest {
     @AutoClose

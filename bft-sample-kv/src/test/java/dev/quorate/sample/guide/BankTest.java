@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The service on the map of docs/guides/embedding.md works. */
+/** The service on the map of docs/build/embedding.md works. */
 class BankTest {
     private final Bank bank = new Bank();
     private long position;

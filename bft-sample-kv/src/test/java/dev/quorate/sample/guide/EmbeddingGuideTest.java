@@ -37,7 +37,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What docs/guides/embedding.md shows works. */
+/** What docs/build/embedding.md shows works. */
 class EmbeddingGuideTest {
     private static final SignatureScheme SCHEME = SignatureScheme.named(SignatureScheme.DEFAULT);
     private static final SecureRandom RANDOM = new SecureRandom();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The code of docs/guides/proofs.md. */
+/** The code of docs/build/receipts.md. */
 class ProofsGuideTest {
     @RegisterExtension
     final TestCluster cluster = TestCluster.of(Registry::new).replicas(1).build();

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The code of docs/guides/watching.md. */
+/** The code of docs/build/watching.md. */
 class WatchingGuideTest {
 
     private static final class Registry extends MapService {

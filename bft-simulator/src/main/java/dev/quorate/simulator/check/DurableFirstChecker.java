@@ -36,7 +36,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Nothing leaves a correct replica before its disk has all that the replica needs to keep its word. docs/invariants.md lists what has
+ * Nothing leaves a correct replica before its disk has all that the replica needs to keep its word. docs/internals/invariants.md lists what has
  * to be written, and what has to be synced. The disk says what is synced: this checker never reads {@code Persist.binds}.
  */
 public final class DurableFirstChecker implements Checker {

@@ -2,7 +2,7 @@ package dev.quorate.simulator.check;
 
 import java.util.Locale;
 
-/** Everything that a run can violate. docs/invariants.md states what each one demands. */
+/** Everything that a run can violate. docs/internals/invariants.md states what each one demands. */
 public enum Invariant {
     // The outcome
     AGREEMENT,

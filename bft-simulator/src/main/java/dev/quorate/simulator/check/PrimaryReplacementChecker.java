@@ -27,7 +27,7 @@ import java.util.TreeMap;
 
 /**
  * Checks {@code replaces-primary}: on a timely network, a correct client sends one request again and again only for a bounded time.
- * Then {@code f+1} correct replicas must have asked for a higher view, and so have left for it. docs/invariants.md derives the bound.
+ * Then {@code f+1} correct replicas must have asked for a higher view, and so have left for it. docs/internals/invariants.md derives the bound.
  */
 public final class PrimaryReplacementChecker {
 

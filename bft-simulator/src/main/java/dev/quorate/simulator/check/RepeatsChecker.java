@@ -26,7 +26,7 @@ import java.util.Set;
 
 /**
  * Checks {@code bounded-repeats} on the wire, between correct members, while the links lose nothing and keep their order.
- * docs/invariants.md explains the two bounds.
+ * docs/internals/invariants.md explains the two bounds.
  */
 public final class RepeatsChecker {
     /** Smaller frames may be repeated by a timer. */

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * Checks {@code keeps-tenure}: while messages arrive in time, no correct replica skips the view of a correct primary, or leaves it
- * before the tenure is over. docs/invariants.md says which views are judged.
+ * before the tenure is over. docs/internals/invariants.md says which views are judged.
  */
 public final class TenureChecker {
     /** A tenure lasts for so many view timeouts. */

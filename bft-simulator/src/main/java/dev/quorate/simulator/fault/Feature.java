@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * The table of all that a run may have. A seed draws each row independently, and {@link Swarm} builds the plan from the rows in this
- * order. Of two rows that exclude each other, a forced one wins, or else the earlier one. docs/simulator.md describes each row.
+ * order. Of two rows that exclude each other, a forced one wins, or else the earlier one. docs/internals/simulator.md describes each row.
  */
 @SuppressWarnings("ImmutableEnumChecker") // Only this table edits a row.
 public enum Feature {

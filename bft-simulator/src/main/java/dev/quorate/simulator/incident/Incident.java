@@ -35,7 +35,7 @@ public record Incident(boolean splits, Remedy remedy, boolean hasKeys, boolean i
 
     private static final int KEYS = 8;
 
-    /** The ways out that docs/guides/bad-calls.md names. */
+    /** The ways out that docs/operate/bad-calls.md names. */
     public enum Remedy {
         RESTART,
         RECOVER,

@@ -23,7 +23,7 @@ import dev.quorate.simulator.kernel.Seed;
 import java.util.function.ToLongFunction;
 
 /**
- * Production's replicas, whose heuristics give arbitrary answers (docs/liveness.md). They ignore complaints and invent others, and draw
+ * Production's replicas, whose heuristics give arbitrary answers (docs/internals/liveness.md). They ignore complaints and invent others, and draw
  * their allowances and cool-downs. As the {@link CoreFactory} of a run, they must keep every invariant but the bound on speed,
  * {@code replaces-primary}.
  */

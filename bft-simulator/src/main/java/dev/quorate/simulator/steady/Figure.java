@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** A column of the table of {@code simulate sites}. docs/simulator.md defines each. */
+/** A column of the table of {@code simulate sites}. docs/internals/simulator.md defines each. */
 enum Figure {
     RATE("calls/s", 1),
     SHARE("share", 2),

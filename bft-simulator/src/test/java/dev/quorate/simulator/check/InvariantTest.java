@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Ties docs/invariants.md to the code. */
+/** Ties docs/internals/invariants.md to the code. */
 final class InvariantTest {
-    private static final Path PAGE = Path.of("../docs/invariants.md");
+    private static final Path PAGE = Path.of("../docs/internals/invariants.md");
 
     private static List<String[]> rows() throws IOException {
         return Files.readAllLines(PAGE).stream()

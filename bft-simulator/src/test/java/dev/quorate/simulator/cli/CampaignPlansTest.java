@@ -87,7 +87,7 @@ final class CampaignPlansTest {
 
     @Test
     void theManualDescribesEveryFeature() throws IOException {
-        assertThat(Files.readString(Path.of("../docs/simulator.md")))
+        assertThat(Files.readString(Path.of("../docs/internals/simulator.md")))
                 .contains(Stream.of(Feature.values())
                         .map(feature -> "`" + feature.label() + "`")
                         .toList());

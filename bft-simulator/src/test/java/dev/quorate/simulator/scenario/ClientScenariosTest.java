@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What clients do: rows L of docs/scenarios.md. L7 is in {@link ServiceScenariosTest}. */
+/** What clients do: rows L of scenarios.md. L7 is in {@link ServiceScenariosTest}. */
 final class ClientScenariosTest {
     @ParameterizedTest
     @EnumSource

@@ -32,7 +32,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/** What clients may do, by the rows of docs/scenarios.md: client 0 is correct, client 1 does what a test says. */
+/** What clients may do, by the rows of scenarios.md: client 0 is correct, client 1 does what a test says. */
 public final class ClientScripts {
     private static final int OTHER = 1;
     private static final int KEPT_RESULTS = 4;

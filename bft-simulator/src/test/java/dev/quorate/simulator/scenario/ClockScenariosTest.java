@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What clocks, timers and too much work do to a cluster: row O1 of docs/scenarios.md. */
+/** What clocks, timers and too much work do to a cluster: row O1 of scenarios.md. */
 final class ClockScenariosTest {
     @ParameterizedTest
     @EnumSource

@@ -14,7 +14,7 @@ import dev.quorate.simulator.node.CoreFactory;
 import java.time.Duration;
 import java.util.List;
 
-/** What clocks, timers and too much work may do, by the row O1 of docs/scenarios.md. */
+/** What clocks, timers and too much work may do, by the row O1 of scenarios.md. */
 public final class ClockScripts {
     private static final List<Duration> JUMPS =
             List.of(Duration.ofHours(5), Duration.ofDays(-400), Duration.ofDays(4_000));

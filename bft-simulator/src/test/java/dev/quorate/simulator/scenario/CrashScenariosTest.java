@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Replicas that restart with their disks: rows C of docs/scenarios.md, and histories. */
+/** Replicas that restart with their disks: rows C of scenarios.md, and histories. */
 final class CrashScenariosTest {
     @ParameterizedTest
     @EnumSource

@@ -33,7 +33,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Replicas that restart with their disks, by the rows of docs/scenarios.md and the histories that broke other designs. */
+/** Replicas that restart with their disks, by the rows of scenarios.md and the histories that broke other designs. */
 public final class CrashScripts {
     static final List<Ending> ENDINGS = List.of(Ending.values());
     /** More than anything that a replica does to its disk in a scenario that enumerates its crashes. */

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Disks that are damaged, full, or fail: rows D of docs/scenarios.md. Torn writes are in {@link CrashScenariosTest}. */
+/** Disks that are damaged, full, or fail: rows D of scenarios.md. Torn writes are in {@link CrashScenariosTest}. */
 final class DiskScenariosTest {
     private static Stream<Arguments> each(List<?> values) {
         return Stream.of(Protocol.values())

@@ -19,7 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Disks that are damaged, full, or fail, by the rows of docs/scenarios.md. */
+/** Disks that are damaged, full, or fail, by the rows of scenarios.md. */
 public final class DiskScripts {
     private static final int ENTRY_MAGIC = 0x51524543;
     private static final int ENTRY_LENGTH = 4;

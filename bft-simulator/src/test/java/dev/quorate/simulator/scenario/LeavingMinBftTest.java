@@ -35,7 +35,7 @@ class LeavingMinBftTest {
                 SOON);
     }
 
-    /** This is the limit that docs/epochs.md states. The cluster must stop, and not go on without the state. */
+    /** This is the limit that docs/internals/epochs.md states. The cluster must stop, and not go on without the state. */
     @Test
     void oneOfThreeThatIsReplacedCountsAsFaulty() {
         leaveAndFail(3, this::replaceFirst);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What the network does to a cluster: rows N of docs/scenarios.md. */
+/** What the network does to a cluster: rows N of scenarios.md. */
 final class NetworkScenariosTest {
     @ParameterizedTest
     @EnumSource

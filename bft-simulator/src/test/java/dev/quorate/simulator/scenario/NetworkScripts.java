@@ -23,7 +23,7 @@ import dev.quorate.simulator.node.CoreFactory;
 import java.time.Duration;
 import java.util.List;
 
-/** What the network may do, by the rows of docs/scenarios.md. */
+/** What the network may do, by the rows of scenarios.md. */
 public final class NetworkScripts {
     private NetworkScripts() {}
 

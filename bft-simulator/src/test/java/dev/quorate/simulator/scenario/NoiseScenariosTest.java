@@ -7,7 +7,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A replica that talks too much: rows X4 and K1 of docs/scenarios.md. */
+/** A replica that talks too much: rows X4 and K1 of scenarios.md. */
 final class NoiseScenariosTest {
     @ParameterizedTest
     @EnumSource

@@ -24,7 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** A replica that talks too much, by the rows of docs/scenarios.md: of what may come, or of what has been. */
+/** A replica that talks too much, by the rows of scenarios.md: of what may come, or of what has been. */
 public final class NoiseScripts {
     private static final int ROUNDS = 40;
     private static final int MESSAGES_IN_A_ROUND = 100;

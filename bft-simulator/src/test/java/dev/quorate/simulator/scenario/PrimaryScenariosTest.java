@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What faulty primaries and backups do: rows P and B of docs/scenarios.md. */
+/** What faulty primaries and backups do: rows P and B of scenarios.md. */
 final class PrimaryScenariosTest {
     @Test
     @DisplayName("P1 each side of a partition is proposed another batch")

@@ -28,7 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What a faulty primary or backup may do, by the rows of docs/scenarios.md. */
+/** What a faulty primary or backup may do, by the rows of scenarios.md. */
 public final class PrimaryScripts {
     private PrimaryScripts() {}
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Services that throw, or hang: row L7 of docs/scenarios.md. */
+/** Services that throw, or hang: row L7 of scenarios.md. */
 final class ServiceScenariosTest {
     private static final int VICTIM = 2;
     private static final int MAX_RESULT_BYTES = 2_000;

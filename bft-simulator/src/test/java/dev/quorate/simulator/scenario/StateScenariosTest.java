@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Checkpoints and state transfer: rows G and T of docs/scenarios.md. */
+/** Checkpoints and state transfer: rows G and T of scenarios.md. */
 final class StateScenariosTest {
     @Test
     @DisplayName("G1 a faulty replica vouches for states that nobody has")

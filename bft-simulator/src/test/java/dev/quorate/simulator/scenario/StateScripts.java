@@ -24,7 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Checkpoints and state transfer, by the rows of docs/scenarios.md. */
+/** Checkpoints and state transfer, by the rows of scenarios.md. */
 public final class StateScripts {
     private static final Bytes NONSENSE = Bytes.wrap("nonsense".getBytes(StandardCharsets.US_ASCII));
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** View changes: rows V of docs/scenarios.md, and histories that broke other designs. */
+/** View changes: rows V of scenarios.md, and histories that broke other designs. */
 final class ViewChangeScenariosTest {
     @Test
     @DisplayName("H7 a new view proposes what a needed replica has never seen, after a long outage")

@@ -27,7 +27,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** View changes, by the rows of docs/scenarios.md and the histories that broke other designs. */
+/** View changes, by the rows of scenarios.md and the histories that broke other designs. */
 public final class ViewChangeScripts {
     private ViewChangeScripts() {}
 

@@ -1,5 +1,5 @@
 /**
- * Serves replicated objects over HTTP and JSON: see docs/guides/gateway.md.
+ * Serves replicated objects over HTTP and JSON: see docs/build/gateway.md.
  *
  * <p>API level: stable.
  */

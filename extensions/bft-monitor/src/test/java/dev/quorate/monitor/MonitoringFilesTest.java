@@ -34,8 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Keeps the alerting rules, Grafana's dashboard and the guide in step with what a replica exports and logs. */
 class MonitoringFilesTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent().getParent();
-    private static final String GUIDE = "docs/guides/monitoring.md";
-    private static final String INCIDENTS = "docs/guides/incidents.md";
+    private static final String GUIDE = "docs/operate/monitoring.md";
+    private static final String INCIDENTS = "docs/operate/troubleshooting.md";
     private static final String ALERTS = "starter/deploy/alerts.yaml";
     private static final String ALERT_TESTS = "starter/deploy/alerts-test.yaml";
     private static final String GRAFANA = "starter/deploy/grafana.json";

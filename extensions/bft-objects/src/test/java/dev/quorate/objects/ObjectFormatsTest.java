@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** The bytes of docs/storage-format.md. Stores and logs hold them, so they must never change. */
+/** The bytes of docs/internals/storage-format.md. Stores and logs hold them, so they must never change. */
 class ObjectFormatsTest {
     interface A {
         void set(Set<String> keys);

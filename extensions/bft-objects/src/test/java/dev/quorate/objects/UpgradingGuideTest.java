@@ -12,7 +12,7 @@ import dev.quorate.objects.evolution.SinceVersion;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the example of docs/guides/upgrading.md. */
+/** Runs the example of docs/operate/upgrading.md. */
 class UpgradingGuideTest {
     /** The code that is deployed. */
     static final class Version0 {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Parties with folders and processes of their own end a halt, a hang and a split, as docs/guides/bad-calls.md says. */
+/** Parties with folders and processes of their own end a halt, a hang and a split, as docs/operate/bad-calls.md says. */
 @Tag("long")
 class BadCallsStoryTest {
     @TempDir
@@ -119,7 +119,7 @@ class BadCallsStoryTest {
     /** Returns the position that a party's status names. */
     private String diagnose(String words) {
         Pattern line = Pattern.compile(
-                Pattern.quote(words) + " by client 0 at position (\\d+)\\. See docs/guides/bad-calls.md");
+                Pattern.quote(words) + " by client 0 at position (\\d+)\\. See docs/operate/bad-calls.md");
         return Patience.eventually()
                 .until(
                         () -> parties.stream()

@@ -62,7 +62,7 @@ class ChangeOutcomeTest {
         }
     }
 
-    /** The procedure of docs/guides/changing.md. */
+    /** The procedure of docs/operate/reconfiguration.md. */
     @Test
     @Tag("long")
     void aReplicaThatLostItsUsigGetsAnotherOne(@TempDir Path away) throws Exception {
@@ -93,7 +93,7 @@ class ChangeOutcomeTest {
         }
     }
 
-    /** The procedure of docs/guides/changing.md. */
+    /** The procedure of docs/operate/reconfiguration.md. */
     @Test
     @Tag("long")
     void aStoppedReplicaMovesWithItsData() throws Exception {

@@ -23,7 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example of docs/guides/founding.md. */
+/** The example of docs/operate/creating.md. */
 class FoundingInAProgramTest {
     /** At each party. Returns the file to send. */
     static Path makeCard(Path home, String name, String address) throws IOException {

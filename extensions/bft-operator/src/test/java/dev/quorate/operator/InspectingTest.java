@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The commands of docs/guides/inspecting.md. Apostrophes stand for quotes in what they print. */
+/** The commands of docs/build/journal.md. Apostrophes stand for quotes in what they print. */
 class InspectingTest {
     @RegisterExtension
     final TestCluster cluster = TestCluster.of(Depot::service)
@@ -91,7 +91,7 @@ class InspectingTest {
     private static void assertInGuide(String printed) throws IOException {
         String general = printed.replaceAll("('(?:time|position|cluster)': ?)'[^']*'", "$1'…'")
                 .replaceAll("('signers': |'receipts':)\\[.*]", "$1[…]");
-        assertThat(Files.readString(Path.of("../../docs/guides/inspecting.md")))
+        assertThat(Files.readString(Path.of("../../docs/build/journal.md")))
                 .contains("```json\n" + general.replace('\'', '"') + "```");
     }
 

@@ -127,7 +127,7 @@ class DeployedClusterTest {
         new Thread(started).start();
         Patience.eventually().until(() -> Files.exists(pod.data().resolve("given/" + pod.key())));
         assertThat(started).as("it waits for the store").isNotDone();
-        String upload = Sources.read(Sources.ROOT.resolve("docs/guides/deploying.md"))
+        String upload = Sources.read(Sources.ROOT.resolve("docs/operate/deploying.md"))
                 .lines()
                 .filter(line -> line.startsWith("tar -c"))
                 .findFirst()

@@ -30,7 +30,7 @@ class FirmsGuideTest {
                     Sources.ROOT.resolve("docs/examples/check_receipt.py"), reader.project.resolve("check_receipt.py"));
             reader.type("python3() { command " + Python.with("ecdsa, yaml") + " \"$@\"; }\n");
 
-            reader.follow("docs/guides/firms.md");
+            reader.follow("docs/build/parties.md");
 
             String text = new ObjectMapper()
                     .readTree(reader.project.resolve("sale.receipt").toFile())

@@ -44,7 +44,7 @@ class GatewayDeployTest {
     @Test
     void eachFileAllowsTheTimeForAStopThatTheGuideAsksFor() {
         String seconds = unit("TimeoutStopSec");
-        assertThat(Sources.read(Sources.ROOT.resolve("docs/guides/gateway.md")))
+        assertThat(Sources.read(Sources.ROOT.resolve("docs/build/gateway.md")))
                 .contains("Allow " + seconds + " seconds");
         assertThat(POD.at("spec.terminationGracePeriodSeconds").text()).isEqualTo(seconds);
         assertThat(COMPOSE.at("stop_grace_period").text()).isEqualTo(seconds + "s");

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The promise of docs/api.md holds. */
+/** The promise of docs/reference/api.md holds. */
 class StableApiTest {
     private static final Pattern TYPE = Pattern.compile("dev\\.quorate\\.[\\w.]+");
     private static final Path LISTS = Path.of("src/test/resources/api");
@@ -26,7 +26,7 @@ class StableApiTest {
     private static final int CORE_TYPES = 72;
 
     /** The packages and types in the table of stable ones. */
-    private static final Set<String> STABLE = Sources.read(Sources.ROOT.resolve("docs/api.md"))
+    private static final Set<String> STABLE = Sources.read(Sources.ROOT.resolve("docs/reference/api.md"))
             .lines()
             .filter(line -> line.startsWith("| `bft-"))
             .flatMap(line -> TYPE.matcher(line).results().map(MatchResult::group))
@@ -111,7 +111,8 @@ class StableApiTest {
 
     @Test
     void theJavadocShowsWhatThePageNames() {
-        List<String> named = Sources.groups("(" + TYPE + ")", Sources.read(Sources.ROOT.resolve("docs/api.md")));
+        List<String> named =
+                Sources.groups("(" + TYPE + ")", Sources.read(Sources.ROOT.resolve("docs/reference/api.md")));
         String includes = Sources.groups(
                         "(?s)<sourceFileIncludes>(.*?)</sourceFileIncludes>",
                         Sources.read(Sources.ROOT.resolve("pom.xml")))
@@ -121,7 +122,7 @@ class StableApiTest {
                 .toList();
 
         assertThat(shown.stream().flatMap(source -> Stream.of(source.name(), source.packageName())))
-                .as("the packages and types of docs/api.md exist")
+                .as("the packages and types of docs/reference/api.md exist")
                 .containsAll(named);
         assertThat(Sources.groups("<include>(.*)</include>", includes))
                 .as("sourceFileIncludes in pom.xml")
@@ -133,7 +134,8 @@ class StableApiTest {
             if (Files.isDirectory(folder.resolve("src/main/java/dev"))
                     && !Sources.read(folder.resolve("pom.xml")).contains("<maven.javadoc.skip>true")) {
                 assertThat(shown)
-                        .withFailMessage("%s would get no javadoc jar. Name one of its types in docs/api.md", name)
+                        .withFailMessage(
+                                "%s would get no javadoc jar. Name one of its types in docs/reference/api.md", name)
                         .anyMatch(source -> source.file().startsWith(folder));
             }
         });
@@ -161,7 +163,7 @@ class StableApiTest {
 
     private static void assertNone(List<String> lines, String advice) {
         assertThat(lines)
-                .withFailMessage("%s (see docs/api.md):%n  %s", advice, String.join("\n  ", lines))
+                .withFailMessage("%s (see docs/reference/api.md):%n  %s", advice, String.join("\n  ", lines))
                 .isEmpty();
     }
 }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * Liskov 1999, section 4.6) a time close to its own clock and a prediction that its service accepts.
  *
  * <p>What a NEW-VIEW proposes again is not refused, since its primary had no choice: a time in the past is fine, and
- * one in the future is waited for. In PBFT others accepted it once; in MinBFT perhaps nobody did (docs/minbft.md).
+ * one in the future is waited for. In PBFT others accepted it once; in MinBFT perhaps nobody did (docs/internals/minbft.md).
  */
 public final class ValuesCheck {
     /** What came out of it. */

@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * The view timeout: for how long a primary may be silent.
  *
- * <p>It follows from this replica's {@link Backlog} alone (docs/liveness.md). It doubles at the end of a tenure if work is stuck.
+ * <p>It follows from this replica's {@link Backlog} alone (docs/internals/liveness.md). It doubles at the end of a tenure if work is stuck.
  * It halves after a tenure and {@value #BATCHES} batches in which no work was stuck and no silence lasted a quarter of the timeout.
  *
  * <p>In MinBFT, the time includes that of {@value #UIS} UIs. A request waits for four in a row: primary and backup each finish the

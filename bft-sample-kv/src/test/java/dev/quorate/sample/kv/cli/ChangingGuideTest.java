@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Types what docs/guides/changing.md says, one command after the other, while a client writes. */
+/** Types what docs/operate/reconfiguration.md says, one command after the other, while a client writes. */
 @Tag("long")
 class ChangingGuideTest {
     @TempDir
@@ -48,7 +48,7 @@ class ChangingGuideTest {
 
     @Test
     void everyExampleWorksAndNoWriteIsLostOrRepeated() throws Exception {
-        List<String> commands = GuideTerminal.commands("changing.md");
+        List<String> commands = GuideTerminal.commands("reconfiguration.md");
         assertThat(commands).hasSizeGreaterThan(15);
         try (Writers writers = Writers.start(cluster, 1)) {
             writers.awaitMore(1);

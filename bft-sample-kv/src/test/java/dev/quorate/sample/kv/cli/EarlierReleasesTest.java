@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Clusters of earlier releases open whole. A change of what is stored is allowed if these tests pass; with a new version of a
- * format, a folder that the release before it wrote belongs here, too. {@code docs/storage-format.md} lists the versions.
+ * format, a folder that the release before it wrote belongs here, too. {@code docs/internals/storage-format.md} lists the versions.
  *
  * <p>Each folder is that of a cluster with a checkpoint after every 8 batches. It was given key-0 to key-9 and a large value,
  * which was read; was stopped and started; was given key-10 to key-19; and lost key-3. In {@code long} a primary was replaced, and

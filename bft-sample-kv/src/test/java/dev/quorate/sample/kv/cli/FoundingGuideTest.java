@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Types what docs/guides/founding.md says, with a folder and a process for each party. */
+/** Types what docs/operate/creating.md says, with a folder and a process for each party. */
 @Tag("long")
 class FoundingGuideTest {
     private static final List<String> PARTIES = List.of("alpha", "beta", "gamma", "delta");
@@ -37,7 +37,7 @@ class FoundingGuideTest {
             terminal.define(party, temporary.resolve(party));
             terminal.define(party + ".card", temporary.resolve(party).resolve(party + ".card"));
         }
-        for (String command : GuideTerminal.commands("founding.md")) {
+        for (String command : GuideTerminal.commands("creating.md")) {
             type(command.startsWith("kv card") ? command + " --protocol " + protocol.configName() : command);
         }
         assertThat(new ClusterFolder(temporary.resolve("delta")).config().protocol())

@@ -26,7 +26,7 @@ final class GuideTerminal implements AutoCloseable {
 
     /** The lines of a guide's blocks that name no language. */
     static List<String> commands(String guide) throws IOException {
-        return BLOCK.matcher(Files.readString(Path.of("../docs/guides", guide)))
+        return BLOCK.matcher(Files.readString(Path.of("../docs/operate", guide)))
                 .results()
                 .filter(block -> block.group(1).isEmpty())
                 .flatMap(block -> block.group(2).lines())

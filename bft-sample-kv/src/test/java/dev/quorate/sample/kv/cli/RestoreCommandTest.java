@@ -144,7 +144,7 @@ class RestoreCommandTest {
                 .contains("up to position 9");
     }
 
-    /** The commands of docs/guides/restoring.md. */
+    /** The commands of docs/operate/restoring.md. */
     @ParameterizedTest
     @EnumSource(Protocol.class)
     @Tag("long")

@@ -99,7 +99,7 @@ class RollingUpgradeTest {
         assertThat(folder.config().versions().level()).isEqualTo(4);
     }
 
-    /** As docs/guides/upgrading.md says. */
+    /** As docs/operate/upgrading.md says. */
     private void upgrade(int id) throws Exception {
         awaitMayStop(id);
         replicas.get(id).toHandle().destroy();

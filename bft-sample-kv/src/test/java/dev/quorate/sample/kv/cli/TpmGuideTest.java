@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Types what docs/guides/tpm.md says, with a folder, a software TPM and a process for each party. */
+/** Types what docs/operate/tpm.md says, with a folder, a software TPM and a process for each party. */
 @Tag("long")
 class TpmGuideTest {
     private static final List<String> PARTIES = List.of("alpha", "beta", "gamma");

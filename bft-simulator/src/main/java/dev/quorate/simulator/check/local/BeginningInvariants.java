@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** How a view of MinBFT begins: L7, L8, L9 and P2 of docs/minbft-argument.md. */
+/** How a view of MinBFT begins: L7, L8, L9 and P2 of docs/internals/minbft-argument.md. */
 final class BeginningInvariants extends LocalInvariant {
     /** The beginnings whose BEGIN is in its store. It stores them in its own name. */
     private final Map<View, Beginning> begun = new HashMap<>();

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * One replica's stream in one epoch of MinBFT, put together from what all correct replicas have handled. This has no gaps and
- * forgets nothing, so it can tell which votes count (rule 3 of docs/minbft.md) without starts or windows. L1 to L4 say that a
+ * forgets nothing, so it can tell which votes count (rule 3 of docs/internals/minbft.md) without starts or windows. L1 to L4 say that a
  * replica which knows only a part of the stream comes to the same result.
  */
 final class CertifiedStream {

@@ -22,7 +22,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The steps of "Why committed batches survive" in docs/pbft.md. {@link EvidenceInvariants} checks each NEW-VIEW by itself. */
+/** The steps of "Why committed batches survive" in docs/internals/pbft.md. {@link EvidenceInvariants} checks each NEW-VIEW by itself. */
 final class PbftInvariants extends LocalInvariant {
     /** For each position, the highest view in which it has sent COMMIT in this epoch. */
     private final NavigableMap<SequenceNumber, Ballot> commits = new TreeMap<>();

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * No replay makes a store grow: P4 of docs/minbft-argument.md. A replica needs a BEGIN to enter its view, and again for each stream
+ * No replay makes a store grow: P4 of docs/internals/minbft-argument.md. A replica needs a BEGIN to enter its view, and again for each stream
  * in which a vote of that view waits. So it takes one at most {@code n+1} times, unless another such vote has come.
  */
 final class ReplayInvariants extends LocalInvariant {

@@ -22,7 +22,7 @@ import java.util.TreeSet;
 
 /**
  * How a replica of MinBFT handles streams, writes its own, and names their starts: L1 to L4, L6 and P1 of
- * docs/minbft-argument.md. A replica stores each message when it handles it, so its records show what it has handled.
+ * docs/internals/minbft-argument.md. A replica stores each message when it handles it, so its records show what it has handled.
  */
 final class StreamInvariants extends LocalInvariant {
     /** The places that it has handled in this run, for each stream. */

@@ -46,7 +46,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Replica 1 of three breaks one step of docs/minbft-argument.md. */
+/** Replica 1 of three breaks one step of docs/internals/minbft-argument.md. */
 final class MinBftInvariantsTest {
     private final Script replica = new Script(Protocol.MINBFT);
     private final Batch a = replica.batch(1);

@@ -99,8 +99,7 @@ public final class Mappings {
                     ? Composites.dictionary(of(type.getContentType()), empty)
                     : Composites.entries(of(type.getKeyType()), of(type.getContentType()), empty);
         }
-        throw new IllegalArgumentException(
-                raw.getName() + " has no JSON: use a type that docs/guides/gateway.md lists");
+        throw new IllegalArgumentException(raw.getName() + " has no JSON: use a type that docs/build/gateway.md lists");
     }
 
     private static Collection<Object> collection(Class<?> type) {

@@ -287,7 +287,7 @@ class RoutesTest {
 
     @Test
     void theGuideListsEveryProblem() throws IOException {
-        String guide = Files.readString(Path.of("../../docs/guides/gateway.md"));
+        String guide = Files.readString(Path.of("../../docs/build/gateway.md"));
         for (ProblemKind kind : ProblemKind.values()) {
             assertThat(guide).contains("| " + kind.status() + " | `" + kind.title() + "` | " + kind.outcome() + " |");
         }

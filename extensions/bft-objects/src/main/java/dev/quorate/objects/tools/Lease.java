@@ -118,7 +118,7 @@ public final class Lease implements AutoCloseable {
      * and a warning is logged. So look at {@link #isHeld} before each step that only a holder may do.
      *
      * <p>Each renewal is an ordered request, and there are three in each duration. With TPMs, they count against the budget of writes:
-     * see docs/guides/tpm.md.
+     * see docs/operate/tpm.md.
      */
     public Lease keep() {
         if (isKept.compareAndSet(false, true)) {

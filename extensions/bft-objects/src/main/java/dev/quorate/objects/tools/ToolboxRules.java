@@ -52,7 +52,7 @@ public final class ToolboxRules {
 
     /**
      * The default rules: no administrator, no reserved names, and {@link Quota#DEFAULT}. They are in force from the first call. Never
-     * use this on stores of the epochs version (see docs/guides/earlier-versions.md): the calls in their logs would be refused.
+     * use this on stores of the epochs version (see docs/operate/earlier-versions.md): the calls in their logs would be refused.
      */
     public static ToolboxRules forNewCluster() {
         return new ToolboxRules(false, Set.of(), Map.of(), Quota.DEFAULT, Map.of());

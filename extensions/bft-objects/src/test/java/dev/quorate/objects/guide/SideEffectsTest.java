@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example of docs/guides/side-effects.md. */
+/** The example of docs/build/side-effects.md. */
 class SideEffectsTest {
     interface OrdersLater {
         CompletableFuture<Order> place();

@@ -112,7 +112,7 @@ record ChangePreflight(ClusterConfig inForce, ClusterConfig next) {
                         && folder.signers(next).size() < administrators.size());
     }
 
-    /** Whether the quorum that ends the epoch might consist only of replicas that leave or are faulty. See docs/epochs.md. */
+    /** Whether the quorum that ends the epoch might consist only of replicas that leave or are faulty. See docs/internals/epochs.md. */
     private boolean toleratesFewerMeanwhile() {
         return leaving().count() + Math.min(inForce.f(), next.f())
                 >= inForce.protocol().quorum(inForce.n());

@@ -2,7 +2,7 @@ package dev.quorate.operator.inspect;
 
 import java.util.Locale;
 
-/** The types of problems with which a gateway answers. The table in docs/guides/gateway.md has them all. */
+/** The types of problems with which a gateway answers. The table in docs/build/gateway.md has them all. */
 public enum ProblemKind {
     INVALID_REQUEST(400, "refused"),
     UNAUTHORIZED(401, "refused"),

@@ -102,6 +102,6 @@ record Settings(Mode mode, Duration interval, long endurance, long years, long b
                         burst),
                 "Ask the chips' makers for their write cycles, and set " + ENDURANCE
                         + ". If the service needs more batches, or holds"
-                        + " short leases, PBFT is the better choice: see docs/guides/tpm.md.");
+                        + " short leases, PBFT is the better choice: see docs/operate/tpm.md.");
     }
 }

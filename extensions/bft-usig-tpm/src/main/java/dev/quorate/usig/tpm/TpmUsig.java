@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
  * Its frozen slot then holds the message, and opening certifies that again.
  */
 final class TpmUsig implements Usig {
-    static final String NEW_EPOCH = "The replica needs a new epoch: let it rejoin, as docs/guides/tpm.md describes";
+    static final String NEW_EPOCH = "The replica needs a new epoch: let it rejoin, as docs/operate/tpm.md describes";
 
     private final Tpms tpms;
     private final Path directory;
@@ -96,7 +96,7 @@ final class TpmUsig implements Usig {
                     "the TPM at " + device + " does not have the key of the USIG in " + directory + ". If this is the"
                             + " wrong TPM, correct " + directory.resolve(DeviceFile.NAME)
                             + ". If it was cleared or exchanged,"
-                            + " replace the replica with a new card: see docs/guides/tpm.md");
+                            + " replace the replica with a new card: see docs/operate/tpm.md");
         }
         if (!installer.hasIndices(state.layout())) {
             throw lost(Reason.CORRUPT, "one of its NV indices was deleted");

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** The guide to custom USIGs registers the provider that is tested here, in the package {@code com.example.card}. */
 class GuideTest {
-    private static final Path GUIDE = Path.of("../../docs/guides/custom-usig.md");
+    private static final Path GUIDE = Path.of("../../docs/build/custom-usig.md");
 
     @Test
     void theRegistrationInTheGuideIsTheOneThatIsFound() throws Exception {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Generates docs/commands.md from picocli's model. It shows a default only where a description does, because the initial value
+ * Generates docs/reference/commands.md from picocli's model. It shows a default only where a description does, because the initial value
  * of a field may depend on the machine.
  */
 final class CommandsPage {
@@ -31,13 +31,13 @@ final class CommandsPage {
             |---|---|---|
             | [kv](#kv) | `bft-sample-kv/kv` | the sample service, and the operator's commands |
             | [simulate](#simulate) | `bft-simulator/simulate` | [the simulator](simulator.md) |
-            | [usig-isolated.jar](#usig-isolatedjar) | `java -jar bft-usig-isolated/target/usig-isolated.jar` | [a USIG in its own process](guides/custom-usig.md) |
+            | [usig-isolated.jar](#usig-isolatedjar) | `java -jar bft-usig-isolated/target/usig-isolated.jar` | [a USIG in its own process](../build/custom-usig.md) |
 
             The two scripts build what they need. `mvn -DskipTests package` builds the jar.
 
             The commands that are marked *every service* come from `OperatorCommand`. Your own program
-            [gets them, too](guides/operating.md#the-commands), under its own name. Your program gets `gateway` by
-            [adding a `GatewayCommand`](guides/gateway.md#for-your-own-service). Its command `replica` has [other exit codes](guides/deploying.md#the-process) than `kv replica`.
+            [gets them, too](../operate/deploying.md#the-commands), under its own name. Your program gets `gateway` by
+            [adding a `GatewayCommand`](../build/gateway.md#for-your-own-service). Its command `replica` has [other exit codes](../operate/deploying.md#the-process) than `kv replica`.
 
             Brackets mark what you can leave out, `|` separates alternatives, and `...` marks what you can repeat.
 

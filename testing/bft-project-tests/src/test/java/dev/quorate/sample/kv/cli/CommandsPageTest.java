@@ -15,9 +15,10 @@ class CommandsPageTest {
         // Surefire runs in the module's directory.
         Path generated = Files.writeString(Path.of("target/commands.md"), CommandsPage.text());
 
-        assertThat(Path.of("../../docs/commands.md"))
-                .as("docs/commands.md is out of date. This test has regenerated it; in the project's folder, run:"
-                        + " cp testing/bft-project-tests/target/commands.md docs/commands.md")
+        assertThat(Path.of("../../docs/reference/commands.md"))
+                .as(
+                        "docs/reference/commands.md is out of date. This test has regenerated it; in the project's folder, run:"
+                                + " cp testing/bft-project-tests/target/commands.md docs/reference/commands.md")
                 .content(StandardCharsets.UTF_8)
                 .isEqualToNormalizingNewlines(Files.readString(generated));
     }
