@@ -1,10 +1,10 @@
 package dev.quorate.benchmark.etcd;
 
-import dev.quorate.core.Protocol;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.OneLineErrors;
 import dev.quorate.operator.cli.Progress;
 import dev.quorate.operator.cli.ProtocolName;
+import dev.quorate.operator.cli.ProtocolOption;
 import dev.quorate.operator.cli.Seconds;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -44,13 +45,8 @@ public final class CompareCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(
-            names = "--protocol",
-            paramLabel = "NAME",
-            defaultValue = "pbft",
-            converter = ProtocolName.class,
-            description = ProtocolName.DESCRIPTION)
-    private Protocol protocol;
+    @Mixin
+    private ProtocolOption protocol;
 
     @Option(
             names = "--rounds",
@@ -115,8 +111,8 @@ public final class CompareCommand implements Callable<Integer> {
         String setting = checkMachine(tracer);
         try (EtcdCluster plain = new EtcdCluster(3, Contender.CONNECTIONS, false);
                 EtcdCluster secure = new EtcdCluster(3, Contender.CONNECTIONS, true);
-                QuorateCluster quorate = new QuorateCluster(protocol, true);
-                QuorateCluster bare = measuresProbeCost ? new QuorateCluster(protocol, false) : null) {
+                QuorateCluster quorate = new QuorateCluster(protocol.get(), true);
+                QuorateCluster bare = measuresProbeCost ? new QuorateCluster(protocol.get(), false) : null) {
             progress.say("starting etcd");
             plain.start(tracer);
             secure.start(tracer);
@@ -152,8 +148,8 @@ public final class CompareCommand implements Callable<Integer> {
                 Locale.ROOT,
                 "Quorate: %s, %d replicas, TLS, scraped every 5 s, Java %d. %s, 3 members, grpc-java on one event loop.%n"
                         + "Cores: %d. Rounds: %d, with turns of %s. Added to each sync: %d ms. Stores on %s.%n",
-                protocol,
-                ProtocolName.smallestCluster(protocol),
+                protocol.get(),
+                ProtocolName.smallestCluster(protocol.get()),
                 Runtime.version().feature(),
                 version("etcd", "etcd-server"),
                 Runtime.getRuntime().availableProcessors(),

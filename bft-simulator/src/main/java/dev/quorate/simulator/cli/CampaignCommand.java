@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -52,8 +53,8 @@ final class CampaignCommand implements Callable<Integer> {
     @Option(names = "--minutes", paramLabel = "M", description = "Begin no run after M minutes (default: no limit).")
     private double minutes = Double.POSITIVE_INFINITY;
 
-    @Option(names = "--jobs", paramLabel = "N", description = "How many runs at a time (default: one a processor).")
-    private Integer jobs;
+    @Mixin
+    private Jobs jobs;
 
     @Option(names = "--map", description = "Run the service on a map in every run, not only in some.")
     private boolean map;
@@ -85,7 +86,7 @@ final class CampaignCommand implements Callable<Integer> {
         }
         start = System.nanoTime();
         try {
-            Jobs.run(0, Math.multiplyExact(seeds.last() - seeds.first() + 1, parts.size()) - 1, jobs, this::run);
+            jobs.run(0, Math.multiplyExact(seeds.last() - seeds.first() + 1, parts.size()) - 1, this::run);
         } catch (IllegalArgumentException | IllegalStateException | ArithmeticException e) {
             spec.commandLine().getErr().println("simulate: " + e.getMessage());
             return ExitCode.USAGE;

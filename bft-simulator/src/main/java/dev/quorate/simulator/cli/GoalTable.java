@@ -25,10 +25,10 @@ final class GoalTable {
     }
 
     /** Returns the exit code. */
-    int print(String head, Integer jobs, IntFunction<Line> measure) throws InterruptedException {
+    int print(String head, Jobs jobs, IntFunction<Line> measure) throws InterruptedException {
         long start = System.nanoTime();
         out.println(head);
-        Jobs.run(0, size - 1, jobs, index -> {
+        jobs.run(0, size - 1, index -> {
             add((int) index, measure.apply((int) index));
             return true;
         });

@@ -9,21 +9,21 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
+import picocli.CommandLine.Option;
 
-/** Does numbered pieces of work on several threads, lowest numbers first. */
+/** Runs numbered tasks on as many threads as {@code --jobs} allows, lowest numbers first. */
 final class Jobs {
-    private Jobs() {}
+    @Option(names = "--jobs", paramLabel = "N", description = "Number of parallel runs (default: one per processor).")
+    private int threads = Runtime.getRuntime().availableProcessors();
 
     /**
      * Does the pieces from {@code first} to {@code last}.
      *
-     * @param threads how many at a time; null for one on each processor
      * @param work does one piece, and returns whether to go on
      */
-    static void run(long first, long last, Integer threads, LongPredicate work) throws InterruptedException {
-        int wanted = threads != null ? threads : Runtime.getRuntime().availableProcessors();
-        if (wanted < 1) {
-            throw new IllegalArgumentException("--jobs must be at least 1, not " + wanted);
+    void run(long first, long last, LongPredicate work) throws InterruptedException {
+        if (threads < 1) {
+            throw new IllegalArgumentException("--jobs must be at least 1, not " + threads);
         }
         AtomicLong next = new AtomicLong(first);
         AtomicBoolean ended = new AtomicBoolean();
@@ -40,9 +40,9 @@ final class Jobs {
                 throw e;
             }
         };
-        ExecutorService pool = Executors.newFixedThreadPool(wanted);
+        ExecutorService pool = Executors.newFixedThreadPool(threads);
         try {
-            for (Future<Void> done : pool.invokeAll(Collections.nCopies(wanted, worker))) {
+            for (Future<Void> done : pool.invokeAll(Collections.nCopies(threads, worker))) {
                 done.get();
             }
         } catch (ExecutionException e) {

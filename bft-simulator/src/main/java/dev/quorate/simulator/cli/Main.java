@@ -23,6 +23,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
@@ -123,8 +124,8 @@ public final class Main implements Callable<Integer> {
             description = "The signature scheme: ${DEFAULT-VALUE} (default), or ed25519-bc, which is real and slow.")
     private String signatures;
 
-    @Option(names = "--jobs", paramLabel = "N", description = "How many runs at a time (default: one a processor).")
-    private Integer jobs;
+    @Mixin
+    private Jobs jobs;
 
     @Option(names = "--shrink", description = "Make the first failing run as small as it gets.")
     private boolean shrink;
@@ -193,7 +194,7 @@ public final class Main implements Callable<Integer> {
     private int run(SeedRange range) throws IOException, InterruptedException {
         Reduction reduction = reductions.reduction();
         Campaign campaign = new Campaign(() -> simulation(reduction), new Progress());
-        Jobs.run(range.first(), range.last(), jobs, campaign::run);
+        jobs.run(range.first(), range.last(), campaign::run);
         endProgress();
         Optional<SimulationResult> first = campaign.failures().values().stream().findFirst();
         if (shrink && first.isPresent()) {

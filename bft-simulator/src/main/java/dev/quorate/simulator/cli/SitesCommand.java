@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -51,8 +52,8 @@ final class SitesCommand implements Callable<Integer> {
     @Option(names = "--seed", paramLabel = "N", description = "The seed (default: 1).")
     private long seed = 1;
 
-    @Option(names = "--jobs", paramLabel = "N", description = "How many runs at a time (default: one a processor).")
-    private Integer jobs;
+    @Mixin
+    private Jobs jobs;
 
     /** Null for the standard cases. */
     @ArgGroup(exclusive = false)

@@ -43,8 +43,8 @@ final class StallsCommand implements Callable<Integer> {
             description = "How many strategies each search tries (default: ${DEFAULT-VALUE}).")
     private int attempts;
 
-    @Option(names = "--jobs", paramLabel = "N", description = "How many searches at a time (default: one a processor).")
-    private Integer jobs;
+    @Mixin
+    private Jobs jobs;
 
     @Spec
     private CommandSpec spec;
@@ -86,7 +86,7 @@ final class StallsCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--attempts must be at least 1, not " + attempts);
         }
         for (ClusterOptions.Cluster cluster : clusters.all()) {
-            Jobs.run(seeds.first(), seeds.last(), jobs, seed -> {
+            jobs.run(seeds.first(), seeds.last(), seed -> {
                 StallSearch search = new StallSearch(cluster.protocol(), cluster.f(), seed, cores);
                 print(cluster.protocol().configName(), cluster.f(), seed, search.run(attempts));
                 return true;

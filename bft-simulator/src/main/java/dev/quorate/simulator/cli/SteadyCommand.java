@@ -68,8 +68,8 @@ final class SteadyCommand implements Callable<Integer> {
             description = "The cluster's clientRetryMillis (default: the limit's default).")
     private int retryMillis = Limit.CLIENT_RETRY.defaultValue();
 
-    @Option(names = "--jobs", paramLabel = "N", description = "How many runs at a time (default: one a processor).")
-    private Integer jobs;
+    @Mixin
+    private Jobs jobs;
 
     @Spec
     private CommandSpec spec;

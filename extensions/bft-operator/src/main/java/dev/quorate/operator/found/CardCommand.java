@@ -5,7 +5,6 @@ import dev.quorate.core.Card;
 import dev.quorate.core.Card.Role;
 import dev.quorate.core.NewCard;
 import dev.quorate.core.Party;
-import dev.quorate.core.Protocol;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.SignatureScheme;
@@ -14,7 +13,7 @@ import dev.quorate.operator.cli.AddressArgument;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.HexBytes;
 import dev.quorate.operator.cli.Program;
-import dev.quorate.operator.cli.ProtocolName;
+import dev.quorate.operator.cli.ProtocolOption;
 import dev.quorate.operator.cli.SignaturesName;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.cli.UsigChoice;
@@ -80,13 +79,8 @@ public final class CardCommand implements Callable<Integer> {
             description = "Which keys to make (default: ${DEFAULT-VALUE}).")
     private List<Role> roles;
 
-    @Option(
-            names = "--protocol",
-            paramLabel = "NAME",
-            defaultValue = "pbft",
-            converter = ProtocolName.class,
-            description = ProtocolName.DESCRIPTION)
-    private Protocol protocol;
+    @Mixin
+    private ProtocolOption protocol;
 
     @Mixin
     private UsigOptions usigs;
@@ -180,7 +174,7 @@ public final class CardCommand implements Callable<Integer> {
     }
 
     private void addUsig(NewCard card) throws IOException {
-        Optional<UsigChoice> choice = usigs.choice(protocol);
+        Optional<UsigChoice> choice = usigs.choice(protocol.get());
         List<X509Certificate> certificates = certificate.read();
         if (!certificates.isEmpty() && (choice.isEmpty() || usigIdentity != null)) {
             throw CliException.mistake(

@@ -10,6 +10,7 @@ import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.ProtocolName;
+import dev.quorate.operator.cli.ProtocolOption;
 import dev.quorate.operator.cli.SignaturesName;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.cli.UsigChoice;
@@ -52,13 +53,8 @@ public class InitCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DIR", description = "A folder that is empty or not there yet.")
     private Path path;
 
-    @Option(
-            names = "--protocol",
-            paramLabel = "NAME",
-            defaultValue = "pbft",
-            converter = ProtocolName.class,
-            description = ProtocolName.DESCRIPTION)
-    private Protocol protocol;
+    @Mixin
+    private ProtocolOption protocol;
 
     @Option(
             names = "--replicas",
@@ -107,7 +103,7 @@ public class InitCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (replicas == null) {
-            replicas = ProtocolName.smallestCluster(protocol);
+            replicas = ProtocolName.smallestCluster(protocol.get());
         }
         CliException.requireRange("--replicas", replicas, 1, ClusterConfig.MAX_REPLICAS);
         CliException.requireRange("--clients", clients, 1, MAX_CLIENT_KEYS);
@@ -121,14 +117,14 @@ public class InitCommand implements Callable<Integer> {
         if (Files.exists(path) && !Files.isDirectory(path)) {
             throw CliException.mistake(path + " is there already, and is not a folder");
         }
-        Optional<UsigChoice> choice = usigs.choice(protocol);
+        Optional<UsigChoice> choice = usigs.choice(protocol.get());
         choice.ifPresent(usig -> usig.requireNoDevice("Run '"
                 + Program.of(spec).startedAs() + " card --protocol minbft --usig " + usig.provider()
                 + "' on each, and then 'found'"));
         List<String> addresses = IntStream.range(basePort, basePort + replicas)
                 .mapToObj(port -> HOST + ":" + port)
                 .toList();
-        Choices choices = UsigChoice.choices(protocol, choice)
+        Choices choices = UsigChoice.choices(protocol.get(), choice)
                 .withFastReads(options.fastReads())
                 .withSignatures(SignaturesName.require(signatures));
         Map<String, String> ownFiles = create(choices, addresses, versions);
@@ -192,7 +188,7 @@ public class InitCommand implements Callable<Integer> {
         int last = config.n() - 1;
         out.printf(
                 "Made a cluster of %d %s replicas in %s. It tolerates %d faulty.%n",
-                config.n(), protocol.configName(), path, config.f());
+                config.n(), protocol.get().configName(), path, config.f());
         out.printf("  cluster.yaml             the configuration, for every replica and client; no secrets%n");
         ownFiles.forEach((file, meaning) -> out.printf("  %-24s %s, for every replica%n", file, meaning));
         out.printf("  replica-N.key, 0 to %-4d a replica's secret key, for its machine only%n", last);

@@ -1,13 +1,14 @@
 package dev.quorate.sample.kv.cli.demo;
 
-import dev.quorate.core.Protocol;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ProtocolName;
+import dev.quorate.operator.cli.ProtocolOption;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -24,13 +25,8 @@ public final class DemoCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(
-            names = "--protocol",
-            paramLabel = "NAME",
-            defaultValue = "pbft",
-            converter = ProtocolName.class,
-            description = ProtocolName.DESCRIPTION)
-    private Protocol protocol;
+    @Mixin
+    private ProtocolOption protocol;
 
     @Option(
             names = "--usig",
@@ -41,8 +37,8 @@ public final class DemoCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        int replicas = ProtocolName.smallestCluster(protocol);
-        LocalCluster.Plan plan = LocalCluster.Plan.of(protocol, replicas, 1, ReplicaProcess.QUICK_START);
+        int replicas = ProtocolName.smallestCluster(protocol.get());
+        LocalCluster.Plan plan = LocalCluster.Plan.of(protocol.get(), replicas, 1, ReplicaProcess.QUICK_START);
         try (LocalCluster cluster = LocalCluster.create("kv-demo-", plan.withUsig(usig))) {
             return run(cluster);
         }

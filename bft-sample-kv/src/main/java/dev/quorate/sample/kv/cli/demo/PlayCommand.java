@@ -1,13 +1,13 @@
 package dev.quorate.sample.kv.cli.demo;
 
 import dev.quorate.core.BftClient;
-import dev.quorate.core.Protocol;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.monitor.Dashboard;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.HttpAddress;
 import dev.quorate.operator.cli.Progress;
 import dev.quorate.operator.cli.ProtocolName;
+import dev.quorate.operator.cli.ProtocolOption;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -38,13 +39,8 @@ public final class PlayCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(
-            names = "--protocol",
-            paramLabel = "NAME",
-            defaultValue = "pbft",
-            converter = ProtocolName.class,
-            description = ProtocolName.DESCRIPTION)
-    private Protocol protocol;
+    @Mixin
+    private ProtocolOption protocol;
 
     @Option(
             names = "--http",
@@ -56,8 +52,9 @@ public final class PlayCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        int replicas = ProtocolName.smallestCluster(protocol);
-        try (LocalCluster cluster = LocalCluster.create("kv-play-", protocol, replicas, 2, ReplicaProcess.QUICK_START);
+        int replicas = ProtocolName.smallestCluster(protocol.get());
+        try (LocalCluster cluster =
+                        LocalCluster.create("kv-play-", protocol.get(), replicas, 2, ReplicaProcess.QUICK_START);
                 Wiring wiring = new Wiring(cluster.folder());
                 BftClient watcher = BftClient.connect(
                         cluster.config(), cluster.folder().files().clientIdentity(cluster.config(), 1))) {

@@ -1,9 +1,9 @@
 package dev.quorate.sample.kv.cli.soak;
 
-import dev.quorate.core.Protocol;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Progress;
 import dev.quorate.operator.cli.ProtocolName;
+import dev.quorate.operator.cli.ProtocolOption;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -35,13 +36,8 @@ public final class SoakCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(
-            names = "--protocol",
-            paramLabel = "NAME",
-            defaultValue = "pbft",
-            converter = ProtocolName.class,
-            description = ProtocolName.DESCRIPTION)
-    private Protocol protocol;
+    @Mixin
+    private ProtocolOption protocol;
 
     @Option(
             names = "--minutes",
@@ -59,8 +55,8 @@ public final class SoakCommand implements Callable<Integer> {
         List<String> java = Stream.concat(ReplicaProcess.FULL_SPEED.stream(), Stream.of("-Xmx512m"))
                 .toList();
         Progress progress = new Progress(spec);
-        try (LocalCluster cluster =
-                LocalCluster.create("kv-soak-", protocol, ProtocolName.smallestCluster(protocol), 2, java)) {
+        try (LocalCluster cluster = LocalCluster.create(
+                "kv-soak-", protocol.get(), ProtocolName.smallestCluster(protocol.get()), 2, java)) {
             try {
                 judge(run(cluster, progress));
                 return 0;
