@@ -87,7 +87,7 @@ public final class AdminsCommand implements Callable<Integer> {
             throw CliException.mistake(
                     "--add, --remove and --keep need --threshold, and do not go with --admins or --key");
         }
-        options.carryOut(spec, pending -> {
+        Reconfiguration.run(spec, options, pending -> {
             List<PublicKey> keys = remaining(pending.inForce().administrators().keys());
             int client = pending.newClientNumber(true);
             for (Path file : added) {
@@ -122,7 +122,7 @@ public final class AdminsCommand implements Callable<Integer> {
         }
         int needed = threshold == null ? 1 : threshold;
         CliException.requireRange("--threshold", needed, 1, count);
-        options.carryOut(spec, pending -> {
+        Reconfiguration.run(spec, options, pending -> {
             requireIntent(pending.inForce().administrators());
             int before = pending.inForce().administrators().threshold();
             if (threshold == null && before > needed) {

@@ -25,7 +25,7 @@ public final class ApplyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        options.carryOut(spec, new ChangeFile(file));
+        Reconfiguration.apply(spec, options, new ChangeFile(file));
         return 0;
     }
 }

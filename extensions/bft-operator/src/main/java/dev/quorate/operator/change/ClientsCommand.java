@@ -93,13 +93,13 @@ public final class ClientsCommand implements Callable<Integer> {
                 if (key != null || name != null || !numbers.isEmpty()) {
                     throw CliException.mistake("--card does not go with --key, --name or a number");
                 }
-                options.carryOut(spec, pending -> admission.admit(pending, Role.CLIENT));
+                Reconfiguration.run(spec, options, pending -> admission.admit(pending, Role.CLIENT));
                 return 0;
             }
             if ((key != null || name != null) && numbers.size() > 1) {
                 throw CliException.mistake((key != null ? "--key" : "--name") + " is for one client");
             }
-            options.carryOut(spec, pending -> {
+            Reconfiguration.run(spec, options, pending -> {
                 for (int number : numbers.isEmpty() ? List.of(pending.newClientNumber(key == null)) : numbers) {
                     if (pending.inForce().clientNumbered(number).isPresent()) {
                         throw CliException.mistake("there is a client " + number + " already");
@@ -148,8 +148,10 @@ public final class ClientsCommand implements Callable<Integer> {
             if (remove == (name != null)) {
                 throw CliException.mistake("give either a NAME or --remove");
             }
-            options.carryOut(
-                    spec, pending -> pending.change().clientName(new ClientId(number), Optional.ofNullable(name)));
+            Reconfiguration.run(
+                    spec,
+                    options,
+                    pending -> pending.change().clientName(new ClientId(number), Optional.ofNullable(name)));
             return 0;
         }
     }
@@ -173,7 +175,7 @@ public final class ClientsCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            options.carryOut(spec, pending -> pending.change().mayBackUp(new ClientId(number), !revoke));
+            Reconfiguration.run(spec, options, pending -> pending.change().mayBackUp(new ClientId(number), !revoke));
             return 0;
         }
     }
@@ -192,8 +194,10 @@ public final class ClientsCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            options.carryOut(
-                    spec, pending -> numbers.forEach(number -> pending.change().removeClient(new ClientId(number))));
+            Reconfiguration.run(
+                    spec,
+                    options,
+                    pending -> numbers.forEach(number -> pending.change().removeClient(new ClientId(number))));
             return 0;
         }
     }

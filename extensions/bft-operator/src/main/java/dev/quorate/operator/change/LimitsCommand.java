@@ -57,8 +57,9 @@ public final class LimitsCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            options.carryOut(
+            Reconfiguration.run(
                     spec,
+                    options,
                     pending -> values.forEach((name, value) -> pending.change().limit(named(name), value)));
             return 0;
         }

@@ -103,7 +103,7 @@ public final class MembersCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            options.carryOut(spec, pending -> pending.change().removeReplica(pending.idOf(number)));
+            Reconfiguration.run(spec, options, pending -> pending.change().removeReplica(pending.idOf(number)));
             return 0;
         }
     }
@@ -164,7 +164,7 @@ public final class MembersCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            options.carryOut(spec, pending -> {
+            Reconfiguration.run(spec, options, pending -> {
                 UsigConfig usigs = pending.inForce()
                         .usig()
                         .orElseThrow(() -> CliException.mistake("pbft has no trusted counters"));
@@ -211,8 +211,9 @@ public final class MembersCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            options.carryOut(
+            Reconfiguration.run(
                     spec,
+                    options,
                     pending -> pending.change().moveReplica(pending.idOf(number), address.host(), address.port()));
             return 0;
         }

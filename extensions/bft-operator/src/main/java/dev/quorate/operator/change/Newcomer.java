@@ -59,7 +59,7 @@ final class Newcomer {
         if (admission.hasCard() == (address != null) || (admission.hasCard() && (key != null || usig != null))) {
             throw CliException.mistake("give either --card, or an ADDRESS with or without --key and --identity");
         }
-        ClusterConfig next = options.carryOut(spec, pending -> {
+        ClusterConfig next = Reconfiguration.run(spec, options, pending -> {
             Optional<ReplicaId> place = leaving.map(pending::idOf);
             number = newNumber(pending.folder(), pending.inForce(), key == null);
             if (admission.hasCard()) {

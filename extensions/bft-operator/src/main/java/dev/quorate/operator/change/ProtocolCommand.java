@@ -66,7 +66,7 @@ public final class ProtocolCommand implements Callable<Integer> {
             show(FolderToShow.inForce(spec, options.folder()));
         } else {
             Optional<UsigChoice> choice = usigs.choice(wanted);
-            options.carryOut(spec, pending -> plan(pending, choice));
+            Reconfiguration.run(spec, options, pending -> plan(pending, choice));
         }
         return 0;
     }

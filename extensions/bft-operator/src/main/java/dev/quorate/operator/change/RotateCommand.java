@@ -93,7 +93,7 @@ final class RotateCommand implements Callable<Integer> {
         }
         do {
             try {
-                options.carryOut(spec, this::planStep);
+                Reconfiguration.run(spec, options, this::planStep);
             } catch (CliException | InvocationException e) {
                 sayWhoIsLeft();
                 throw e;

@@ -48,7 +48,7 @@ public final class UpgradeCommand implements Callable<Integer> {
 
         int raise(String name, ToIntFunction<Versions> which, Consumer<ClusterChange> raise)
                 throws IOException, InterruptedException {
-            options.carryOut(spec, pending -> {
+            Reconfiguration.run(spec, options, pending -> {
                 ClusterConfig inForce = pending.inForce();
                 int now = which.applyAsInt(inForce.versions());
                 if (target != now + 1L) {

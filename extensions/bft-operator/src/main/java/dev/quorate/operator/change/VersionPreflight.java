@@ -58,7 +58,7 @@ final class VersionPreflight {
                         "nothing has been changed: " + check.obstacles() + ". Start them with the new code first"
                                 + (check.able() >= quorum ? ", or use --force to leave them behind" : ""));
             }
-            check.answers.putAll(StatusProbe.ask(client, ChangeOptions.ANSWERS));
+            check.answers.putAll(StatusProbe.ask(client, Reconfiguration.ANSWERS));
         }
     }
 
