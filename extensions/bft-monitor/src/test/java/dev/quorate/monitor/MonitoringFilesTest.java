@@ -99,7 +99,7 @@ class MonitoringFilesTest {
 
     @Test
     void theGuideListsAllStates() throws IOException {
-        assertThat(listed(GUIDE, "Health"))
+        assertThat(listed(INCIDENTS, "What the status shows"))
                 .containsAll(Arrays.stream(ReplicaHealth.values())
                         .map(ReplicaHealth::label)
                         .toList());
@@ -108,7 +108,6 @@ class MonitoringFilesTest {
     @Test
     void eachAlertIsListedAndTested() throws IOException {
         List<String> alerts = find("- alert: (\\w+)", read(ALERTS));
-        assertThat(listed(GUIDE, "Alerts")).containsExactlyInAnyOrderElementsOf(alerts);
         assertThat(listed(INCIDENTS, "An alert fires")).containsExactlyInAnyOrderElementsOf(alerts);
         assertThat(find("alertname=\"(\\w+)\"", read(ALERT_TESTS))).containsExactlyInAnyOrderElementsOf(alerts);
     }
