@@ -114,7 +114,8 @@ public interface BftClient extends AutoCloseable {
      *
      * <p>The future completes as soon as there is a change after {@code after}, or without changes when {@code wait} has passed, or
      * with {@linkplain MapChanges#hasGap a gap} if the replicas no longer remember the changes. If they do not answer, it completes
-     * without changes, at most two {@code clientRetryMillis} after {@code wait}. If their answers then come late, the next call with
+     * without changes, at most two {@code clientRetryMillis} after {@code wait}, or about half of {@code clientTimeoutMillis} if recent
+     * answers were slow. The position is then unchanged, so nothing is missed. If their answers then come late, the next call with
      * that position waits for its own answers. Cancelling the future ends the wait. It completes on a thread of the client, so
      * callbacks have to return quickly.
      *

@@ -8,7 +8,7 @@ import dev.quorate.crypto.Bytes;
 import java.util.List;
 
 /**
- * The parts of a receipt, unverified, and their encoding as {@link Fields} in a {@link Container}: see docs/build/receipts.md.
+ * The parts of a receipt, unverified, and their encoding as {@link Fields} in a {@link Container}: see docs/internals/call-format.md.
  *
  * @param epoch the number of the configuration under which the replicas have signed
  * @param call the operation as the client has sent it

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The commands of docs/build/journal.md. Apostrophes stand for quotes in what they print. */
+/** The commands of docs/build/receipts.md and docs/build/journal.md. Apostrophes stand for quotes in what they print. */
 class InspectingTest {
     @RegisterExtension
     final TestCluster cluster = TestCluster.of(Depot::service)
@@ -88,10 +88,10 @@ class InspectingTest {
         ObjectClient.of(Depot.class, client).store(east(shelf), new Depot.Crate(goods, 500));
     }
 
-    private static void assertInGuide(String printed) throws IOException {
+    private static void assertInGuide(String page, String printed) throws IOException {
         String general = printed.replaceAll("('(?:time|position|cluster)': ?)'[^']*'", "$1'…'")
                 .replaceAll("('signers': |'receipts':)\\[.*]", "$1[…]");
-        assertThat(Files.readString(Path.of("../../docs/build/journal.md")))
+        assertThat(Files.readString(Path.of("../../docs/build", page)))
                 .contains("```json\n" + general.replace('\'', '"') + "```");
     }
 
@@ -100,12 +100,13 @@ class InspectingTest {
     void theCommandsPrintWhatTheGuideShows() throws Exception {
         List<Receipt> receipts = new CopyOnWriteArrayList<>();
         store(Receipt.collecting(cluster.client(1), receipts::add), 7, "tin");
-        assertInGuide(check(0, "receipt", receipts.get(0).toText()));
-        assertInGuide(check(0, "proof", prove(Span.key(east(7)))));
+        assertInGuide("receipts.md", check(0, "receipt", receipts.get(0).toText()));
+        assertInGuide("receipts.md", check(0, "proof", prove(Span.key(east(7)))));
         export(0, dir.resolve("export"));
-        assertInGuide(Files.readString(dir.resolve("export")).replace('"', '\''));
-        assertInGuide(run(0, "check-journal", cluster.folder().path(), dir.resolve("export")));
+        assertInGuide("journal.md", Files.readString(dir.resolve("export")).replace('"', '\''));
+        assertInGuide("journal.md", run(0, "check-journal", cluster.folder().path(), dir.resolve("export")));
         assertInGuide(
+                "journal.md",
                 run(0, "dump-backup", backUp(), "--cluster", cluster.folder().path()));
     }
 

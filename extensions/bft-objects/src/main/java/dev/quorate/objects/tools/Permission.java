@@ -4,8 +4,11 @@ package dev.quorate.objects.tools;
 public enum Permission {
     /** Get, list and watch a map's entries; get a counter; see the holders of permits and the size of a queue. */
     READ,
-    /** Change a map or a counter; put items into a queue. */
+    /**
+     * Change a map or a counter; put items into a queue. Even without {@link #READ}, {@link Counters#add} reveals the new value, and
+     * {@link SharedMap#replace} whether an entry has a given version.
+     */
     WRITE,
-    /** Acquire and renew permits; join a group; meet at a barrier; take items from a queue. */
+    /** Acquire and renew permits; join a group; meet at a barrier; take items from a queue, and handle rejected ones. */
     ACQUIRE
 }

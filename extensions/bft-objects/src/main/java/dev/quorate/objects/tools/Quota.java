@@ -3,6 +3,10 @@ package dev.quorate.objects.tools;
 /**
  * How much of the {@link Toolbox} one client may fill. A call that would exceed it is refused and changes nothing.
  *
+ * <p>A map entry is charged to its last writer, a queue item to the client that added it, and a counter to its first writer. If a client
+ * loses the permission to remove its entries, they count until the object's owner or a Toolbox administrator removes them. A client at
+ * its quota can still remove entries, release leases, take items, and overwrite its own entries with values that are no larger.
+ *
  * @param entries how many entries of maps, items of queues, counters and restricted objects
  * @param bytes how large these may be in all, with their names, keys and types. The same bound applies separately to the leases
  * @param leases how many leases and places in line

@@ -105,6 +105,9 @@ public final class Toolbox {
     /**
      * A barrier: waits until {@code parties} clients wait here, this one included. The next ones form the next round.
      *
+     * <p>The barrier exists until every caller has seen it open, or for about ten minutes if one dies first, so use a new name for a
+     * different number of callers. {@code wait} is treated as in {@link Permits#tryAcquire}.
+     *
      * @param parties at most 1000
      * @return false if they were not there within {@code wait}
      */

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Compares the readable members of a gateway's answer with its receipt or proof, by the rules in docs/build/receipts.md. */
+/** Compares the readable members of a gateway's answer with its receipt or proof, by the rules in docs/internals/call-format.md. */
 record GatewayAnswer(Map<String, Object> members) {
     private static final String SIGNED_AS = "signedAs";
 
