@@ -134,6 +134,10 @@ public final class ReplicaDriver {
     /**
      * Does all periodic work that is not the protocol's. The host calls this after {@link #connect}, and then once in each {@link
      * #TICK_PERIOD}, on one thread at a time. It does not wait for the rounds, so it can report that they are blocked.
+     *
+     * <p>A tick logs changes of health, and runs {@link #crossCheck} to find divergence before the next checkpoint. Every third tick inspects the
+     * disk, so that even an idle replica notices a missing store or USIG directory. Once more than f peers have been missing for 70 status intervals,
+     * a tick calls the network's optional {@code askPeers}, so that a replica that was removed while offline finds out and stops.
      */
     public void tick() {
         if (!isRunning()) {

@@ -16,11 +16,9 @@ class LinksAndSnippetsTest {
     private static final Pattern DEPENDENCY =
             Pattern.compile("<artifactId>(.*)</artifactId>\\s*<version>(.*)</version>");
     private static final Pattern PAGE = Pattern.compile("docs/[\\w/-]+\\.md");
-    /** TutorialTest, FirmsGuideTest and SpringBootGuideTest compile and run the code of these pages. */
-    private static final List<Path> PROJECTS = List.of(
-            Pages.ROOT.resolve("docs/tutorial.md"),
-            Pages.ROOT.resolve("docs/build/parties.md"),
-            Pages.ROOT.resolve("docs/build/hosting.md"));
+    /** TutorialTest and FirmsGuideTest compile and run the code of these pages. */
+    private static final List<Path> PROJECTS =
+            List.of(Pages.ROOT.resolve("docs/tutorial.md"), Pages.ROOT.resolve("docs/build/parties.md"));
 
     static List<Path> pages() {
         return Pages.all();
@@ -58,12 +56,20 @@ class LinksAndSnippetsTest {
                 .toList();
         for (Path page :
                 pages().stream().filter(each -> !PROJECTS.contains(each)).toList()) {
-            for (String snippet : Pages.blocks(Pages.read(page), "java")) {
+            for (String snippet : Pages.blocks(withoutSpringBoot(page), "java")) {
                 assertThat(sources)
                         .as("%s shows code that is in no test: %s", page, snippet)
                         .anyMatch(source -> source.contains(withoutSpace(snippet)));
             }
         }
+    }
+
+    /** SpringBootGuideTest compiles and runs the code of that section. */
+    private static String withoutSpringBoot(Path page) {
+        String text = Pages.read(page);
+        return page.endsWith("docs/build/hosting.md")
+                ? text.replaceFirst("(?ms)^## Spring Boot$.*?(?=^## |\\z)", "")
+                : text;
     }
 
     private static String withoutSpace(String text) {

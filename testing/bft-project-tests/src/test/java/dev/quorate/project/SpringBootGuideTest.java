@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Builds the files of docs/build/hosting.md into a Spring Boot jar, and runs a cluster of it. */
+/** Builds the Spring Boot section of docs/build/hosting.md into a jar, and runs a cluster of it. */
 @Tag("long")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class SpringBootGuideTest {
@@ -44,7 +44,9 @@ class SpringBootGuideTest {
     static void build(@TempDir Path project, @TempDir Path repository) throws Exception {
         Programs.assumeInstalled("mvn");
         String page = Sources.read(Sources.ROOT.resolve("docs/build/hosting.md"));
-        for (MatchResult block : GuideReader.BLOCK.matcher(page).results().toList()) {
+        String section =
+                Sources.groups("(?ms)^## Spring Boot$(.*?)(?=^## |\\z)", page).get(0);
+        for (MatchResult block : GuideReader.BLOCK.matcher(section).results().toList()) {
             if (!block.group(2).isEmpty()) {
                 Path file = project.resolve(block.group(1));
                 Files.createDirectories(file.getParent());

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -41,10 +42,20 @@ class TpmGuideTest {
         terminal.define("ROOTS", Files.createDirectory(temporary.resolve("roots")));
         PARTIES.forEach(this::define);
         for (String command : GuideTerminal.commands("tpm.md")) {
-            type(command);
+            int parties = command.matches("kv (card|replica|usig (challenge|answer|check)) .*") ? PARTIES.size() : 1;
+            for (int party = 0; party < parties; party++) {
+                type(asParty(party, command));
+            }
         }
         assertThat(temporary.resolve("gamma/usig-2")).doesNotExist();
         assertThat(terminal.type(0, "kv scan alpha")).contains("hello");
+    }
+
+    /** Turns alpha's command into a party's own by rotating the names. */
+    private static String asParty(int party, String command) {
+        return Pattern.compile(String.join("|", PARTIES))
+                .matcher(command.replace("10.0.0.1", "10.0.0." + (party + 1)))
+                .replaceAll(name -> PARTIES.get((PARTIES.indexOf(name.group()) + party) % PARTIES.size()));
     }
 
     private void define(String party) {
