@@ -30,12 +30,19 @@ public interface BftClient extends AutoCloseable {
      * so callbacks have to return quickly. Cancelling it withdraws an operation that still waits in the client. One that has been
      * sent goes on, and the caller cannot tell which of the two happened.
      *
-     * <p>{@link InvocationException.Reason#OVERLOADED} means that the operation was not sent. The client refuses it at once if
-     * 64 times {@code requestsPerSession} operations are already waiting, besides those that may be under way. If operations
-     * wait in the client for half their timeout, and their queue does not become shorter although results arrive, the client also
-     * refuses those that have waited for longer than {@code clientRetryMillis}, in favour of newer ones, until none waits any more.
-     * Meanwhile it refuses new operations that would wait for that long. A refused operation's future may have failed already when
-     * this method returns.
+     * <p>{@link InvocationException.Reason#OVERLOADED} means that the operation was not sent. The client sheds load in three cases:
+     *
+     * <ul>
+     *   <li>If 64 times {@code requestsPerSession} operations are queued besides those in flight, it refuses new ones at once.
+     *   <li>If operations wait for half their timeout, and results arrive for {@code clientRetryMillis} without shortening the queue,
+     *       it refuses those older than {@code clientRetryMillis} whenever newer ones wait, until the queue is empty. Meanwhile it
+     *       refuses new operations if the queue holds as many as it recently sent in that time, and at least twice {@code
+     *       requestsPerSession}, unless even the newest has waited for half of {@code clientRetryMillis}.
+     *   <li>If its turn to send comes after more than {@code clientRetryMillis}, it refuses operations with less time left than the
+     *       last call took, clamped to between one and three quarters of {@code clientTimeoutMillis}.
+     * </ul>
+     *
+     * <p>Most refusals fail the future before this method returns, so they do not delay the results of accepted operations.
      *
      * @param operation not null, at most {@code maxOperationBytes} long; copied
      * @throws IllegalArgumentException if it is too long

@@ -87,7 +87,10 @@ public final class FileStore implements ReplicaStore {
         return on(new DirectoryDisk(directory), FileStoreSettings.of(durability));
     }
 
-    /** A store on a custom {@link Disk}. A new map is held on the heap, with a journal on that disk. A thread that serves connections may write and sync the log. */
+    /**
+     * A store on a custom {@link Disk}. A new map is held on the heap, with a journal on that disk. A custom disk cannot see RocksDB's
+     * directory, so never open an existing RocksDB store this way. A thread that serves connections may write and sync the log.
+     */
     public static StoreProvider on(Disk disk, FileStoreSettings settings) {
         return owner -> open(disk, owner, settings, Engines.HEAP);
     }

@@ -35,7 +35,7 @@ class FoundingInAProgramTest {
                 .cardFile();
     }
 
-    /** At the assembler. Writes cluster.yaml. */
+    /** At the coordinator. Writes cluster.yaml. */
     static Fingerprint found(Path home, List<Path> cardFiles) throws IOException {
         List<Card> cards = new ArrayList<>();
         for (Path file : cardFiles) {

@@ -39,7 +39,9 @@ import picocli.CommandLine.Spec;
         description = {
             "Write the cluster's whole state to a file that anybody can verify.",
             "It has every write that was acknowledged before the command began, and the *.properties in DIR.",
-            "A new FILE appears only when it is complete and verified. It is not encrypted, and only you may read it."
+            "A new FILE appears only when it is complete and verified. It is not encrypted, and only you may read it.",
+            "Until then it is in the directory FILE.N.partial, which is deleted afterwards, even on failure.",
+            "Progress appears only on a terminal, as does the summary when FILE is -. Warns if DIR lacks one of the service's settings files."
         })
 public final class BackupCommand implements Callable<Integer> {
     @Spec
