@@ -26,6 +26,7 @@ final class Pages {
                         "CHANGELOG.md",
                         "CONTRIBUTING.md",
                         "starter/README.md",
+                        "bft-sample-kv/README.md",
                         "bft-simulator/src/test/scenarios.md")
                 .map(ROOT::resolve)
                 .collect(Collectors.toCollection(ArrayList::new));

@@ -33,6 +33,9 @@ import java.util.function.Supplier;
  *
  * <p>The futures complete with what the cluster agreed on, or exceptionally with {@link InvocationException} (no result)
  * or {@link KvException} (the store refused). {@link #await} waits for one.
+ *
+ * <p>For idempotent calls, pass {@code new CallKey(id).on(client)} to the constructor. {@link #get} and {@link #readRange} ignore the
+ * key, but a retried {@link #scan} returns its first result. Stored outcomes do not count against the store's quota.
  */
 public final class KvClient implements AutoCloseable {
     private final BftClient client;

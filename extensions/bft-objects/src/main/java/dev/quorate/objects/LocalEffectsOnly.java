@@ -9,6 +9,9 @@ import java.lang.annotation.Target;
 /**
  * Marks code that reads the machine's clock or randomness only for a log or a metric. {@link ObjectSimulation} then does not search it, or
  * what it calls. The simulation still fails if a result or a state differs.
+ *
+ * <p>Without this annotation, such code fails the simulation. It only draws a warning if it also uses a logger, another library, a
+ * {@code transient} field, or a static field that is not a constant.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -41,6 +41,9 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
  * java.io.IOException} is thrown as an {@link java.io.UncheckedIOException}.
  *
  * <p>Thread-safe, but only one thread at a time may start or stop replicas.
+ *
+ * <p>Replicas listen on ports from 10000 to 19999, which cannot be chosen and are reserved against other builds on the machine.
+ * Unlike a power failure, {@link #kill} loses nothing that a replica has written to its files.
  */
 public final class TestCluster
         implements AutoCloseable,

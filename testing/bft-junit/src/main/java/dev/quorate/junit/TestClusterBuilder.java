@@ -40,7 +40,7 @@ public final class TestClusterBuilder {
                 new Choices(protocol, old.limits(), old.fastReads(), old.usig(), old.usigSettings(), old.signatures()));
     }
 
-    /** How many replicas there are. Default: as few as tolerate one fault, which is 4 for PBFT and 3 for MinBFT. */
+    /** The number of replicas; one starts fastest. Default: as few as tolerate one fault, which is 4 for PBFT and 3 for MinBFT. */
     public TestClusterBuilder replicas(int count) {
         replicas = Optional.of(atLeast(1, count, "replicas"));
         return this;
@@ -86,7 +86,7 @@ public final class TestClusterBuilder {
         return this;
     }
 
-    /** Changes any other choice for a new cluster, such as its signature scheme. */
+    /** Changes any other choice for a new cluster, such as its signature scheme or USIG. */
     public TestClusterBuilder choices(UnaryOperator<Choices> change) {
         choices = Objects.requireNonNull(change.apply(choices));
         return this;
@@ -96,7 +96,8 @@ public final class TestClusterBuilder {
      * Keeps the cluster in a folder that outlives it. Default: a temporary folder, which is deleted.
      *
      * <p>If the folder holds a cluster, that one is opened with its stores, members, protocol and limits. Its {@code
-     * cluster.yaml} gets new loopback addresses, and its clients get the timeout of this builder.
+     * cluster.yaml} gets new loopback addresses, and its clients get the timeout of this builder. Clocks return to the machine's
+     * time, so after an earlier {@link TestCluster#advance} the agreed time stands still until they are advanced as far again.
      */
     public TestClusterBuilder folder(Path path) {
         folder = Optional.of(path);

@@ -6,12 +6,30 @@ import dev.quorate.core.InvocationException;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.guide.Accounts.DeniedException;
 import dev.quorate.objects.guide.Accounts.Transfer;
+import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 
-/** The examples of the guide to repeating calls. */
+/** The examples of the guide to retrying calls. */
 final class Payments {
     private Payments() {}
 
+    static long pay(BftClient client, String order, Transfer transfer, Instant deadline)
+            throws DeniedException, TimeoutException {
+        Accounts once = ObjectClient.of(Accounts.class, new CallKey(order).on(client));
+        while (Instant.now().isBefore(deadline)) {
+            try {
+                return once.transfer(transfer);
+            } catch (InvocationException e) {
+                if (e.reason() != InvocationException.Reason.TIMEOUT) {
+                    throw e;
+                }
+            }
+        }
+        throw new TimeoutException("the outcome of " + order + " is unknown");
+    }
+
+    /** Without a deadline. Programs have copied this form from the guide, so it must keep working. */
     static long pay(BftClient client, String order, Transfer transfer) throws DeniedException {
         Accounts once = ObjectClient.of(Accounts.class, new CallKey(order).on(client));
         while (true) {

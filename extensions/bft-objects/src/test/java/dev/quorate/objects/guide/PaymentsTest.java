@@ -5,14 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallRules;
+import dev.quorate.core.InvocationException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.runtime.ClientView;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.LocalClient;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.guide.Accounts.DeniedException;
 import dev.quorate.objects.guide.Accounts.Transfer;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +39,33 @@ class PaymentsTest {
         assertThat(Payments.pay(client, "order-1", FIFTY)).isEqualTo(booking);
         assertThat(Payments.bookingOf(client, "order-1")).contains(booking);
         assertThat(accounts.balance("ann")).isEqualTo(50);
+    }
+
+    @Test
+    void aPaymentWhoseReplyIsLostIsRetriedAndBookedOnce() throws Exception {
+        AtomicInteger attempts = new AtomicInteger();
+        BftClient losingFirstReply = new ClientView(client) {
+            @Override
+            public CompletableFuture<byte[]> invoke(byte[] operation) {
+                CompletableFuture<byte[]> reply = client.invoke(operation);
+                return attempts.incrementAndGet() == 1
+                        ? CompletableFuture.failedFuture(
+                                new InvocationException(InvocationException.Reason.TIMEOUT, "lost"))
+                        : reply;
+            }
+        };
+
+        Payments.pay(losingFirstReply, "order-1", FIFTY, Instant.MAX);
+
+        assertThat(attempts).hasValue(2);
+        assertThat(accounts.balance("ann")).isEqualTo(50);
+    }
+
+    @Test
+    void noPaymentIsAttemptedAfterItsDeadline() {
+        assertThatThrownBy(() -> Payments.pay(client, "order-1", FIFTY, Instant.EPOCH))
+                .isInstanceOf(TimeoutException.class);
+        assertThat(accounts.balance("ann")).isZero();
     }
 
     @Test
