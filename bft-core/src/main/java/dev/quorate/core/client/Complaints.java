@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Complains to all replicas while a session's calls are slow (docs/internals/pbft.md, "Replacing a primary"). All times are in nanoseconds.
+ * Complains to all replicas while a session's calls are slow (docs/internals/replication.md, "Replacing a primary"). All times are in nanoseconds.
  *
  * <p>Each call has an {@linkplain CallTimes allowance}. Slower calls add to a debt, and faster ones pay it off. Calls that are under
  * way together share their time. Once in a retry, the session complains if the debt exceeds {@value #GRACE_RETRIES} retries. So one

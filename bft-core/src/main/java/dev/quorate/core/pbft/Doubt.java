@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Where a replica may have sent a PRE-PREPARE or a PREPARE that a crash has taken from its store (docs/internals/pbft.md, "One sync for a write").
+ * Where a replica may have sent a PRE-PREPARE or a PREPARE that a crash has taken from its store (docs/internals/pbft.md, "Abstention after a crash").
  * A replica votes only in a view whose NEW-VIEW is durable, and within the window of a durable STABLE. So this covers all that it
  * may have forgotten, and all that is left of an earlier doubt.
  *

@@ -3,7 +3,7 @@ package dev.quorate.core.smr;
 import java.util.Locale;
 
 /**
- * Every reason for which a replica asks for another primary (docs/internals/pbft.md, "Replacing a primary"). Only the primary, a link to it, or a crash of this replica
+ * Every reason for which a replica asks for another primary (docs/internals/replication.md, "Replacing a primary"). Only the primary, a link to it, or a crash of this replica
  * can cause one that acts {@linkplain When#AT_ONCE at once}. Any member can cause the others.
  */
 public enum Suspicion {

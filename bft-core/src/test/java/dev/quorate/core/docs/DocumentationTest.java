@@ -117,7 +117,8 @@ class DocumentationTest {
         String name = type.name().replaceFirst("^MIN_", "").replace('_', '-');
         boolean isOfMinBft = type.name().startsWith("MIN_") || type == MessageType.FETCH_LOG;
         String proof = proof(type.proof(), isOfMinBft);
-        assertThat(Pages.lines(isOfMinBft ? "docs/internals/minbft.md" : "docs/internals/pbft.md"))
+        List<String> pages = isOfMinBft ? List.of("minbft.md") : List.of("pbft.md", "replication.md");
+        assertThat(pages.stream().flatMap(page -> Pages.lines("docs/internals/" + page).stream()))
                 .anyMatch(line -> names(line).contains(name) && line.endsWith("| " + proof + "|"));
     }
 

@@ -17,7 +17,7 @@ import java.util.List;
 /**
  * Decides when the primary heads for the next checkpoint without waiting for load. It <i>pads</i> the way: from level 3 on with one
  * {@linkplain Batch#MARKER marker}, and below with null batches. Whatever a single member can cause waits for the {@link CoolDown}.
- * docs/internals/pbft.md, "Checkpoints on demand", lists what each reason waits for.
+ * docs/internals/replication.md, "Checkpoints on demand", lists what each reason waits for.
  */
 final class CheckpointPolicy {
     /** Why a checkpoint is {@linkplain #request requested}. */

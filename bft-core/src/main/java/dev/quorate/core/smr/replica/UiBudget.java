@@ -10,7 +10,7 @@ import java.util.Deque;
 import java.util.Optional;
 
 /**
- * Keeps a replica within the {@linkplain UsigBudget budget of its USIG} (docs/internals/minbft.md, "A budget of UIs"). It decides only when a
+ * Keeps a replica within the {@linkplain UsigBudget budget of its USIG} (docs/internals/minbft.md, "The write budget"). It decides only when a
  * primary proposes and when a backup suspects it, so replicas need not agree on their budgets.
  *
  * <p>Requests stay in the pool while the budget is spent. The next UI then orders those of all clients together, so no client can

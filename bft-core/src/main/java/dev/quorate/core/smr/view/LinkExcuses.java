@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Limits for how long a full uplink excuses complaints (docs/internals/pbft.md, "Full links"). A faulty primary can feign one, and only another
+ * Limits for how long a full uplink excuses complaints (docs/internals/replication.md, "Full links"). A faulty primary can feign one, and only another
  * primary shows the difference. So a replica that has needed the excuse for {@value #TIMEOUTS} view timeouts in all loses it for a period of
  * trials. At most {@code f} replicas are without it, so a cluster whose links really are full keeps the next primary.
  *
