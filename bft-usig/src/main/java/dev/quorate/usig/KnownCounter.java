@@ -10,7 +10,7 @@ package dev.quorate.usig;
 public record KnownCounter(long epoch, long counter) {
     public KnownCounter {
         if (epoch < 0 || counter < 0) {
-            throw new IllegalArgumentException("epoch " + epoch + ", counter " + counter);
+            throw new IllegalArgumentException("generation " + epoch + ", counter " + counter);
         }
     }
 }

@@ -7,7 +7,8 @@ import dev.quorate.crypto.Bytes;
  *
  * <p>Check {@link #isWellFormed} first when decoding untrusted input.
  *
- * @param epoch the USIG's epoch: a USIG that lost its counter starts a new one, with a new key; at least 0
+ * @param epoch the USIG's <em>generation</em>, at least 0. A USIG that has lost its counter starts a new one, with a new key. This API
+ *     calls it an epoch, but it is unrelated to the cluster's epochs
  * @param counter 1 for the first message of an epoch, then consecutive
  * @param certificate the USIG's proof that it bound this counter to this message and to no other; at most
  *     {@value #MAX_CERTIFICATE_BYTES} bytes
@@ -25,7 +26,7 @@ public record UniqueIdentifier(long epoch, long counter, Bytes certificate) {
     /** Throws {@link IllegalArgumentException} unless {@link #isWellFormed}. */
     public UniqueIdentifier {
         if (!isWellFormed(epoch, counter, certificate.length())) {
-            throw new IllegalArgumentException("no unique identifier has epoch " + epoch + ", counter " + counter
+            throw new IllegalArgumentException("no unique identifier has generation " + epoch + ", counter " + counter
                     + " and a certificate of " + certificate.length() + " bytes");
         }
     }

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  *
  * @param provider the name of its {@link UsigProvider}, which knows how to read the rest: 1 to 64 of a–z, 0–9 and
  *     hyphens, not beginning with a hyphen
- * @param epoch see {@link UniqueIdentifier#epoch()}
+ * @param epoch the USIG's generation; see {@link UniqueIdentifier#epoch()}
  * @param key what verifies its certificates: a public key, or the name of a shared secret; 1 to
  *     {@value #MAX_KEY_BYTES} bytes
  * @param attestation proof that the key lives in a trusted counter, by a third party or by the USIG that the other
@@ -28,7 +28,7 @@ public record UsigIdentity(String provider, long epoch, Bytes key, Bytes attesta
             throw new IllegalArgumentException("not a name for a USIG provider: a-z, 0-9 and hyphens, at most 64");
         }
         if (epoch < 0) {
-            throw new IllegalArgumentException("epoch " + epoch);
+            throw new IllegalArgumentException("generation " + epoch);
         }
         if (key.isEmpty() || key.length() > MAX_KEY_BYTES || attestation.length() > MAX_ATTESTATION_BYTES) {
             throw new IllegalArgumentException("a USIG's key has 1 to " + MAX_KEY_BYTES + " bytes, not " + key.length()

@@ -13,16 +13,16 @@ final class InitCommand implements Callable<Integer> {
     private UsigChoice usig;
 
     @Option(
-            names = "--epoch",
+            names = {"--generation", "--epoch"},
             paramLabel = "N",
             defaultValue = "0",
             description = "Higher than any before, if the replica had a USIG that is lost (default: ${DEFAULT-VALUE})."
                     + " An administrator then names the new identity with 'members usig'.")
-    private long epoch;
+    private long generation;
 
     @Override
     public Integer call() throws IOException {
-        usig.print(new IsolatedUsigProvider().init(usig.context(), epoch));
+        usig.print(new IsolatedUsigProvider().init(usig.context(), generation));
         return 0;
     }
 }

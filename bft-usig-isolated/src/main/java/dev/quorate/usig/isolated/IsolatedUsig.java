@@ -69,13 +69,13 @@ final class IsolatedUsig implements Usig {
     UsigIdentity renew(long epoch) throws IOException {
         return alone(() -> {
             if (epoch <= identity().epoch()) {
-                throw new IllegalArgumentException("the USIG is in epoch "
-                        + identity().epoch() + ": the new epoch has to be higher than that, not " + epoch);
+                throw new IllegalArgumentException("the USIG is in generation "
+                        + identity().epoch() + ": the new generation has to be higher than that, not " + epoch);
             }
             UsigIdentity renewed = Greeting.decode(ask(Wire.request(Wire.RENEW, epoch))).identity;
             failed = true;
             if (renewed.epoch() != epoch) {
-                throw new IOException("asked for epoch " + epoch + ", the USIG began " + renewed.epoch());
+                throw new IOException("asked for generation " + epoch + ", the USIG began " + renewed.epoch());
             }
             return renewed;
         });

@@ -170,8 +170,8 @@ public final class IsolatedUsigProvider implements UsigProvider {
         if (behind) {
             throw new UsigStateException(
                     Reason.ROLLED_BACK,
-                    "the replica's log knows USIG epoch " + known.get().epoch() + " up to counter "
-                            + known.get().counter() + ", and the USIG is in epoch " + own.epoch() + " at "
+                    "the replica's log knows USIG generation " + known.get().epoch() + " up to counter "
+                            + known.get().counter() + ", and the USIG is in generation " + own.epoch() + " at "
                             + own.counter() + ": an older copy of its directory was put back. Move the replica's store"
                             + " away and restart it, and it rejoins with a new USIG");
         }

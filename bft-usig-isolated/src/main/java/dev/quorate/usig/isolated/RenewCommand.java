@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "renew",
         description = {
-            "Throw away key and counter of the USIG in DIR, begin a new epoch, and print the new identity.",
+            "Throw away key and counter of the USIG in DIR, begin a new generation, and print the new identity.",
             "The replica then has to rejoin. For a state that is damaged, or older than what the replica's log knows."
         })
 final class RenewCommand implements Callable<Integer> {
@@ -24,15 +24,15 @@ final class RenewCommand implements Callable<Integer> {
     private UsigChoice usig;
 
     @Option(
-            names = "--epoch",
+            names = {"--generation", "--epoch"},
             paramLabel = "N",
             required = true,
-            description = "The new epoch: higher than any that the cluster has accepted for this replica.")
-    private long epoch;
+            description = "The new generation: higher than any that the cluster has accepted for this replica.")
+    private long generation;
 
     @Override
     public Integer call() throws IOException {
-        UsigIdentity identity = new IsolatedUsigProvider().renewHere(usig.context(), epoch);
+        UsigIdentity identity = new IsolatedUsigProvider().renewHere(usig.context(), generation);
         usig.print(identity);
         if (identity.attestation().isEmpty()) {
             spec.commandLine()

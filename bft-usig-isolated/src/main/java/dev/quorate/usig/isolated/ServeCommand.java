@@ -55,8 +55,8 @@ final class ServeCommand implements Callable<Integer> {
         }
         // Said before it serves: afterwards the USIG belongs to the client.
         UsigIdentity identity = usig.get().identity();
-        String ready =
-                "USIG epoch " + identity.epoch() + " at counter " + usig.get().lastCounter() + " listens on " + where;
+        String ready = "USIG generation " + identity.epoch() + " at counter "
+                + usig.get().lastCounter() + " listens on " + where;
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server)));
         if (untilEndOfInput) {
             exitAtEndOfInput();

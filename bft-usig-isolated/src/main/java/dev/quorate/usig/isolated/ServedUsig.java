@@ -31,8 +31,8 @@ final class ServedUsig implements Closeable {
     synchronized void renew(long epoch) throws IOException {
         long current = usig.identity().epoch();
         if (epoch <= current) {
-            throw new IllegalArgumentException(
-                    "the USIG is in epoch " + current + ": the new epoch has to be higher than that, not " + epoch);
+            throw new IllegalArgumentException("the USIG is in generation " + current
+                    + ": the new generation has to be higher than that, not " + epoch);
         }
         usig.close();
         provider.renewHere(new UsigContext(directory), epoch);

@@ -2,12 +2,16 @@ package dev.quorate.usig.isolated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.crypto.Bytes;
+import dev.quorate.usig.UsigIdentity;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CommandLineTest {
     @TempDir
@@ -28,5 +32,21 @@ class CommandLineTest {
 
         assertThat(err.toString()).contains("'@" + file + "' is not a long");
         assertThat(exitCode).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--generation", "--epoch"})
+    void bothNamesSetTheGeneration(String option) {
+        assertThat(generationAfter("init", option, "3")).isEqualTo(3);
+        assertThat(generationAfter("renew", option, "5")).isEqualTo(5);
+    }
+
+    private long generationAfter(String command, String option, String value) {
+        StringWriter out = new StringWriter();
+        PrintWriter writer = new PrintWriter(out, true);
+        assertThat(Main.run(writer, writer, command, directory.resolve("usig").toString(), option, value))
+                .as("%s", out)
+                .isZero();
+        return UsigIdentity.decode(Bytes.fromHex(out.toString().strip())).epoch();
     }
 }

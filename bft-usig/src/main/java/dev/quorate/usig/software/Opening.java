@@ -62,7 +62,7 @@ record Opening(long confirmed, List<Digest> unconfirmed, CounterLog log) {
         if (knownLast > opening.last()) {
             throw new UsigStateException(
                     Reason.ROLLED_BACK,
-                    "the replica's log knows counter " + knownLast + " of USIG epoch " + epoch
+                    "the replica's log knows counter " + knownLast + " of USIG generation " + epoch
                             + ", and the USIG's own state only " + opening.last()
                             + ": an older copy of its directory was put back. " + StateFile.ADVICE);
         }
@@ -82,7 +82,7 @@ record Opening(long confirmed, List<Digest> unconfirmed, CounterLog log) {
         if (used && (here.isEmpty() || here.get().counter() < mark)) {
             throw new UsigStateException(
                     Reason.LOG_LOST,
-                    "USIG epoch " + epoch + " was used up to counter " + mark
+                    "USIG generation " + epoch + " was used up to counter " + mark
                             + " or further, and the replica's log knows "
                             + here.map(k -> "only " + k.counter()).orElse("nothing of it") + ". " + StateFile.ADVICE);
         }
@@ -110,8 +110,9 @@ record Opening(long confirmed, List<Digest> unconfirmed, CounterLog log) {
         if (known.isPresent() && known.get().epoch() > epoch) {
             throw new UsigStateException(
                     Reason.ROLLED_BACK,
-                    "the replica's log knows USIG epoch " + known.get().epoch() + ", and the USIG is still in epoch "
-                            + epoch + ": an older copy of its directory was put back. " + StateFile.ADVICE);
+                    "the replica's log knows USIG generation " + known.get().epoch()
+                            + ", and the USIG is still in generation " + epoch
+                            + ": an older copy of its directory was put back. " + StateFile.ADVICE);
         }
         return known.filter(k -> k.epoch() == epoch);
     }

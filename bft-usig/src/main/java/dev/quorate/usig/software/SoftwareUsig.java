@@ -202,7 +202,7 @@ final class SoftwareUsig implements Usig {
                             + " those that are on the replica's disk");
         }
         if (last() == Long.MAX_VALUE) {
-            throw new IllegalStateException("this epoch has no more counters: begin a new one");
+            throw new IllegalStateException("this generation has no more counters: begin a new one");
         }
     }
 }

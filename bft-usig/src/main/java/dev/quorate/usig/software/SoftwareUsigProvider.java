@@ -79,8 +79,8 @@ abstract class SoftwareUsigProvider implements UsigProvider {
         try (lock) {
             Optional<UsigIdentity> old = identityIn(directory);
             if (old.isPresent() && old.get().epoch() >= epoch) {
-                throw new IllegalArgumentException("the USIG in " + directory + " is in epoch "
-                        + old.get().epoch() + ": the new epoch has to be higher");
+                throw new IllegalArgumentException("the USIG in " + directory + " is in generation "
+                        + old.get().epoch() + ": the new generation has to be higher");
             }
             UsigIdentity identity = begin(directory, mode, epoch, old);
             forgetAllBut(directory, List.of(epoch, voucherOf(identity).epoch()));
@@ -154,7 +154,7 @@ abstract class SoftwareUsigProvider implements UsigProvider {
         if (!header.opened() && here.isPresent() && here.get().counter() > 0) {
             throw new UsigStateException(
                     Reason.ROLLED_BACK,
-                    "the replica's log knows counter " + here.get().counter() + " of USIG epoch " + epoch
+                    "the replica's log knows counter " + here.get().counter() + " of USIG generation " + epoch
                             + ", which the USIG has not begun: an older copy of its directory was put back. "
                             + StateFile.ADVICE);
         }
@@ -195,7 +195,7 @@ abstract class SoftwareUsigProvider implements UsigProvider {
                     Reason.MISMATCH,
                     "the USIG in " + directory + " is one of '"
                             + header.identity().provider() + "', not of '" + name
-                            + "': correct the configuration, or begin a new epoch");
+                            + "': correct the configuration, or begin a new generation");
         }
         if (header.mode() != mode) {
             throw new UsigStateException(
@@ -203,7 +203,7 @@ abstract class SoftwareUsigProvider implements UsigProvider {
                     "the USIG in " + directory + " keeps its counter '"
                             + header.mode().configName()
                             + "', and the setting is now '" + mode.configName()
-                            + "': set it back, or begin a new epoch to change it");
+                            + "': set it back, or begin a new generation to change it");
         }
     }
 

@@ -98,7 +98,8 @@ final class StateFile implements Closeable {
         if (!PrivateFiles.exists(file)) {
             throw new UsigStateException(
                     Reason.NOT_INITIALISED,
-                    "there is no USIG in " + directory + ": initialise one, in a new epoch if there was one before");
+                    "there is no USIG in " + directory
+                            + ": initialise one, in a new generation if there was one before");
         }
         return file;
     }

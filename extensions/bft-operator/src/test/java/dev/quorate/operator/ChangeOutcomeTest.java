@@ -86,7 +86,7 @@ class ChangeOutcomeTest {
                             dir,
                             "2",
                             usigs.identities().get(2).encode().toHex()))
-                    .contains("--epoch 1");
+                    .contains("--generation 1");
 
             startWhileItWaits(
                     cluster, "members", "usig", dir, "2", made.encode().toHex());

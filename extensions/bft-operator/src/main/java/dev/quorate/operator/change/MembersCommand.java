@@ -159,7 +159,7 @@ public final class MembersCommand implements Callable<Integer> {
                 index = "2",
                 paramLabel = "HEX",
                 converter = HexBytes.class,
-                description = "The identity of the new counter, such as 'usig-isolated init --epoch' prints it.")
+                description = "The identity of the new counter, such as 'usig-isolated init --generation' prints it.")
         private Bytes encoded;
 
         @Override
@@ -172,7 +172,7 @@ public final class MembersCommand implements Callable<Integer> {
                 UsigIdentity identity = UsigIdentity.decode(encoded);
                 if (identity.epoch() <= generation) {
                     throw CliException.mistake("the new counter needs a generation above " + generation + ", not "
-                            + identity.epoch() + "; make it with --epoch " + (generation + 1));
+                            + identity.epoch() + "; make it with --generation " + (generation + 1));
                 }
                 // One that the other replicas cannot verify would stop them.
                 UsigChoice.of(usigs)

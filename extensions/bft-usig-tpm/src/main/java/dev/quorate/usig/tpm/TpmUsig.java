@@ -128,8 +128,8 @@ final class TpmUsig implements Usig {
         if (known.epoch() > epoch || (known.epoch() == epoch && known.counter() > journal.last())) {
             throw lost(
                     Reason.ROLLED_BACK,
-                    "it is at counter " + journal.last() + " of epoch " + epoch
-                            + ", but the replica's log knows counter " + known.counter() + " of epoch "
+                    "it is at counter " + journal.last() + " of generation " + epoch
+                            + ", but the replica's log knows counter " + known.counter() + " of generation "
                             + known.epoch());
         }
     }

@@ -62,7 +62,8 @@ public final class TpmUsigProvider implements UsigProvider {
             Optional<State> before = State.read(directory);
             if (before.filter(state -> state.isReady() && state.identity().epoch() >= epoch)
                     .isPresent()) {
-                throw new IllegalArgumentException("the USIG in " + directory + " has already reached epoch " + epoch);
+                throw new IllegalArgumentException(
+                        "the USIG in " + directory + " has already reached generation " + epoch);
             }
             return before;
         });
@@ -76,7 +77,7 @@ public final class TpmUsigProvider implements UsigProvider {
     private UsigIdentity begin(UsigContext context, long epoch, Precondition precondition) throws IOException {
         Mode mode = Settings.of(context).mode();
         if (epoch < 0) {
-            throw new IllegalArgumentException("epoch " + epoch);
+            throw new IllegalArgumentException("generation " + epoch);
         }
         Path directory = context.directory();
         PrivateFiles.createDirectory(directory);
