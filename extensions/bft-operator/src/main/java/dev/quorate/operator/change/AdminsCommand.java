@@ -25,6 +25,7 @@ import picocli.CommandLine.Spec;
         name = "admins",
         description = {
             "Add or remove administrators of a running cluster, or replace all of them with new keys.",
+            "Without options, this replaces the only administrator's key. On a terminal it asks first, unless you pass --admins 1.",
             "In a cluster without administrators, a quorum of the replicas' keys signs this change, each on its own machine with '${ROOT-COMMAND-NAME} sign'."
         })
 public final class AdminsCommand implements Callable<Integer> {
@@ -136,13 +137,30 @@ public final class AdminsCommand implements Callable<Integer> {
 
     /** Without options, other commands only show something. This one would hand the cluster to a single key. */
     private void requireIntent(Administrators current) {
-        if (admins == null && madeElsewhere.isEmpty() && current.keys().size() > 1) {
+        if (admins != null || !madeElsewhere.isEmpty() || current.keys().isEmpty()) {
+            return;
+        }
+        if (current.keys().size() > 1) {
             throw CliException.mistake("nothing has been changed: this would replace all "
                     + current.keys().size() + " administrators with one new key. To do that, add --admins 1."
-                    + " To change only the threshold, add --keep. To see them, run: "
-                    + Program.of(spec).startedAs() + " fingerprint "
-                    + Text.quote(options.folder().path()));
+                    + " To change only the threshold, add --keep. To see them, run: " + fingerprintCommand());
         }
+        if (!options.isDryRun() && isDeclined()) {
+            throw CliException.failure(
+                    "nothing has been changed. To see the administrator, run: " + fingerprintCommand());
+        }
+    }
+
+    private boolean isDeclined() {
+        return Program.of(spec)
+                .ask("Replace the only administrator's key with a new one? The current key will stop working. [y/N]")
+                .filter(answer -> !answer.strip().matches("(?i)y|yes"))
+                .isPresent();
+    }
+
+    private String fingerprintCommand() {
+        return Program.of(spec).startedAs() + " fingerprint "
+                + Text.quote(options.folder().path());
     }
 
     private List<PublicKey> keys(PendingChange pending, int count) throws IOException {
