@@ -289,6 +289,7 @@ public final class ClusterChange {
      *
      * @throws IllegalArgumentException if the configuration is invalid, or cannot follow the one in force; the message
      *     says why
+     * @throws ConfigException if the added clients do not fit into {@link SignedChange#MAX_CONFIGURATION_BYTES}
      */
     public ClusterConfig next() {
         List<ReplicaInfo> members = new ArrayList<>();
@@ -314,6 +315,9 @@ public final class ClusterChange {
         require(!clients.isEmpty(), "at least one client has to stay: only clients can send the next change");
         members.forEach(replica -> requireFreeAddress(replica, next));
         next.usig().ifPresent(named -> members.forEach(replica -> requireUnused(replica, named)));
+        if (clients.size() > inForce.clients().size()) {
+            ConfigurationSize.requireSignable(inForce, next);
+        }
         return next;
     }
 

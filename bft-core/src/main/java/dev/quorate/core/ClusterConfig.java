@@ -51,6 +51,10 @@ public record ClusterConfig(
     /** More replicas than this make no sense for protocols in which everybody talks to everybody. */
     public static final int MAX_REPLICAS = 100;
 
+    /**
+     * The most clients in a configuration that can be loaded. Only about 4,000 fit into {@link SignedChange#MAX_CONFIGURATION_BYTES}, and
+     * a cluster with more cannot be reconfigured.
+     */
     public static final int MAX_CLIENTS = 1_000_000;
 
     /** Room for a signature in every limit; see {@link Limits#maxBatchMessageBytes()}. */

@@ -143,7 +143,7 @@ public record ClusterFolder(Path path) {
      * Makes a new cluster at {@link Versions#FIRST}, which has no backups, call keys or budgets.
      *
      * @param addresses {@code host:port} of each replica
-     * @param clients how many clients to make keys for
+     * @param clients how many clients to make keys for; about 4,000 at most
      * @throws ConfigException if an address or a choice makes no sense, or the folder holds a cluster already
      */
     public static ClusterFolder create(Path path, Choices choices, List<String> addresses, int clients)
@@ -155,7 +155,7 @@ public record ClusterFolder(Path path) {
      * Makes the configuration and the keys of a new cluster, with the defaults that {@link #setVersions} describes.
      *
      * @param addresses {@code host:port} of each replica
-     * @param clients how many clients to make keys for
+     * @param clients how many clients to make keys for; about 4,000 at most
      * @param versions usually {@link Versions#newest}
      * @throws ConfigException if an address or a choice makes no sense, or the folder holds a cluster already
      */
@@ -193,6 +193,7 @@ public record ClusterFolder(Path path) {
                 Epoch.FIRST,
                 versions);
         ClusterConfig config = withVersions(chosen, versions);
+        ConfigurationSize.requireReconfigurable(config);
 
         // Only the USIGs can still refuse a choice. So they come first, and a mistake leaves no file behind.
         try (FolderAttempt attempt = new FolderAttempt(path)) {

@@ -103,10 +103,11 @@ public final class Founding {
     /**
      * Writes {@link #config} to the folder's {@code cluster.yaml}, and returns the fingerprint.
      *
-     * @throws ConfigException also if the folder has a {@code cluster.yaml} already
+     * @throws ConfigException also if the folder has a {@code cluster.yaml} already, or there are too many clients for a reconfiguration
      */
     public Fingerprint write(Path folder) throws IOException {
         ClusterConfig config = config(folder);
+        ConfigurationSize.requireReconfigurable(config); // Not in config(), which also serves to restore a cluster.
         Path file = new ClusterFolder(folder).configFile();
         if (PrivateFiles.exists(file)) {
             throw new ConfigException(folder + " holds a cluster already; nothing has been changed");

@@ -40,12 +40,7 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
      * @throws ConfigException if a key is not one of the administrators', or the configuration is too long
      */
     public static SignedChange of(ClusterConfig inForce, ClusterConfig next, List<Identity> administrators) {
-        Bytes configuration = Excerpt.quotable(inForce, next);
-        if (configuration.length() > MAX_CONFIGURATION_BYTES) {
-            throw new ConfigException("the configuration has " + configuration.length()
-                    + " bytes, and a running cluster" + " can be given " + MAX_CONFIGURATION_BYTES
-                    + " at most: remove clients that are not needed");
-        }
+        Bytes configuration = ConfigurationSize.requireSignable(inForce, next);
         return new SignedChange(configuration, new TreeMap<>()).signedBy(inForce, administrators);
     }
 

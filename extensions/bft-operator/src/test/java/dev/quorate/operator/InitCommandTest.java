@@ -63,4 +63,11 @@ class InitCommandTest {
         assertThat(init("--protocol", "minbft", "--usig-setting", "counter=log"))
                 .isZero();
     }
+
+    @Test
+    void refusesMoreClientsThanAReconfigurationHolds() {
+        assertThat(new Terminal().expect(2, "init", temporary.toString(), "--clients", "5000"))
+                .contains("from 1 to 4000");
+        assertThat(temporary).isEmptyDirectory();
+    }
 }

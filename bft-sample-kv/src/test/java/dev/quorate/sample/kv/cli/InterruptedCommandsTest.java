@@ -26,7 +26,7 @@ class InterruptedCommandsTest {
 
     @Test
     void initCanBeRepeated() throws Exception {
-        Process init = Cli.start("init", folder.toString(), "--protocol", "minbft", "--clients", "10000");
+        Process init = Cli.start("init", folder.toString(), "--protocol", "minbft", "--clients", "4000");
         eventually().until(() -> Files.exists(folder.resolve("client-9.key")));
         init.destroyForcibly().waitFor();
 

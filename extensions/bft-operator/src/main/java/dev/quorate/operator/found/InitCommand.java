@@ -42,7 +42,9 @@ import picocli.CommandLine.Spec;
             "Parties that keep their keys to themselves use 'card' and 'found' instead."
         })
 public class InitCommand implements Callable<Integer> {
-    private static final int MAX_CLIENT_KEYS = 10_000;
+    /** A round number that fits into a reconfiguration. */
+    private static final int MAX_CLIENT_KEYS = 4_000;
+
     private static final int MAX_ADMINISTRATORS = 100;
     private static final int MAX_PORT = 65_535;
     private static final String HOST = "127.0.0.1";
@@ -69,7 +71,7 @@ public class InitCommand implements Callable<Integer> {
             names = "--clients",
             paramLabel = "C",
             defaultValue = "4",
-            description = "How many client keys to make (default: ${DEFAULT-VALUE}).")
+            description = "How many client keys to make, up to " + MAX_CLIENT_KEYS + " (default: ${DEFAULT-VALUE}).")
     private int clients;
 
     @Option(
