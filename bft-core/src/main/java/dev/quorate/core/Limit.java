@@ -172,6 +172,7 @@ public enum Limit {
         return unit;
     }
 
+    /** The comment in {@code cluster.yaml}. Administrators sign that text, so all releases of a level must word it alike. */
     public String meaning() {
         return meaning;
     }

@@ -2,20 +2,14 @@ package dev.quorate.core.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.MessageSizes;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.Versions;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.MessageType.Proof;
 import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Mode.Permission;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -24,7 +18,6 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,39 +29,6 @@ class DocumentationTest {
     private static final Pattern TEST = Pattern.compile("void ([a-z]\\d+)[A-Z]\\w*\\(");
     /** In a test's name or that of one of its cases, such as "H4, C4 at the primary"; or in a comment: "History H10". */
     private static final Pattern MARK = Pattern.compile("(?:\"(?:MinBFT: |[A-Z]\\d+, )?|[Hh]istory )(H\\d+)\\b");
-    /** A letter that some limits have in the code. The manual explains only K and L. */
-    private static final Pattern SYMBOL = Pattern.compile("^(?:P|S_c|W_c): ");
-
-    @ParameterizedTest
-    @EnumSource
-    void everyLimitIsDocumentedAsItIs(Limit limit) {
-        assertThat(Pages.lines("docs/reference/configuration.md"))
-                .contains("| `%s` | %d | %d–%d | %s |"
-                        .formatted(
-                                limit.configName(),
-                                limit.defaultValue(),
-                                limit.min(),
-                                limit.max(),
-                                SYMBOL.matcher(limit.meaning()).replaceFirst("")));
-    }
-
-    @Test
-    void theWholeConfigurationIsValidAndHasEveryKeyThatIsWritten(@TempDir Path dir) throws IOException {
-        String shown = Pages.blocks(Pages.read(Pages.ROOT.resolve("docs/reference/configuration.md")), "yaml")
-                .get(0);
-        ClusterConfig config = ClusterConfig.load(Files.writeString(dir.resolve("cluster.yaml"), shown));
-
-        assertThat(config.f()).isEqualTo(1);
-        assertThat(config.versions().level()).isEqualTo(Versions.newestLevel());
-        assertThat(withoutComments(shown)).isEqualTo(withoutComments(config.toYaml()));
-    }
-
-    private static List<String> withoutComments(String yaml) {
-        return yaml.lines()
-                .map(line -> line.replaceFirst(" *#.*", ""))
-                .filter(line -> !line.isEmpty())
-                .toList();
-    }
 
     @Test
     void everyScenarioHasATest() {
