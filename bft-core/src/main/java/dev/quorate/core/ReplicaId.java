@@ -1,7 +1,8 @@
 package dev.quorate.core;
 
 /**
- * A replica's number in its cluster, {@code 0..n-1}. The primary of view {@code v} is replica {@code v mod n}.
+ * A replica's place in the configuration, {@code 0..n-1}. Unlike its {@linkplain ClusterConfig.ReplicaInfo#number number}, which commands
+ * take, it may change in a reconfiguration. The primary of view {@code v} is replica {@code v mod n}.
  *
  * @param value at least 0
  */

@@ -164,7 +164,7 @@ public final class HealthMonitor {
     }
 
     /** Logs a change of health, and clocks that drift. Not from the rounds, which may be what is blocked. */
-    public synchronized void logChange(ReplicaId self) {
+    public synchronized void logChange(String self) {
         clocks().ifPresent(clocks -> logDrift(self, clocks));
         ReplicaHealth health = health();
         if (health == logged || health == ReplicaHealth.STOPPED) {
@@ -181,7 +181,7 @@ public final class HealthMonitor {
         }
     }
 
-    private void logDrift(ReplicaId self, ClockOffsets clocks) {
+    private void logDrift(String self, ClockOffsets clocks) {
         long now = host.nanoTime();
         driftLoggedAt.values().removeIf(at -> now - at > DRIFT_WARNING_NANOS);
         clocks.millis().forEach((peer, offset) -> {

@@ -144,7 +144,7 @@ public final class ReplicaDriver {
             return;
         }
         tickBeganNanos = OptionalLong.of(host.nanoTime());
-        health.logChange(lifecycle.membership().self());
+        health.logChange(lifecycle.name());
         crossCheck();
         if (ticks++ % TICKS_PER_INSPECTION == 0) {
             disk.inspect();
@@ -163,9 +163,7 @@ public final class ReplicaDriver {
     private void dismiss(RemovalWatch.Finding finding) {
         if (finding == RemovalWatch.Finding.REMOVED) {
             host.log(RemovalWatch.class)
-                    .info(
-                            "{} was removed from the cluster while it was away, and stops",
-                            lifecycle.membership().self());
+                    .info("{} was removed from the cluster while it was away, and stops", lifecycle.name());
             host.removed();
         } else {
             host.keyRefused(new ConfigException(

@@ -86,13 +86,13 @@ public final class UsigSteps {
             log.warn(
                     "{} has spent the budget of its USIG, so requests wait for the refill. Send fewer requests, or raise the budget with"
                             + " 'protocol DIR minbft --usig-setting'{}",
-                    lifecycle.membership().self(),
+                    lifecycle.name(),
                     spenders.busiest().map(sentence -> ". " + sentence).orElse(""));
         }
         if (budget.isExhausted() && !hasWarnedOfReserve) {
             log.warn(
                     "{} has spent the reserve of its USIG, so its votes wait too. Stop any replica that keeps failing, and raise the budget",
-                    lifecycle.membership().self());
+                    lifecycle.name());
         }
         hasWarnedOfBudget = budget.isSpent() || (hasWarnedOfBudget && budget.isLow());
         hasWarnedOfReserve = budget.isExhausted() || (hasWarnedOfReserve && budget.isLow());

@@ -68,6 +68,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     private final DurableState store;
     private final OwnUsig usig;
     private final EarlierUsigs earlierUsigs;
+    private final int number;
 
     private volatile Membership membership;
 
@@ -87,7 +88,8 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     /** Null once it was taken, because it may hold whole states. */
     private Event.Recovered firstEvent;
 
-    private ReplicaLifecycle(ReplicaSetup setup, Platform platform, DurableState store) {
+    private ReplicaLifecycle(ReplicaSetup setup, Platform platform, DurableState store, int number) {
+        this.number = number;
         this.setup = setup;
         this.platform = platform;
         this.log = platform.log();
@@ -108,12 +110,12 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     public static ReplicaLifecycle open(ReplicaSetup setup, Platform platform) throws IOException {
         ClusterConfig given = setup.cluster();
         ReplicaId id = Identities.idOf(setup);
-        StoreOwner owner = new StoreOwner(
-                given.clusterId(), new ReplicaId(given.replica(id).number()));
+        int number = given.replica(id).number();
+        StoreOwner owner = new StoreOwner(given.clusterId(), new ReplicaId(number));
         DurableState store = setup.storage().isPresent()
                 ? new DurableState(setup.storage().get().open(owner), setup.bootstrap())
                 : new DurableState(MemoryStore.open(), true);
-        ReplicaLifecycle replica = new ReplicaLifecycle(setup, platform, store);
+        ReplicaLifecycle replica = new ReplicaLifecycle(setup, platform, store, number);
         try {
             replica.recover(given, id);
             return replica;
@@ -143,7 +145,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
             store.forgetCounter();
         }
         if (setup.acceptChangedResults()) {
-            log.warn("{} accepts changed results: it does not check this replay", membership.self());
+            log.warn("{} accepts changed results: it does not check this replay", name());
             Results voiding =
                     ReplayCheck.voiding(membership.self(), config().epoch().begin());
             added.add(current.core().sealer().seal(voiding).frame());
@@ -188,7 +190,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     }
 
     private void reportRecovery() {
-        ReplicaId self = membership.self();
+        String self = name();
         for (Finding finding : store.found().findings()) {
             log.atLevel(finding.category() == Finding.Category.CUT ? Level.INFO : Level.WARN)
                     .log("{}, store: {}", self, finding);
@@ -255,7 +257,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         keepHistory(end.change());
         if (membership.removed()) {
             // The store stays in the last epoch. If the replica is started again, it tells the others once more.
-            log.info("{} is no longer a member of the cluster, and stops", membership.self());
+            log.info("{} is no longer a member of the cluster, and stops", name());
             return false;
         }
         // A replica that is too old stores nothing that it does not understand. Its next start repeats this step.
@@ -267,7 +269,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         keepFile();
         log.info(
                 "Replica {} entered {} with id {}",
-                config().replica(membership.self()).number(),
+                number,
                 config().epoch(),
                 membership.self().value());
         return true;
@@ -303,7 +305,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         Optional<DecisionCell> decided = DecisionCell.in(store.found().cells())
                 .filter(cell -> !store.hasLostStore() && cell.bindsIn(config().epoch()));
         if (decided.isPresent()) {
-            log.info("{} has carried out the administrators' decision, and waits until a quorum has", core.id());
+            log.info("{} has carried out the administrators' decision, and waits until a quorum has", name());
             core = core.with(platform.afterDecision(new DecidedEnd(config(), core.id(), core.sealer(), decided.get())));
         }
         current = new Current(membership, identity, core);
@@ -352,6 +354,11 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     /** On any thread. For a replica that was removed, it has the configuration that removed it. */
     public Membership membership() {
         return membership;
+    }
+
+    /** How logs name this replica, even after its removal. On any thread. */
+    public String name() {
+        return ReplicaNames.of(number, membership.self());
     }
 
     /** The epoch that the replica has entered last. */
@@ -461,7 +468,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
             log.warn(
                     "{} cannot rejoin by itself, because its USIG was lost or renewed too often. An administrator has to"
                             + " name the new one in a change of the configuration",
-                    membership.self());
+                    name());
         }
         return new Event.UsigRenewed(renewed);
     }

@@ -295,7 +295,7 @@ class ReplicaDriverTest {
         counter.onInspection(() -> {
             clockMillis += 6_000;
             apply();
-            driver.health().logChange(new ReplicaId(0));
+            driver.health().logChange("replica 0");
         });
         Logger logger = (Logger) LoggerFactory.getLogger(HealthMonitor.class);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();

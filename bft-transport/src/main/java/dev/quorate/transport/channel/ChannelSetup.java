@@ -166,12 +166,12 @@ public record ChannelSetup(
     }
 
     /** Why the peer that answered is not the one that was dialled; empty if it is. */
-    static Optional<Refusal> unexpected(Peer peer, Peer dialled) {
+    Optional<Refusal> unexpected(Peer peer, Peer dialled) {
         return dialled.equals(peer)
                 ? Optional.empty()
                 : Optional.of(new Refusal(
                         RejectionReason.WRONG_SENDER,
-                        "dialled " + dialled + ", but " + peer
+                        "dialled " + rejections.named(dialled) + ", but " + rejections.named(peer)
                                 + " answered: check the hosts and ports in the cluster configuration"));
     }
 

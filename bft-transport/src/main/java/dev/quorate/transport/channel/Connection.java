@@ -115,6 +115,10 @@ public final class Connection {
 
     @Override
     public String toString() {
-        return peer + " at " + channel.remoteAddress();
+        return describe(peer);
+    }
+
+    String describe(Object peerName) {
+        return peerName + " at " + channel.remoteAddress();
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.transport.channel;
 
 import dev.quorate.core.RejectionReason;
+import dev.quorate.core.runtime.ReplicaNames;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.transport.channel.ChannelSecurity.UnknownKeyException;
@@ -92,7 +93,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             meetStranger(ctx);
             return;
         }
-        Optional<Refusal> refusal = dialled.flatMap(target -> ChannelSetup.unexpected(peer.get(), target));
+        Optional<Refusal> refusal = dialled.flatMap(target -> setup.unexpected(peer.get(), target));
         if (refusal.isPresent()) {
             refuse(ctx, refusal.get().reason(), refusal.get().detail());
         } else if (dialled.isPresent()) {
@@ -113,7 +114,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
                             LOG.atInfo(),
                             former.get(),
                             "refuses the former {}: its key has been removed from the cluster configuration",
-                            former.get());
+                            ReplicaNames.of(key.get().replica()));
             refuse(ctx, RejectionReason.WRONG_EPOCH, "its key has been removed from the cluster configuration");
         } else {
             refuse(ctx, RejectionReason.UNKNOWN_SENDER, unknownKey());
@@ -162,7 +163,11 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             ended = true;
             Peer former = key.owner();
             setup.rejections()
-                    .log(LOG.atInfo(), former, "tells {}, which shows an old key, how its epoch ended", former);
+                    .log(
+                            LOG.atInfo(),
+                            former,
+                            "tells {}, which shows an old key, how its epoch ended",
+                            ReplicaNames.of(key.replica()));
         } else {
             refuse(ctx, RejectionReason.WRONG_EPOCH, "its key has been replaced");
         }

@@ -3,6 +3,7 @@ package dev.quorate.transport.channel;
 import dev.quorate.core.Address;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.RejectionReason;
+import dev.quorate.core.runtime.ReplicaNames;
 import dev.quorate.transport.thread.IoThreads;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -47,7 +48,7 @@ public final class Listener {
         ChannelFuture bound = IoThreads.bind(bootstrap, localAddress(self));
         if (!bound.isSuccess()) {
             throw new IOException(
-                    self.id() + " cannot listen at " + Address.of(self) + ": "
+                    ReplicaNames.of(self) + " cannot listen at " + Address.of(self) + ": "
                             + bound.cause().getMessage(),
                     bound.cause());
         }
@@ -69,7 +70,10 @@ public final class Listener {
             }
         }
         LOG.atLevel(Resolver.isAddress(self.host()) ? Level.WARN : Level.INFO)
-                .log("{} is not an address of this machine: {} listens at all of them", self.host(), self.id());
+                .log(
+                        "{} is not an address of this machine: {} listens at all of them",
+                        self.host(),
+                        ReplicaNames.of(self));
         return new InetSocketAddress(self.port());
     }
 

@@ -1,6 +1,9 @@
 package dev.quorate.transport.channel;
 
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.RejectionReason;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.runtime.ReplicaNames;
 import dev.quorate.core.service.LogText;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
@@ -11,7 +14,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
@@ -35,6 +40,9 @@ public final class Rejections {
     private record Kind(String message, Optional<Peer> replica) {}
 
     private volatile String owner;
+
+    private volatile Function<ReplicaId, String> names = ReplicaId::toString;
+
     private final Map<RejectionReason, LongAdder> counts;
     private final Map<RejectionReason, LogThrottle> throttles;
     private final Map<Kind, LogThrottle> otherThrottles = new ConcurrentHashMap<>();
@@ -53,9 +61,20 @@ public final class Rejections {
         throttles = Collections.unmodifiableMap(limits);
     }
 
-    /** The owner has another id in a new epoch. */
-    public void rename(String name) {
-        owner = name;
+    /** From now on, ids refer to this configuration. {@code self} is the owner's id in it. */
+    public void enter(ClusterConfig config, Peer self) {
+        names = id -> ReplicaNames.of(config, id);
+        owner = named(self).toString();
+    }
+
+    /** Replaces an argument of a log line by its name, if it stands for a replica. */
+    Object named(Object argument) {
+        if (argument instanceof Connection connection) {
+            return connection.describe(named(connection.peer()));
+        } else if (argument instanceof Peer.OfReplica replica) {
+            return names.apply(replica.id());
+        }
+        return argument instanceof ReplicaId id ? names.apply(id) : argument;
     }
 
     /** Runs the validation of a peer's frame, and counts a rejection. Whatever a peer manages to provoke, its receiver goes on. */
@@ -91,7 +110,8 @@ public final class Rejections {
         counts.get(reason).increment();
         throttles
                 .get(reason)
-                .log(left -> LOG.warn("{} rejects something from {}: {} ({}){}", owner, from, detail, reason, left));
+                .log(left ->
+                        LOG.warn("{} rejects something from {}: {} ({}){}", owner, named(from), detail, reason, left));
     }
 
     /** Valid messages that do not fit the state are normal after losses: counted, hardly logged. */
@@ -115,7 +135,9 @@ public final class Rejections {
         Optional<Peer> replica = Optional.of(cause).filter(Peer.OfReplica.class::isInstance);
         otherThrottles
                 .computeIfAbsent(new Kind(message, replica), kind -> new LogThrottle())
-                .log(left -> line.log(owner + " " + message + left, arguments));
+                .log(left -> line.log(
+                        owner + " " + message + left,
+                        Stream.of(arguments).map(this::named).toArray()));
     }
 
     /** Of all, those that do not hint at anything wrong: known already, too early or too late, or more than there was room for. */

@@ -28,6 +28,7 @@ import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.runtime.ClientCore;
+import dev.quorate.core.runtime.ReplicaNames;
 import dev.quorate.core.service.LogText;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
@@ -114,9 +115,14 @@ final class NettySession {
     /** Connects to the replicas, until the client is closed. On any thread, once. */
     void start(ClusterConfig config, ClientSides makes) {
         sides = makes;
-        cluster = config;
+        adopt(config);
         patience = config.limits();
         dialers = makes.dialers(config, Dialers.NONE);
+    }
+
+    private void adopt(ClusterConfig config) {
+        cluster = config;
+        rejections.enter(config, new Peer.OfClient(id));
     }
 
     /** The configuration that the client is in. On any thread, once it has been started. */
@@ -434,7 +440,7 @@ final class NettySession {
         @Override
         public Optional<Next> leave(Verified<Handover> handover) {
             NextEpoch next = sides.nextEpoch(cluster, handover.message(), patience);
-            cluster = next.cluster();
+            adopt(next.cluster());
             entering = next.own();
 
             try {
@@ -464,7 +470,10 @@ final class NettySession {
 
     void onContradicted(ReplicaId replica) {
         if (cluster.hasReplica(replica.value()) && faulty.caught(replica, cluster) > 0) {
-            LOG.warn("{}: {} is faulty: its answer differs from the one that enough others vouch for", id, replica);
+            LOG.warn(
+                    "{}: {} is faulty: its answer differs from the one that enough others vouch for",
+                    id,
+                    ReplicaNames.of(cluster, replica));
         }
     }
 

@@ -228,7 +228,7 @@ public final class NettyReplica implements ControlledReplica {
             ClusterConfig.ReplicaInfo self = config.replica(membership.self());
             LOG.info(
                     "{} runs: {} with n = {} and f = {}, at {}:{}",
-                    self.id(),
+                    lifecycle.name(),
                     config.protocol().configName(),
                     config.n(),
                     config.f(),
@@ -247,7 +247,7 @@ public final class NettyReplica implements ControlledReplica {
 
         @Override
         public void halted(String reason) {
-            LOG.error("{} stops, since its state is wrong: {}", id(), LogText.of(reason));
+            LOG.error("{} stops, since its state is wrong: {}", lifecycle.name(), LogText.of(reason));
             files.halted(reason);
             endCause.set(new Cause.Halted(new HaltException(reason)));
         }
@@ -285,7 +285,7 @@ public final class NettyReplica implements ControlledReplica {
         } catch (Throwable e) {
             // A stopped replica is safe; one that goes on after a step that was cut short may not be.
             try {
-                LOG.error("{} stops after an unexpected failure", id(), LogText.of(e));
+                LOG.error("{} stops after an unexpected failure", lifecycle.name(), LogText.of(e));
             } finally {
                 failure.complete(e);
             }
@@ -300,7 +300,10 @@ public final class NettyReplica implements ControlledReplica {
         for (int attempt = 0; attempt < MOST_SECONDS_FOR_MEMORY; attempt++) {
             try {
                 if (attempt > 0) {
-                    LOG.error("{} has stopped while the heap was full", id(), LogText.of(failure.getNow(null)));
+                    LOG.error(
+                            "{} has stopped while the heap was full",
+                            lifecycle.name(),
+                            LogText.of(failure.getNow(null)));
                 }
                 lanes.stop(driver.service()::closeSnapshot);
                 disconnect(); // No peer must mistake this replica for a live one.
@@ -318,7 +321,7 @@ public final class NettyReplica implements ControlledReplica {
             LOG.info(
                     "{} stops without a last checkpoint, and will replay its log: start it with the same version of"
                             + " its service",
-                    id());
+                    lifecycle.name());
             advanceTo(State.STOPPED_WITH_REPLAY);
         }
     }
@@ -349,14 +352,17 @@ public final class NettyReplica implements ControlledReplica {
             endCause.compareAndSet(null, new Cause.CannotEnterEpoch());
         }
         if (job == Job.CERTIFY && !driver.isRunning()) {
-            LOG.info("{} stops without its last UI, which its next start will find: {}", id(), cause.toString());
+            LOG.info(
+                    "{} stops without its last UI, which its next start will find: {}",
+                    lifecycle.name(),
+                    cause.toString());
         } else if (job == Job.CERTIFY && cause instanceof IOException) {
-            LOG.error("{} stops, because its USIG has failed: {}", id(), cause.getMessage());
+            LOG.error("{} stops, because its USIG has failed: {}", lifecycle.name(), cause.getMessage());
             end(cause);
         } else if (job == Job.ENTER_EPOCH && isExplained) {
             LOG.error(
                     "{} cannot enter the next epoch: {}. Correct that, and restart it",
-                    id(),
+                    lifecycle.name(),
                     LogText.of(cause.getMessage()));
             end(cause);
         } else {
@@ -376,9 +382,9 @@ public final class NettyReplica implements ControlledReplica {
     private void fail(String what, Throwable cause) {
         try {
             if (cause instanceof StoreException || cause instanceof ConfigException) {
-                LOG.error("{} stops: {}", id(), LogText.of(cause.getMessage()));
+                LOG.error("{} stops: {}", lifecycle.name(), LogText.of(cause.getMessage()));
             } else {
-                LOG.error("{} stops: {}", id(), what, LogText.of(cause));
+                LOG.error("{} stops: {}", lifecycle.name(), what, LogText.of(cause));
             }
         } finally {
             end(cause);
@@ -574,13 +580,13 @@ public final class NettyReplica implements ControlledReplica {
         disconnect();
         ticker.stop(STOP_TIMEOUT_MILLIS);
         workers.close(STOP_TIMEOUT_MILLIS);
-        ReplicaId id = lifecycle.membership().self();
+
         if (channels.close() && serviceEnded && isStoreClosed) {
-            LOG.info("{} has been closed", id);
+            LOG.info("{} has been closed", lifecycle.name());
         } else {
             LOG.warn(
                     "{} has been closed, but one of its threads does not end: see whether its service, its USIG or its disk hangs",
-                    id);
+                    lifecycle.name());
         }
         if (!isStoreClosed) {
             Thread closer = new Thread(this::closeStoreLater, thread.getName() + "-closer");
@@ -605,7 +611,7 @@ public final class NettyReplica implements ControlledReplica {
             while (!closeStoreIfUnused(joinReplicaThread())) {
                 LOG.debug("A thread still uses the store or the USIG");
             }
-            LOG.info("{} has released its store", lifecycle.membership().self());
+            LOG.info("{} has released its store", lifecycle.name());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

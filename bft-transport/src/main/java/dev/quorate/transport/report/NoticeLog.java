@@ -5,6 +5,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.Trouble;
 import dev.quorate.core.message.Stripe;
 import dev.quorate.core.runtime.Membership;
+import dev.quorate.core.runtime.ReplicaNames;
 import dev.quorate.core.service.LogText;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.transport.channel.LogThrottle;
@@ -98,7 +99,7 @@ final class NoticeLog implements Consumer<Notice> {
         long lies = faulty.caught(liar, membership.config());
         if (lies > 0) {
             String times = lies == 1 ? "" : " (" + lies + " times since the last report)";
-            LOG.warn("{}: {} is faulty: {}{}", membership.self(), liar, proof, times);
+            LOG.warn("{}: {} is faulty: {}{}", nameOf(membership.self()), nameOf(liar), proof, times);
         }
     }
 
@@ -107,15 +108,16 @@ final class NoticeLog implements Consumer<Notice> {
             log(
                     Level.INFO,
                     notice,
-                    "suspects " + suspected.primary() + ", the primary of " + suspected.view() + ": "
+                    "suspects " + nameOf(suspected.primary()) + ", the primary of " + suspected.view() + ": "
                             + suspected.reason());
         } else if (notice instanceof Notice.ClientComplains complaint) {
             log(
                     Level.INFO,
                     notice,
-                    "hears from " + complaint.client() + " that its calls are slow under " + complaint.primary());
+                    "hears from " + complaint.client() + " that its calls are slow under "
+                            + nameOf(complaint.primary()));
         } else if (notice instanceof Notice.ViewEntered entered) {
-            log(Level.INFO, notice, "entered " + entered.view() + "; the primary is " + entered.primary());
+            log(Level.INFO, notice, "entered " + entered.view() + "; the primary is " + nameOf(entered.primary()));
         } else {
             return false;
         }
@@ -162,14 +164,15 @@ final class NoticeLog implements Consumer<Notice> {
             log(
                     Level.INFO,
                     notice,
-                    "has executed the REJOIN of " + rejoin.replica() + ", at " + rejoin.sequenceNumber());
+                    "has executed the REJOIN of " + nameOf(rejoin.replica()) + ", at " + rejoin.sequenceNumber());
         } else if (notice instanceof Notice.Rejoined rejoined) {
             log(Level.INFO, notice, "rejoined: it votes again, from the checkpoint at " + rejoined.stable() + " on");
         } else if (notice instanceof Notice.TooManyRejoin tooMany) {
             log(
                     Level.ERROR,
                     notice,
-                    "cannot rejoin: too many replicas lost their stores (" + tooMany.replicas()
+                    "cannot rejoin: too many replicas lost their stores ("
+                            + tooMany.replicas().stream().map(this::nameOf).toList()
                             + "), so nothing can be ordered any more. Reattach an original disk, never a copy, or stop all replicas,"
                             + " and found a new cluster from the surviving stores with the commands 'backup --stores' and 'restore'");
         } else {
@@ -181,7 +184,7 @@ final class NoticeLog implements Consumer<Notice> {
     private void log(Level level, Notice notice, String what) {
         throttles
                 .computeIfAbsent(notice.getClass(), kind -> new LogThrottle())
-                .log(note -> LOG.atLevel(level).log("{} {}{}", membership.self(), LogText.of(what), note));
+                .log(note -> LOG.atLevel(level).log("{} {}{}", nameOf(membership.self()), LogText.of(what), note));
     }
 
     /** A stripe of the right view is rejected only for the proposal that it completes, which counts like an invalid frame. */
@@ -191,5 +194,9 @@ final class NoticeLog implements Consumer<Notice> {
         } else {
             rejections.unfitting(rejected.reason(), rejected.message());
         }
+    }
+
+    private String nameOf(ReplicaId replica) {
+        return ReplicaNames.of(membership.config(), replica);
     }
 }

@@ -7,6 +7,7 @@ import dev.quorate.core.runtime.ReplicaObserver;
 import dev.quorate.core.runtime.ReplicaSetup;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.MessageValidator;
+import dev.quorate.core.wire.Peer;
 import dev.quorate.transport.channel.Rejections;
 import dev.quorate.transport.channel.Traffic;
 import dev.quorate.transport.metrics.DiskMetrics;
@@ -38,6 +39,7 @@ public final class ReplicaReports {
     /** @param primary the primary of the replica's view; called on the replica thread */
     public ReplicaReports(ReplicaSetup setup, Membership first, Supplier<ReplicaId> primary) {
         rejections = new Rejections(first.self().toString());
+        rejections.enter(first.config(), new Peer.OfReplica(first.self()));
         notices = new NoticeLog(first, rejections, new FaultyPeers(System::nanoTime));
         listener =
                 setup.listener().map(to -> new ListenerThread("quorate-replica-listener", to, ReplicaListener.QUEUE));
@@ -54,7 +56,7 @@ public final class ReplicaReports {
 
     /** The replica has entered a later epoch, in which it and its peers may have other ids. */
     public void enter(Membership next) {
-        rejections.rename(next.self().toString());
+        rejections.enter(next.config(), new Peer.OfReplica(next.self()));
         notices.enter(next);
         feed.ifPresent(to -> to.enter(next.config()));
     }
