@@ -20,7 +20,7 @@ record Journal(long confirmed, List<IssuedUi> unconfirmed) {
     static final Journal EMPTY = new Journal(0, List.of());
 
     /** The magic number is "QTPJ". */
-    static final CheckedFile FILE = new CheckedFile("tpm-journal", 0x5154504A, TpmUsig.NEW_EPOCH);
+    static final CheckedFile FILE = new CheckedFile("tpm-journal", 0x5154504A, TpmUsig.NEW_GENERATION);
 
     long last() {
         return confirmed + unconfirmed.size();

@@ -29,7 +29,8 @@ import java.util.concurrent.TimeUnit;
  * Its frozen slot then holds the message, and opening certifies that again.
  */
 final class TpmUsig implements Usig {
-    static final String NEW_EPOCH = "The replica needs a new epoch: let it rejoin, as docs/operate/tpm.md describes";
+    static final String NEW_GENERATION =
+            "The replica needs a new generation: let it rejoin, as docs/operate/tpm.md describes";
 
     private final Tpms tpms;
     private final Path directory;
@@ -135,7 +136,8 @@ final class TpmUsig implements Usig {
     }
 
     private UsigStateException lost(Reason reason, String why) {
-        return new UsigStateException(reason, "the USIG in " + directory + " cannot go on: " + why + ". " + NEW_EPOCH);
+        return new UsigStateException(
+                reason, "the USIG in " + directory + " cannot go on: " + why + ". " + NEW_GENERATION);
     }
 
     @Override

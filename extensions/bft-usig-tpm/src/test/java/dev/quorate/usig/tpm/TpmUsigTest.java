@@ -249,7 +249,7 @@ class TpmUsigTest extends OnSwtpm {
 
         swtpm.powerCycle();
 
-        assertThatThrownBy(() -> open(context)).hasMessageContainingAll("power failure", "new epoch");
+        assertThatThrownBy(() -> open(context)).hasMessageContainingAll("power failure", "new generation");
     }
 
     @Test
