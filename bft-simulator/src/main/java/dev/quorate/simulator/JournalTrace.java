@@ -88,12 +88,12 @@ public final class JournalTrace {
     private void happened(SimEvent.Happened happened) {
         NodeStep step =
                 switch (happened.kind()) {
-                    case "replica crashes" -> NodeStep.CRASHED;
-                    case "replica restarts" -> NodeStep.RESTARTED;
-                    case "replica pauses" -> NodeStep.PAUSED;
-                    case "replica resumes" -> NodeStep.RESUMED;
-                    case "violation" -> NodeStep.VIOLATION;
-                    case "fault ends" -> NodeStep.FAULT_ENDS;
+                    case SimEvent.Happened.CRASH -> NodeStep.CRASHED;
+                    case SimEvent.Happened.RESTART -> NodeStep.RESTARTED;
+                    case SimEvent.Happened.PAUSE -> NodeStep.PAUSED;
+                    case SimEvent.Happened.RESUMPTION -> NodeStep.RESUMED;
+                    case SimEvent.Happened.VIOLATION -> NodeStep.VIOLATION;
+                    case SimEvent.Happened.FAULT_END -> NodeStep.FAULT_ENDS;
                     default -> happened.who() instanceof Fault ? NodeStep.FAULT_BEGINS : NodeStep.NOTE;
                 };
         TraceNode node = happened.who() instanceof ReplicaId replica ? TraceNode.of(replica) : TraceNode.NETWORK;

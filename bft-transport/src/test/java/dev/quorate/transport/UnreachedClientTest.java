@@ -16,6 +16,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.client.Failures;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.junit.TestCluster;
@@ -151,7 +152,8 @@ class UnreachedClientTest {
         assertRefused(
                 changed(cluster.config(), cluster.config().replicas(), clients, impatient()),
                 added,
-                "replica 0, replica 1, replica 2, replica 3: it does not know this key");
+                "replica 0, replica 1, replica 2, replica 3: it does not know this key",
+                4);
     }
 
     @Test
@@ -160,7 +162,7 @@ class UnreachedClientTest {
         ClusterKeys keys = start(Patience.limits());
         ClusterConfig other = keys.withOtherClusterId().config();
         assertRefused(
-                changed(other, other.replicas(), other.clients(), impatient()), keys.client(0), "another clusterId");
+                changed(other, other.replicas(), other.clients(), impatient()), keys.client(0), "another clusterId", 0);
     }
 
     private static Limits impatient() {
@@ -168,13 +170,15 @@ class UnreachedClientTest {
     }
 
     /** A call that times out names the refusals that have arrived by then, so this calls until all have. */
-    private static void assertRefused(ClusterConfig config, Identity identity, String refusal) {
+    private static void assertRefused(ClusterConfig config, Identity identity, String refusal, int keyRefusals) {
         try (BftClient client = BftClient.connect(config, identity)) {
             eventually()
                     .untilAsserted(() -> assertThatThrownBy(
                                     () -> client.invoke(Counter.add(1)).join())
                             .cause()
-                            .isInstanceOf(InvocationException.class)
+                            .isInstanceOfSatisfying(
+                                    InvocationException.class,
+                                    e -> assertThat(Failures.keyRefusals(e)).isEqualTo(keyRefusals))
                             .hasMessageContaining("not enough replicas answered in time")
                             .hasMessageContaining(refusal)
                             .hasCauseInstanceOf(ConfigException.class));

@@ -21,12 +21,40 @@ public final class Failures {
                 : of(reason(failure.outcome()));
     }
 
-    /** Too few replicas answered, and some of them do not even talk to this client: the cause says why. */
-    public static InvocationException notConnected(String refusals) {
+    /**
+     * A timeout during which some replicas refused the connection. The cause says why.
+     *
+     * @param keyRefusals how many of them refused the client's key
+     */
+    public static InvocationException notConnected(String refusals, int keyRefusals) {
         InvocationException failure =
                 new InvocationException(Reason.TIMEOUT, message(Reason.TIMEOUT) + ". Not connected: " + refusals);
         failure.initCause(new ConfigException(refusals));
+        if (keyRefusals > 0) {
+            failure.addSuppressed(new KeyRefusedException(keyRefusals));
+        }
         return failure;
+    }
+
+    /** Returns how many replicas were refusing the client's key when a call timed out, or 0 for any other failure. */
+    public static int keyRefusals(InvocationException failure) {
+        for (Throwable detail : failure.getSuppressed()) {
+            if (detail instanceof KeyRefusedException refused) {
+                return refused.replicas;
+            }
+        }
+        return 0;
+    }
+
+    private static final class KeyRefusedException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        private final int replicas;
+
+        private KeyRefusedException(int replicas) {
+            super("the client's key was refused by " + replicas + " of the replicas", null, false, false);
+            this.replicas = replicas;
+        }
     }
 
     /** A watch has ended without an answer. */

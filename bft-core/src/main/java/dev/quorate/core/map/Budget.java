@@ -73,6 +73,7 @@ final class Budget {
     private void require(long used, Limit limit, String verb, String unit) {
         int most = limits.get(limit);
         if (excess == null && most > 0 && used > most) {
+            // This text is a replicated result, so it must not change.
             excess = "The call " + verb + most + unit
                     + ", and has changed nothing. Split it into smaller calls, or raise " + limit.configName();
         }

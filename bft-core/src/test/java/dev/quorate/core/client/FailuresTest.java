@@ -31,7 +31,14 @@ class FailuresTest {
 
         assertThat(Failures.broken(cause)).hasCause(cause);
         assertThat(Failures.blocked(cause)).hasCause(cause);
-        assertThat(Failures.notConnected("wrong key")).hasRootCauseMessage("wrong key");
+        assertThat(Failures.notConnected("wrong key", 3)).hasRootCauseMessage("wrong key");
         assertThat(Failures.notAdmitted()).hasMessageContaining("does not admit this client's key");
+    }
+
+    @Test
+    void keyRefusalsAreCountedWhateverTheMessageSays() {
+        assertThat(Failures.keyRefusals(Failures.notConnected("any words", 3))).isEqualTo(3);
+        assertThat(Failures.keyRefusals(Failures.notConnected("replica 0: it does not know this key", 0)))
+                .isZero();
     }
 }

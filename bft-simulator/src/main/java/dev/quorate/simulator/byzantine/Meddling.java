@@ -60,7 +60,7 @@ final class Meddling {
         }
     }
 
-    /** P6: as a primary, proposes so late that its backups nearly lose patience. */
+    /** P6: as a primary, proposes so late that its backups nearly time out. */
     static final class Dawdle implements Behaviour {
         private final double share;
 
@@ -77,9 +77,9 @@ final class Meddling {
                     || original.as(MinPrepare.class)
                             .filter(p -> p.replica().equals(adversary.self()))
                             .isPresent();
-            long patience =
+            long timeout =
                     adversary.config().limits().period(Limit.VIEW_TIMEOUT).toNanos();
-            return List.of(isProposal ? original.later((long) (share * patience)) : original);
+            return List.of(isProposal ? original.later((long) (share * timeout)) : original);
         }
     }
 

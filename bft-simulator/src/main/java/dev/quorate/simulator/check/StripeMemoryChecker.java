@@ -42,12 +42,12 @@ public final class StripeMemoryChecker {
     public void onStripe(ReplicaProtocol protocol) {
         if (++stripes % STRIPES_BETWEEN_WALKS == 0) {
             int needed = Stripe.needed(rounds.epoch().membership().config());
-            judge("relay", new Census(protocol), VIEWS_OF_RELAY, 1, Situation.RELAY_FULL);
-            judge("assembler", new Census(rounds), VIEWS_OF_ASSEMBLER, needed - 1, Situation.ASSEMBLER_FULL);
+            judge("relay", new HeldStripes(protocol), VIEWS_OF_RELAY, 1, Situation.RELAY_FULL);
+            judge("assembler", new HeldStripes(rounds), VIEWS_OF_ASSEMBLER, needed - 1, Situation.ASSEMBLER_FULL);
         }
     }
 
-    private void judge(String holder, Census held, int views, long stripesPerProposal, Situation full) {
+    private void judge(String holder, HeldStripes held, int views, long stripesPerProposal, Situation full) {
         ClusterConfig config = rounds.epoch().membership().config();
         int largest = Stripe.dataBytes(config.limits().maxProposalBytes(), Stripe.needed(config));
         int maxPositions = views * POSITIONS_PER_VIEW;
@@ -63,12 +63,12 @@ public final class StripeMemoryChecker {
     }
 
     /** What an owner holds in objects of the package {@code smr.stripe}. */
-    private static final class Census {
+    private static final class HeldStripes {
         private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         private int positions;
         private long bytes;
 
-        private Census(Object owner) {
+        private HeldStripes(Object owner) {
             visitFields(owner);
         }
 

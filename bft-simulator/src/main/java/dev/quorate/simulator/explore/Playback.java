@@ -30,7 +30,7 @@ final class Playback {
     static final long MAX_STEPS = 200_000;
 
     /** The longest that the cluster may take after the last round, in virtual time. */
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration PROGRESS_TIMEOUT = Duration.ofMinutes(1);
 
     private final Cast cast;
     private final Liar liar;
@@ -157,7 +157,7 @@ final class Playback {
         world.note("heal", "the network", "is timely from now on, and the liar is silent");
         stage.heal();
         stage.party(cast.replicas).apply(new Input.Invoke("get x"));
-        long deadline = world.now() + PATIENCE.toNanos();
+        long deadline = world.now() + PROGRESS_TIMEOUT.toNanos();
         while (world.violation().isEmpty() && !isDone()) {
             if (!world.scheduler().step(deadline) || world.scheduler().executed() > MAX_STEPS) {
                 world.violated(Invariant.LIVENESS.violated("No progress for a virtual minute: " + standings()));

@@ -1,6 +1,7 @@
 package dev.quorate.simulator.fault;
 
 import dev.quorate.core.wire.Peer;
+import dev.quorate.simulator.journal.SimEvent;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.network.SimNetwork;
 import dev.quorate.simulator.node.MapDamage;
@@ -92,7 +93,7 @@ public final class FaultInjector {
         if (fault.heals()) {
             world.scheduler().after(fault.durationNanos(), () -> {
                 if (active.remove(fault)) {
-                    world.note("fault ends", fault, "ends");
+                    world.note(SimEvent.Happened.FAULT_END, fault, "ends");
                     end(fault);
                 }
             });
@@ -114,7 +115,7 @@ public final class FaultInjector {
         List<Fault> ending = active.stream().filter(which).toList();
         active.removeAll(ending);
         for (Fault fault : ending) {
-            world.note("fault ends", fault, "heals");
+            world.note(SimEvent.Happened.FAULT_END, fault, "heals");
             end(fault);
         }
     }
@@ -355,7 +356,7 @@ public final class FaultInjector {
 
     private void restart(SimReplica replica, boolean withDisk) {
         if (!replica.isUp()) {
-            world.note("replica restarts", replica.id(), withDisk ? "restarts" : "restarts without its disk");
+            world.note(SimEvent.Happened.RESTART, replica.id(), withDisk ? "restarts" : "restarts without its disk");
             replica.restart(withDisk);
             for (Peer other : everybody) {
                 if (!other.equals(replica.peer())) {

@@ -83,6 +83,14 @@ public sealed interface SimEvent {
      * @param who whatever it happened to, put into words by its {@code toString}
      */
     record Happened(long atNanos, String kind, Object who, String what) implements SimEvent {
+        // The kinds that have their own mark in a trace.
+        public static final String CRASH = "replica crashes";
+        public static final String RESTART = "replica restarts";
+        public static final String PAUSE = "replica pauses";
+        public static final String RESUMPTION = "replica resumes";
+        public static final String VIOLATION = "violation";
+        public static final String FAULT_END = "fault ends";
+
         @Override
         public String words() {
             return who + " " + what;

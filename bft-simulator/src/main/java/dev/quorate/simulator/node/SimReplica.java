@@ -25,6 +25,7 @@ import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.disk.PowerFailure;
 import dev.quorate.simulator.disk.SimulatedDisk;
+import dev.quorate.simulator.journal.SimEvent;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.network.Packet;
 import dev.quorate.simulator.network.SimNetwork;
@@ -375,7 +376,7 @@ public final class SimReplica implements SimNetwork.Node {
     /** Stops it at once. */
     public void crash(Ending ending) {
         if (process != null) {
-            world.note("replica crashes", id, "crashes: " + ending);
+            world.note(SimEvent.Happened.CRASH, id, "crashes: " + ending);
             end(ending);
         }
     }
@@ -389,7 +390,7 @@ public final class SimReplica implements SimNetwork.Node {
     /** Stops it at once, by the worst loss of power. */
     public void loseAllUnsynced() {
         if (process != null) {
-            world.note("replica crashes", id, "crashes, and loses all that it has not synced");
+            world.note(SimEvent.Happened.CRASH, id, "crashes, and loses all that it has not synced");
             end(Ending.KILLED);
             disk.loseAllUnsynced();
         }
@@ -484,7 +485,7 @@ public final class SimReplica implements SimNetwork.Node {
     public void pause() {
         if (process != null) {
             if (!paused) {
-                world.note("replica pauses", id, "pauses");
+                world.note(SimEvent.Happened.PAUSE, id, "pauses");
             }
             pauses++;
             paused = true;
@@ -494,7 +495,7 @@ public final class SimReplica implements SimNetwork.Node {
     /** Lets it go on with what has piled up; {@code nanosForEach} is how long it takes for each thing. */
     public void resume(long nanosForEach) {
         if (paused) {
-            world.note("replica resumes", id, "resumes");
+            world.note(SimEvent.Happened.RESUMPTION, id, "resumes");
             if (backlog.size() >= MUCH) {
                 world.situations().reached(Situation.LONG_BACKLOG);
             }

@@ -226,7 +226,7 @@ public final class World {
     public void violated(Violation found) {
         if (violation == null && ignored.stream().noneMatch(invariant -> invariant.isViolatedBy(found))) {
             violation = found;
-            note("violation", found.invariant(), "is violated: " + found.explanation());
+            note(SimEvent.Happened.VIOLATION, found.invariant(), "is violated: " + found.explanation());
         }
     }
 

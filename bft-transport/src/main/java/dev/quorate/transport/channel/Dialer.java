@@ -161,6 +161,13 @@ public final class Dialer {
         return refusal;
     }
 
+    /** Whether the current {@link #refusal} is the replica's verdict against this side's key. */
+    boolean isKeyRefused() {
+        return answer.map(Hello::verdict)
+                .filter(verdict -> verdict.refusesKey() && refusal.equals(Optional.of(verdict.meaning())))
+                .isPresent();
+    }
+
     /** The replica's last answer that did not open a connection. */
     public Optional<Hello> answer() {
         return answer;

@@ -61,6 +61,11 @@ public record Dialers(List<Dialer> all) {
                 .reduce((one, other) -> one + "; " + other);
     }
 
+    /** Returns how many replicas currently refuse this client's key. */
+    public int keyRefusals() {
+        return (int) all.stream().filter(Dialer::isKeyRefused).count();
+    }
+
     private static String names(List<ReplicaId> replicas) {
         return replicas.stream().map(ReplicaId::toString).collect(Collectors.joining(", "));
     }

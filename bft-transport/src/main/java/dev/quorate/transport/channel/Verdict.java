@@ -35,6 +35,11 @@ public enum Verdict {
         return meaning;
     }
 
+    /** Whether the replica does not admit the dialler's key. */
+    public boolean refusesKey() {
+        return this == UNKNOWN_KEY || this == REMOVED;
+    }
+
     static Verdict of(RejectionReason reason) {
         return switch (reason) {
             case UNKNOWN_SENDER -> UNKNOWN_KEY;

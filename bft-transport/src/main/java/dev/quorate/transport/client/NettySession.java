@@ -504,7 +504,8 @@ final class NettySession {
 
     private void fail(long ticket, InvocationException.Reason reason) {
         Optional<String> refused = reason == Reason.TIMEOUT ? dialers.refusals() : Optional.empty();
-        Optional<InvocationException> notConnected = refused.map(Failures::notConnected);
+        Optional<InvocationException> notConnected =
+                refused.map(why -> Failures.notConnected(why, dialers.keyRefusals()));
         watches.take(ticket)
                 .ifPresent(
                         watch -> watch.completeExceptionally(notConnected.orElseGet(() -> Failures.ofWatch(reason))));

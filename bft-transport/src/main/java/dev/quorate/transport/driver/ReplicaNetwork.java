@@ -350,7 +350,7 @@ final class ReplicaNetwork implements Network, Acceptor {
             }
             return questions.all().stream()
                     .flatMap(question -> question.answer().stream())
-                    .filter(answer -> answer.verdict() == Verdict.REMOVED || answer.verdict() == Verdict.UNKNOWN_KEY)
+                    .filter(answer -> answer.verdict().refusesKey())
                     .map(answer -> new KeyRefusal(answer.session(), answer.verdict() == Verdict.REMOVED))
                     .toList();
         }

@@ -37,7 +37,7 @@ final class AppProcess implements Application.Guest, Waiter {
     private final SimClient machine;
     private final Fibers fibers;
     private final long lastStartNanos;
-    private final List<String> warnings = new ArrayList<>();
+    private final List<Warning> warnings = new ArrayList<>();
     private boolean hasEnded;
 
     /** @param lastStartNanos after this time its threads only finish what they have begun */
@@ -135,11 +135,11 @@ final class AppProcess implements Application.Guest, Waiter {
         return result.get();
     }
 
-    /** Whether its Toolbox has logged a warning with these words about a lease. */
-    boolean hasWarned(String words, Lease lease) {
-        return warnings.stream()
-                .anyMatch(warning ->
-                        warning.contains(words) && warning.matches(".*fencing number " + lease.fencing() + "\\b.*"));
+    private record Warning(LeaseFailure failure, long fencing) {}
+
+    /** Whether its Toolbox has logged this failure of a lease. */
+    boolean hasWarned(LeaseFailure failure, Lease lease) {
+        return warnings.contains(new Warning(failure, lease.fencing()));
     }
 
     @Override
@@ -177,8 +177,8 @@ final class AppProcess implements Application.Guest, Waiter {
     }
 
     @Override
-    public void warn(String message) {
-        warnings.add(message);
+    public void warn(LeaseFailure failure, long fencing, String message) {
+        warnings.add(new Warning(failure, fencing));
         world.note("Toolbox warns", this, "warns: " + message);
     }
 

@@ -5,6 +5,7 @@ import dev.quorate.objects.tools.Lease;
 import dev.quorate.objects.tools.Permits;
 import dev.quorate.objects.tools.WorkItem;
 import dev.quorate.objects.tools.WorkQueue;
+import dev.quorate.objects.tools.host.Waiter.LeaseFailure;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.situation.Situation;
 import java.time.Duration;
@@ -178,7 +179,7 @@ final class Holders {
                                 + " ms ago the cluster served it, and no renewal was under way");
             }
             process.pauseUntil(process.now() + 1);
-            if (!lease.isHeld() && !process.hasWarned("Lost", lease)) {
+            if (!lease.isHeld() && !process.hasWarned(LeaseFailure.LOST, lease)) {
                 process.violated(Invariant.KEPT_LEASE_LASTS, "has lost the " + lease + ", without a warning");
             }
         } else if (process.now() - began > duration.toNanos() && process.client.lastFailureNanos() > began) {
@@ -191,7 +192,7 @@ final class Holders {
 
         process.world.judged(Invariant.RELEASED_IS_FREE);
         lease.close();
-        if (process.hasWarned("release", lease)) {
+        if (process.hasWarned(LeaseFailure.NOT_RELEASED, lease)) {
             process.world.situations().reached(Situation.RELEASE_DELAYED);
         } else if (process.attempt(permits::heldBy).orElse(List.of()).stream()
                 .anyMatch(holder -> holder.fencing() == lease.fencing())) {

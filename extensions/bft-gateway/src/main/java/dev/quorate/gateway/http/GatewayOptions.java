@@ -148,6 +148,7 @@ public final class GatewayOptions {
     private void supervise(Server server, Guard guard, Optional<Tls> tls) throws InterruptedException {
         Optional<String> failure = server.check();
         String url = HttpAddress.url(server.address()).replaceFirst("^http", tls.isPresent() ? "https" : "http");
+        // Scripts wait for the beginning of this line.
         print("The gateway listens at " + url + " with the token in " + tokenFile() + ". Its description is at "
                 + Routes.DESCRIPTION);
         while (failure.isEmpty()) {

@@ -2,11 +2,11 @@ package dev.quorate.gateway.http;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterHealth;
-import dev.quorate.core.ConfigException;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.client.Failures;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.gateway.api.Futures;
 import java.util.Map;
@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,9 +24,6 @@ final class Health {
 
     /** A thread that gets no further for this many checks is blocked. Checks are the clock, so a paused process is not. */
     static final int PATIENCE_CHECKS = 20;
-
-    /** How the client names the replicas that do not admit its key. */
-    private static final Pattern KEY_REFUSAL = Pattern.compile("(replica \\d+(?:, replica \\d+)*): [^;]*this key");
 
     private final BftClient client;
     private final LongSupplier largeResults;
@@ -108,17 +104,9 @@ final class Health {
      */
     static CompletableFuture<Optional<String>> keyRefusal(BftClient client) {
         return client.watch(KeyRange.withPrefix(Bytes.EMPTY)).handle((position, thrown) -> {
-            if (!(Futures.unwrap(thrown) instanceof InvocationException e
-                    && e.getCause() instanceof ConfigException why)) {
-                return closure(thrown);
-            }
-            int refusing = KEY_REFUSAL
-                    .matcher(why.getMessage())
-                    .results()
-                    .mapToInt(group -> group.group(1).split(",", -1).length)
-                    .sum();
+            int refusing = Futures.unwrap(thrown) instanceof InvocationException e ? Failures.keyRefusals(e) : 0;
             return refusing < client.cluster().n() - client.cluster().f()
-                    ? Optional.empty()
+                    ? closure(thrown)
                     : Optional.of(
                             "the replicas do not admit this client's key: give the gateway the current cluster.yaml, and a key from it");
         });

@@ -70,8 +70,8 @@ final class Caller {
     }
 
     /** Logs a failure that no caller is told of. Names of objects may come from anybody, so they cannot begin a line. */
-    void warn(String message) {
-        waiter.warn(message.replaceAll("\\p{Cc}", "?"));
+    void warn(Waiter.LeaseFailure failure, long fencing, String message) {
+        waiter.warn(failure, fencing, message.replaceAll("\\p{Cc}", "?"));
     }
 
     /**

@@ -5,6 +5,7 @@ import dev.quorate.objects.tools.ToolboxCalls.Fate;
 import dev.quorate.objects.tools.ToolboxCalls.Turn;
 import dev.quorate.objects.tools.ToolboxCalls.Value;
 import dev.quorate.objects.tools.host.Waiter;
+import dev.quorate.objects.tools.host.Waiter.LeaseFailure;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.UUID;
@@ -168,7 +169,10 @@ public final class Lease implements AutoCloseable {
     private void reportIfLost() {
         long ended = end;
         if (!isHeld() && !isReleased.get() && reportedEnd.getAndSet(ended) != ended) {
-            caller.warn("Lost the lease of the " + id + " with fencing number " + fencing() + ": " + obstacle);
+            caller.warn(
+                    LeaseFailure.LOST,
+                    fencing(),
+                    "Lost the lease of the " + id + " with fencing number " + fencing() + ": " + obstacle);
         }
     }
 
@@ -183,8 +187,11 @@ public final class Lease implements AutoCloseable {
                 release(Fate.RETURNED);
             } catch (InvocationException e) {
                 if (Caller.isPassing(e)) { // Releases reports the others.
-                    caller.warn("The " + id + " with fencing number " + fencing()
-                            + " is not released yet, and the release will be repeated: " + e.getMessage());
+                    caller.warn(
+                            LeaseFailure.NOT_RELEASED,
+                            fencing(),
+                            "The " + id + " with fencing number " + fencing()
+                                    + " is not released yet, and the release will be repeated: " + e.getMessage());
                 }
             }
         }

@@ -1,6 +1,7 @@
 package dev.quorate.objects.tools;
 
 import dev.quorate.objects.tools.ToolboxCalls.Fate;
+import dev.quorate.objects.tools.host.Waiter.LeaseFailure;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -41,9 +42,12 @@ final class Releases {
             }
             boolean isRepeated = Caller.isPassing(failure) && repeatLater(release);
             if (!isRepeated && release.fencing != ToolboxCalls.ANY) {
-                caller.warn("Cannot release the " + release.id + " with fencing number " + release.fencing
-                        + ", so others have to wait until its lease runs out: "
-                        + Caller.cause(failure).getMessage());
+                caller.warn(
+                        LeaseFailure.NOT_RELEASED,
+                        release.fencing,
+                        "Cannot release the " + release.id + " with fencing number " + release.fencing
+                                + ", so others have to wait until its lease runs out: "
+                                + Caller.cause(failure).getMessage());
             }
         });
     }

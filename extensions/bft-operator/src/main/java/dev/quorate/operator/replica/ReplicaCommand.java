@@ -194,6 +194,7 @@ public class ReplicaCommand implements Callable<Integer>, Program.RunsReplica {
         PrintWriter out = spec.commandLine().getOut();
         boolean isShuttingDown;
         try {
+            // Scripts and other releases parse these two lines.
             endpoint.ifPresent(at -> out.println("probes and metrics are at " + HttpAddress.url(at.address())));
             out.println("replica " + choice.id() + " listens on " + address);
             out.flush();

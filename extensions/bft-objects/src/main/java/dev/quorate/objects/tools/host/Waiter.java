@@ -59,6 +59,11 @@ public interface Waiter {
     /** Decades away. Sums of a few such times do not overflow. */
     long NEVER = Long.MAX_VALUE / 4;
 
+    enum LeaseFailure {
+        LOST,
+        NOT_RELEASED
+    }
+
     /** Nanoseconds since this clock began. Never goes back. */
     long now();
 
@@ -82,6 +87,11 @@ public interface Waiter {
     /** Reports a failure that no caller is told of. */
     default void warn(String message) {
         System.getLogger("dev.quorate.objects.tools.Toolbox").log(System.Logger.Level.WARNING, LogText.of(message));
+    }
+
+    /** Reports such a failure of the lease with this fencing token. */
+    default void warn(LeaseFailure failure, long fencing, String message) {
+        warn(message);
     }
 
     /** When {@code wait} is over, counted from now. */
