@@ -22,15 +22,20 @@ import java.util.Set;
  */
 @SuppressWarnings("ImmutableEnumChecker") // The lists are immutable.
 public enum ByzantineKind {
+    /** Rejoins in every epoch, which forces snapshots. */
     REJOINS(28, STRATEGIES, SLOWDOWNS, PLAYING_FOR_TIME),
+    /** Rejoins until it is the primary. */
     REJOINS_TO_LEAD(14, STRATEGIES, SLOWDOWNS),
+    /** Ignores some or all clients. */
     CENSORS(30, STRATEGIES),
+    /** Answers no client, and helps no lagging peer. */
     HELPS_NOBODY(20, STRATEGIES),
 
     EQUIVOCATES(20, PBFT, LIES),
     VOTES_FOR_ALL(20, PBFT, LIES),
     WITHHOLDS(15, LIES, STRATEGIES),
     DELAYS(20, LIES),
+    /** Withholds or delays its answers to probes and reservations. */
     DELAYS_ANSWERS(30, LIES, STRATEGIES, SLOWDOWNS, PLAYING_FOR_TIME),
     REPEATS(20, LIES),
     REPLAYS(20, LIES),
@@ -64,34 +69,54 @@ public enum ByzantineKind {
     /** Rejoins without having forgotten anything, and goes on with its old USIG, too. */
     USES_OLD_USIG(30, MINBFT, LIES),
 
+    /** This and the next two order STARTS that leave some streams where they are. */
     KEEPS_ALL_STARTS(15, MINBFT, STRATEGIES),
     KEEPS_ANOTHER_START(35, MINBFT, STRATEGIES),
     KEEPS_OWN_START(25, MINBFT, STRATEGIES),
     PADS_STREAM(18, MINBFT, STRATEGIES),
     LEAVES_GAP(20, MINBFT, STRATEGIES),
 
+    /** Reads nothing that a client sends. */
     IGNORES_CLIENTS(12, SLOWDOWNS),
+    /** As the primary, takes up each request late. */
     DELAYS_REQUESTS(13, SLOWDOWNS),
+    /** As the primary, takes up one client's requests one at a time. */
     TRICKLES_REQUESTS(15, SLOWDOWNS),
+    /** As the primary, proposes only null batches, as fast as checkpoints become stable. */
     ORDERS_NULL_BATCHES(20, SLOWDOWNS),
+    /** Orders null batches whenever it is the primary, to undo a doubled timeout. */
     HURRIES_IN_EVERY_TURN(35, PLAYING_FOR_TIME),
+    /** Asks everybody for votes, states, checkpoints and the next view. */
     KEEPS_ASKING(18, SLOWDOWNS, PLAYING_FOR_TIME),
+    /** Puts a signed but malformed CHECKPOINT of its own into the certificate of any message. */
     SPOILS_CERTIFICATES(25, SLOWDOWNS),
+    /** Sends each kind of message to a few replicas only. May urge one to leave the view, and stop answering clients. */
     FAVOURS_SOME(50, SLOWDOWNS),
+    /** Follows another replica's signed message with that replica's earlier ones. */
     REPLAYS_IN_BURSTS(25, SLOWDOWNS, PLAYING_FOR_TIME),
+    /** Stays connected but sends nothing, from the start or from some time on. */
     FALLS_SILENT(25, SLOWDOWNS),
+    /** Pads its stream in each view and shows only one replica. The first one or two paddings take over a timeout to fetch. */
     PADS_BEFORE_VIEW_CHANGE(30, MINBFT, PLAYING_FOR_TIME),
+    /** Like {@link #PADS_BEFORE_VIEW_CHANGE}, but the padding precedes its votes. */
     PADS_BEFORE_VOTES(40, MINBFT, PLAYING_FOR_TIME),
+    /** Keeps sending the BEGINs of past views. */
     REPLAYS_BEGINS(35, MINBFT, PLAYING_FOR_TIME),
 
     // These are in no repertoire: the feature that they attack adds them.
     FILLS_QUOTA(30, MINBFT),
+    /** Sends map nodes that are altered, swapped, truncated or late, and asks for nodes that do not exist. */
     LIES_ABOUT_NODES(80),
+    /** Sends false CROSS-CHECKs, also in other replicas' names. */
     LIES_IN_CROSS_CHECKS(100),
+    /** Forges statements, signatures and changes of public keys. */
     FORGES_RECEIPTS(100),
     IGNORES_TIMERS(50),
+    /** Withholds, stalls, replays and corrupts stripes. */
     RELAYS_BADLY(80),
+    /** As the primary, sends proposals whole, mixes the stripes of two, or signs wrong data and sizes. */
     CODES_BADLY(65),
+    /** As the current or next primary, floods a relay. */
     FLOODS_STRIPES(30);
 
     /** The kinds of each set act on the same messages, so a replica has at most one of them. */

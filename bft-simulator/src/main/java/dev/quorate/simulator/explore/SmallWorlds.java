@@ -20,7 +20,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The worlds that {@code simulate explore} searches. docs/internals/simulator.md describes them. */
+/** The worlds that {@code simulate explore} searches. See docs/internals/simulator.md. */
 public final class SmallWorlds {
     private static final Input A = new Input.Invoke("put x 1");
     private static final Input B = new Input.Invoke("add x 2");

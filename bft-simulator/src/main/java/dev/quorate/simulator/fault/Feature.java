@@ -13,24 +13,39 @@ import java.util.stream.Stream;
 
 /**
  * The table of all that a run may have. A seed draws each row independently, and {@link Swarm} builds the plan from the rows in this
- * order. Of two rows that exclude each other, a forced one wins, or else the earlier one. docs/internals/simulator.md describes each row.
+ * order. Of two rows that exclude each other, a forced one wins, or else the earlier one. docs/internals/simulator.md gives an overview.
  */
 @SuppressWarnings("ImmutableEnumChecker") // Only this table edits a row.
 public enum Feature {
     OLD_LEVEL(percent(20).builtIn()),
+    /**
+     * The map has up to 200 keys in three layers, and values of up to 1 MiB. Operations delete ranges, empty the map, and throw after
+     * writing. Each start draws cache and write buffer sizes of 0 to 4 MiB, so replicas write nodes at different times. Some replicas that
+     * may lose their store run with the durability {@code memory}.
+     */
     MAP(percent(70)),
+    /** Byzantine replicas answer them with stale results. */
     FAST_READS(percent(40).mild()),
+    /** They flood, forge, reserve turns and collude with faulty replicas. */
     FAULTY_CLIENTS(percent(30).mild()),
+    /** Faulty clients' requests may fill the window's bytes. */
     LARGE_REQUESTS(percent(30).mild()),
 
     ATTACKERS(percent(14)),
     UNDISTURBED(percent(55).of(ATTACKERS).mild()),
+    /**
+     * Attackers keep clients waiting until each has had 20 results after the faults. Clients never give up, and most runs have only one,
+     * since another might replace the primary by chance. A correct replica's USIG may stall across several view changes.
+     */
     SLOWDOWNS(percent(50).of(ATTACKERS).mild()),
+    /** Clients keep calling for n+2 tenures. In half of these runs, a snapshot takes one to four view timeouts. */
     PLAYING_FOR_TIME(percent(50).of(SLOWDOWNS, UNDISTURBED).mild()),
+    /** Attackers persist after the faults, among at most five replicas. */
     STRATEGIES(percent(100).of(ATTACKERS).mild().excludes("each has its own limits and its own last phase", SLOWDOWNS)),
 
     OPERATORS(percent(15).of(MAP).notForUsers().fault()),
     CHANGES(percent(10).mild()),
+    /** Raises the feature level and then the service version, with a migration each time. */
     UPGRADES(percent(40)
             .of(CHANGES)
             .notForUsers()
@@ -40,49 +55,80 @@ public enum Feature {
     RANDOM_FAULTS(percent(95).mild().fault()),
     FULL_RESTARTS(percent(20).mild().fault()),
     ROLLING_RESTART(percent(15).mild().fault()),
+    /** Clocks run at half to double speed. */
     DRIFTING_CLOCKS(percent(30).mild().excludes("keeps-tenure could not judge such short timeouts", PLAYING_FOR_TIME)),
+    /** Clocks jump by hours to years. */
     WRONG_CLOCKS(percent(12).mild().fault()),
     FLAPPING_LINKS(percent(12).mild().fault()),
+    /** A link fails in one direction while another replica is down. */
     ONE_WAY_LINK(percent(8).mild().fault()),
     LONG_PAUSES(percent(7).mild().fault()),
+    /** A replica fetches a state of up to 400 parts over narrow links. */
     LARGE_STATE(percent(6)
             .mild()
             .fault()
             .excludes("the flawed program keeps all its state in the map", OPERATORS)
             .excludes("hundreds of checkpoints of a large state take too long", ATTACKERS)),
+    /** One replica's links never heal. */
     BROKEN_LINKS(percent(20).fault().amongTheF()),
+    /** All links keep delays of up to 240 ms. */
     SLOW_NETWORK(percent(20).fault()),
+    /** A UI takes up to 600 ms during the faults, or up to 20 ms for ever. Crashes come before or after the counter moves. */
     SLOW_USIGS(percent(30).only(Protocol.MINBFT).fault()),
+    /** For a while, USIGs gain 1 to 30 UIs a second, with a reserve of 8. Finally, all budgets are spent for 15 seconds under load. */
     USIG_BUDGETS(percent(20).only(Protocol.MINBFT).notForUsers().fault()),
 
+    /** Some calls exceed their budget, and must leave the map's size unchanged. */
     CALL_BUDGETS(percent(30).of(MAP).fromLevel(3).ofRegisters()),
+    /** A plain service wraps the {@code MapService}. */
     WRAPPED_MAP(percent(45).of(CALL_BUDGETS).fromLevel(4)),
+    /** A replica falls behind, and is stopped or cut off while it fetches nodes. */
     MAP_TRANSFERS(percent(55).onVisibleMap().fault()),
+    /** A replica stops after its engine has the map, but before its store has the state. */
     CHECKPOINT_CRASHES(percent(35).onVisibleMap().fault()),
+    /**
+     * Some or all records change or disappear, the engine reports corruption, or a byte of its file changes. The replica may be running,
+     * down, fetching a state or ending an epoch.
+     */
     MAP_DAMAGE(percent(55).onVisibleMap().fault().amongTheF()),
+    /** Clients ask for proofs of keys and ranges, of which the service forbids a few. Byzantine replicas answer with old proofs. */
     PROOFS(percent(40).onVisibleMap().builtIn().excludes("true-proofs cannot judge a revised history", OPERATORS)),
+    /** Clients watch keys and ranges. Byzantine replicas hide, alter and invent changes, claim gaps, and refuse. */
     WATCHES(percent(25).onVisibleMap().builtIn().excludes("true-watches cannot judge a revised history", OPERATORS)),
 
+    /**
+     * An extra client takes backups into memory, and others ask without the right. After catch-up it takes two to five in a row: some
+     * from a new session, some right after a reconfiguration, and some whose first END to every replica is lost.
+     */
     BACKUPS(percent(25).fromLevel(2)),
     TIMERS_AND_RECEIPTS(percent(30).fromLevel(4).builtIn()),
     PREDICTIONS(percent(20).ofRegisters().excludes("the wrapper does not predict", WRAPPED_MAP)),
     LARGE_RESULTS(percent(12).ofRegisters()),
     DIVERGENCE(percent(35).ofRegisters().fault().amongTheF()),
+    /** Some replicas restart with other declarations for a while. */
     MISMATCHES(percent(25).fromLevel(3).ofRegisters().fault()),
     HUNG_SERVICES(percent(10).fault()),
 
+    /** Faults of up to 1.5 seconds strike at protocol events, such as a VIEW-CHANGE, a state transfer or a new epoch. */
     TRIGGERED_FAULTS(percent(50).fault()),
+    /** A replica is removed while it is down, and must find out. Byzantine replicas tell everyone who asks that it was removed. */
     ABSENCE(percent(25)
             .of(CHANGES)
             .notForUsers()
             .fault()
             .excludes("the simulated parties are the first members", OPERATORS)),
+    /** Timeouts and sizes vary too. Only maxFrameBytes, quotaMib and keyedCallSeconds never do. */
     RARE_LIMITS(percent(85)),
+    /** Replicas ignore or invent complaints, and draw their allowances and cool-downs at random. */
     ARBITRARY_HEURISTICS(percent(10).builtIn()),
 
+    /** A quarter of the correct calls have 17 to 40 KiB, so their clients reserve turns. */
     BULK_CALLS(percent(18).ofRegisters()),
+    /** Some or all replicas have 1 to 100 Mbit/s in each direction. */
     THIN_LINKS(percent(15)),
+    /** Some or all replicas need 0.05 to 2 ms for each incoming frame, and for each 16 KiB. */
     SLOW_MACHINES(percent(10)),
+    /** Stripes all proposals, or those above a few hundred bytes. Each change of the limits switches stripes off or on. */
     STRIPES(percent(25).fromLevel(5).notForUsers().excludes("only the newest level has stripes", OLD_LEVEL));
 
     /** What the replicas of a simulation run. Each has all features of those before it. */

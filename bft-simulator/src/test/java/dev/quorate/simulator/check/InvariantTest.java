@@ -22,7 +22,7 @@ final class InvariantTest {
     }
 
     @Test
-    void theTableHasEachInvariantOnce() throws IOException {
+    void theTablesHaveEachInvariantOnce() throws IOException {
         assertThat(rows().stream().map(row -> row[0]))
                 .containsExactlyInAnyOrderElementsOf(Arrays.stream(Invariant.values())
                         .map(invariant -> "`" + invariant.label() + "`")
@@ -38,7 +38,7 @@ final class InvariantTest {
                 .toList();
 
         assertThat(steps).isNotEmpty();
-        assertThat(rows().stream().flatMap(row -> Arrays.stream(row[2].split(", ", -1))))
+        assertThat(rows().stream().filter(row -> row.length > 2).flatMap(row -> Arrays.stream(row[2].split(", ", -1))))
                 .containsAll(steps);
     }
 }
