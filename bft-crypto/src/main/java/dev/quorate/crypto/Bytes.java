@@ -7,14 +7,13 @@ import java.util.HexFormat;
 import java.util.Objects;
 
 /**
- * An immutable byte string with value equality. Safe for use by several threads.
+ * An immutable byte string with value equality. Thread-safe.
  *
- * <p>It may be a part of a longer array, such as the operation in a received frame: then it takes up no memory of its own,
- * and keeps the whole array in memory. {@link #compact()} lets go of the rest.
+ * <p>It may be a slice of a longer array, such as the operation in a received frame: then it takes up no memory of its own, and
+ * keeps the whole array in memory. {@link #compact()} releases the rest.
  *
- * <p>The array behind it never leaves this class by reference except through {@link #unsafeArray()} and {@link
- * #unsafeBuffer()}, which exist for the hot paths of this project (hashing, signing, writing to a socket) and must only be
- * read.
+ * <p>The backing array never leaves this class by reference except through {@link #unsafeArray()} and {@link #unsafeBuffer()},
+ * which exist for the hot paths of this project (hashing, signing, writing to a socket) and must only be read.
  */
 public final class Bytes implements Comparable<Bytes> {
     public static final Bytes EMPTY = new Bytes(new byte[0]);
@@ -39,12 +38,12 @@ public final class Bytes implements Comparable<Bytes> {
         return bytes.length == 0 ? EMPTY : new Bytes(bytes.clone());
     }
 
-    /** Takes over {@code bytes} without a copy: the caller must not change the array afterwards. */
+    /** Wraps {@code bytes} without copying: the caller must not change the array afterwards. */
     public static Bytes wrap(byte[] bytes) {
         return bytes.length == 0 ? EMPTY : new Bytes(bytes);
     }
 
-    /** Takes over {@code length} bytes from {@code offset} on, without a copy: the caller must not change them afterwards. */
+    /** Wraps {@code length} bytes from {@code offset} on, without copying: the caller must not change them afterwards. */
     public static Bytes wrap(byte[] bytes, int offset, int length) {
         if (offset < 0 || length < 0 || length > bytes.length - offset) {
             throw new IndexOutOfBoundsException(length + " bytes at " + offset + " of " + bytes.length);
@@ -67,12 +66,12 @@ public final class Bytes implements Comparable<Bytes> {
         return wrap(bytes);
     }
 
-    /** The bytes of a hexadecimal string; throws {@link IllegalArgumentException} if it is not one. */
+    /** Returns the bytes of a hexadecimal string; throws {@link IllegalArgumentException} if it is not one. */
     public static Bytes fromHex(String hex) {
         return wrap(HexFormat.of().parseHex(hex));
     }
 
-    /** The number of bytes. */
+    /** Returns the number of bytes. */
     public int length() {
         return length;
     }
@@ -85,17 +84,17 @@ public final class Bytes implements Comparable<Bytes> {
         return array[offset + index];
     }
 
-    /** The first {@code count} bytes, which share this value's memory. */
+    /** Returns the first {@code count} bytes, which share this value's memory. */
     public Bytes first(int count) {
         return wrap(array, offset + Objects.checkFromIndexSize(0, count, length), count);
     }
 
-    /** The last {@code count} bytes, which share this value's memory. */
+    /** Returns the last {@code count} bytes, which share this value's memory. */
     public Bytes last(int count) {
         return wrap(array, offset + length - count, count);
     }
 
-    /** These bytes in an array of their own; this value if they are already. */
+    /** Returns these bytes backed by an array of their own, or this instance if they already are. */
     public Bytes compact() {
         return isWhole() ? this : new Bytes(toArray());
     }
@@ -104,20 +103,20 @@ public final class Bytes implements Comparable<Bytes> {
         return length == array.length;
     }
 
-    /** A fresh copy, the caller's to change. */
+    /** Returns a copy that the caller may modify. */
     public byte[] toArray() {
         return Arrays.copyOfRange(array, offset, offset + length);
     }
 
     /**
-     * An array with exactly these bytes, and not a copy unless this value is a part of a longer array: read it, never write
-     * to it, never hand it to code outside the project.
+     * Returns an array of exactly these bytes, which is the backing array unless this value is a slice. Never modify it or pass
+     * it to code outside the project.
      */
     public byte[] unsafeArray() {
         return isWhole() ? array : toArray();
     }
 
-    /** A buffer around these bytes, never a copy. The same rules as for {@link #unsafeArray()}. */
+    /** Returns a buffer that wraps these bytes without copying. The rules of {@link #unsafeArray()} apply. */
     public ByteBuffer unsafeBuffer() {
         return ByteBuffer.wrap(array, offset, length);
     }
@@ -144,14 +143,14 @@ public final class Bytes implements Comparable<Bytes> {
         return hash;
     }
 
-    /** Lexicographic order of the bytes taken as unsigned. */
+    /** Compares the bytes lexicographically, as unsigned values. */
     @Override
     public int compareTo(Bytes that) {
         return Arrays.compareUnsigned(
                 array, offset, offset + length, that.array, that.offset, that.offset + that.length);
     }
 
-    /** The length and the first bytes in hexadecimal: for display, not for parsing. */
+    /** Returns the length and the first bytes in hexadecimal, for display, not for parsing. */
     @Override
     public String toString() {
         int shown = Math.min(length, 8);

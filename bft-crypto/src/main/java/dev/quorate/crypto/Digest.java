@@ -25,7 +25,7 @@ public final class Digest implements Comparable<Digest> {
         this.value = value;
     }
 
-    /** A digest from its 32 bytes (copied); throws {@link IllegalArgumentException} for any other length. */
+    /** Creates a digest from its 32 bytes (copied); throws {@link IllegalArgumentException} for any other length. */
     public static Digest of(byte[] value) {
         if (value.length != LENGTH) {
             throw new IllegalArgumentException("a digest has " + LENGTH + " bytes, not " + value.length);
@@ -33,7 +33,7 @@ public final class Digest implements Comparable<Digest> {
         return new Digest(value.clone());
     }
 
-    /** The SHA-256 of the concatenation of {@code parts}. The caller keeps concatenations unambiguous. */
+    /** Returns the SHA-256 of the concatenation of {@code parts}. The caller keeps concatenations unambiguous. */
     public static Digest sha256(byte[]... parts) {
         MessageDigest sha = SHA_256.get();
         for (byte[] part : parts) {
@@ -42,14 +42,14 @@ public final class Digest implements Comparable<Digest> {
         return new Digest(sha.digest());
     }
 
-    /** The SHA-256 of {@code bytes}. */
+    /** Returns the SHA-256 of {@code bytes}. */
     public static Digest sha256(Bytes bytes) {
         MessageDigest sha = SHA_256.get();
         sha.update(bytes.unsafeBuffer());
         return new Digest(sha.digest());
     }
 
-    /** A fresh copy of the 32 bytes. */
+    /** Returns a fresh copy of the 32 bytes. */
     public byte[] toArray() {
         return value.clone();
     }
@@ -78,7 +78,7 @@ public final class Digest implements Comparable<Digest> {
         return Arrays.compareUnsigned(value, that.value);
     }
 
-    /** The first 8 hexadecimal digits: for display. */
+    /** Returns the first 8 hexadecimal digits, for display. */
     @Override
     public String toString() {
         return HexFormat.of().formatHex(value, 0, 4);

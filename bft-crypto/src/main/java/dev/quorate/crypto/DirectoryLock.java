@@ -8,8 +8,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.function.Function;
 
 /**
- * A lock on a directory. A directory that holds a replica's binding records must have only one writer. Any thread may
- * use the lock.
+ * A lock on a directory. A directory that holds a replica's votes must have only one writer. Any thread may use the lock.
  *
  * <p>File locks work across processes, and are released with the process, however it ends. Within this process a system
  * property for each directory is checked first, and not only for a better message: on POSIX systems, closing any
@@ -29,12 +28,12 @@ public final class DirectoryLock implements Closeable {
     }
 
     /**
-     * Takes the lock of a directory that exists.
+     * Locks an existing directory.
      *
      * @param name the name of the lock file, which is created if missing and never deleted
      * @param inUse creates the exception for a lock that is already held; its argument names the holder, worded to
      *     start a sentence
-     * @throws IOException if the lock is already held, or the file cannot be made
+     * @throws IOException if the lock is already held, or the file cannot be created
      */
     public static DirectoryLock take(Path directory, String name, Function<String, ? extends IOException> inUse)
             throws IOException {

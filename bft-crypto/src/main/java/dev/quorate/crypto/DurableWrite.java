@@ -19,15 +19,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Writes a whole file so that it survives a loss of power, with its mode and its owner. Each constant is a kind of file.
- * Where root writes, the last two kinds get {@linkplain PrivateFiles#giveToFolderOwner the folder's owner}.
+ * Writes a whole file so that it survives a power failure, with its mode and its owner. Each constant is a kind of file. When
+ * written by root, the last two kinds get {@linkplain PrivateFiles#giveToFolderOwner the directory's owner}.
  */
 public enum DurableWrite {
-    /** Only the user who writes it may read it. One process writes it at a time. */
+    /** A file that only the user who writes it may read. One process writes it at a time. */
     OWN_SECRET,
-    /** Only the folder's owner may read it. One process writes it at a time. */
+    /** A file that only the directory's owner may read. One process writes it at a time. */
     FOLDER_SECRET,
-    /** It keeps the mode of the file that it replaces, or gets the usual one. Several processes may replace it at once. */
+    /**
+     * A file that keeps the mode of the one it replaces, or else gets the default mode. Several processes may replace it at once.
+     */
     FOLDER_FILE;
 
     /** A {@link #FOLDER_FILE} before it gets its name. The groups are that name, and the id of the process that writes it. */
@@ -36,13 +38,13 @@ public enum DurableWrite {
     /** To a writer in another container this process looks dead, so each such writer may delete its file once. */
     private static final int ATTEMPTS = 100;
 
-    /** Writes a new file; throws if there is one already. A crash may leave a part of it. */
+    /** Writes a new file; throws if it already exists. A crash may leave it incomplete. */
     public void create(Path file, byte[] bytes) throws IOException {
         write(file, bytes, Set.of());
         syncName(file);
     }
 
-    /** Makes or replaces a file atomically: after a crash it has either the old content or {@code bytes}. */
+    /** Creates or replaces a file atomically: after a crash it has either the old content or {@code bytes}. */
     public void replace(Path file, byte[] bytes) throws IOException {
         if (this == FOLDER_FILE) {
             Scratch.ifPossible(() -> deleteAbandoned(file.toAbsolutePath().getParent()));
@@ -74,7 +76,7 @@ public enum DurableWrite {
         }
     }
 
-    /** Makes or replaces a file atomically with a text, in UTF-8. */
+    /** Atomically creates or replaces a file with a string, encoded in UTF-8. */
     public void replace(Path file, String text) throws IOException {
         replace(file, text.getBytes(StandardCharsets.UTF_8));
     }
@@ -112,7 +114,7 @@ public enum DurableWrite {
                 channel.write(from);
             }
             if (!mode.isEmpty()) {
-                // No links: the folder's owner must not be able to have root change the mode of another file.
+                // No links: the directory's owner must not be able to have root change the mode of another file.
                 Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
                         .setPermissions(mode);
             }

@@ -8,8 +8,9 @@ import java.util.Optional;
  */
 public interface Ed25519Accelerator {
     /**
-     * A scheme that takes the default one's private keys and signs by RFC 8032. It may refuse signatures that the default
-     * accepts, but must never accept one that the default refuses. Empty if it does not run on this machine. May take a while.
+     * Loads a scheme that takes the default one's private keys and signs according to RFC 8032. It may refuse signatures that the
+     * default accepts, but must never accept one that the default refuses. Returns empty if it does not run on this machine.
+     * Loading may be slow.
      */
     Optional<SignatureScheme> load();
 }

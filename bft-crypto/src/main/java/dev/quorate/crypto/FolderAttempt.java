@@ -14,10 +14,12 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * An attempt to fill a folder with the files of a new cluster or party. It claims each file before it makes it. If its process dies,
- * the next attempt in that folder deletes the claimed files, so the command can be repeated. Not thread-safe. Not for programs.
+ * An attempt to fill a directory with the files of a new cluster or party. It claims each file before creating it. If its process
+ * dies, the next attempt in that directory deletes the claimed files, so the command can be retried. Not thread-safe. For
+ * internal use only.
  *
- * <p>Nothing is deleted once the folder has gained any other file, such as a store, because somebody may rely on the keys then.
+ * <p>Nothing is deleted once the directory has gained any other file, such as a store, because somebody may rely on the keys
+ * then.
  */
 public final class FolderAttempt implements Closeable {
     private static final String SUFFIX = ".unfinished";
@@ -31,7 +33,7 @@ public final class FolderAttempt implements Closeable {
     private final Scratch scratch;
     private final Set<String> claimed = new TreeSet<>();
 
-    /** Makes the folder if it is missing, and undoes interrupted attempts. */
+    /** Creates the directory if it is missing, and undoes interrupted attempts. */
     public FolderAttempt(Path folder, FileAttribute<?>... ofNewFolder) throws IOException {
         this.folder = folder;
 
@@ -40,18 +42,21 @@ public final class FolderAttempt implements Closeable {
         scratch = Scratch.in(folder, "attempt.", SUFFIX, abandoned -> undo(folder, abandoned));
     }
 
-    /** Whether the folder holds neither files nor another attempt. */
+    /** Returns whether the directory holds neither files nor another attempt. */
     public boolean isAlone() throws IOException {
         return Scratch.list(folder).stream()
                 .allMatch(file -> file.equals(scratch.path()) || file.endsWith(LOST_AND_FOUND));
     }
 
-    /** Claims those of these entries of the folder that do not exist yet. */
+    /** Claims those of the given directory entries that do not exist yet. */
     public void claim(Stream<Path> files) throws IOException {
         claimContents(files.filter(file -> Files.notExists(file, LinkOption.NOFOLLOW_LINKS)));
     }
 
-    /** Claims all that is or will be in these directories of the folder. They themselves stay, because they may be mount points. */
+    /**
+     * Claims the current and future contents of the given subdirectories. The subdirectories themselves stay, because they may be
+     * mount points.
+     */
     public void claimContents(Stream<Path> directories) throws IOException {
         if (claimed.isEmpty()) {
             write(FOUND, Scratch.list(folder).stream().map(FolderAttempt::name).toList());

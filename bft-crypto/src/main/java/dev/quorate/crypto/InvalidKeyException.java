@@ -1,6 +1,6 @@
 package dev.quorate.crypto;
 
-/** A key is invalid for its scheme, or must not be used. */
+/** Thrown when a key is invalid for its scheme, or must not be used. */
 public final class InvalidKeyException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -34,12 +34,12 @@ public final class KeyFiles {
 
     private KeyFiles() {}
 
-    /** Durably writes a new file that only its owner may read; throws if there is one already. */
+    /** Durably writes a new file that only its owner may read; throws if it already exists. */
     public static void write(Path file, PrivateKey key) throws IOException {
         DurableWrite.OWN_SECRET.create(file, toPem(key).getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Durably writes a new private file for a key that the folder's owner has to read, also if root writes it. */
+    /** Durably writes a new private file for a key that the directory's owner has to read, even if root writes it. */
     public static void writeForFolder(Path file, PrivateKey key) throws IOException {
         DurableWrite.FOLDER_SECRET.create(file, toPem(key).getBytes(StandardCharsets.US_ASCII));
     }
@@ -56,7 +56,7 @@ public final class KeyFiles {
     }
 
     /**
-     * Whether anyone but the owner can access {@code file}; false where files have no permissions. A file owned by root
+     * Returns whether anyone but the owner can access {@code file}; false where files have no permissions. A file owned by root
      * may be group-readable, because that is how a secret is mounted into a container that runs as another user.
      */
     public static boolean isExposed(Path file) throws IOException {
@@ -97,7 +97,7 @@ public final class KeyFiles {
     }
 
     /**
-     * The PKCS#8 encoding of {@code key}, for providers of the Java platform. The caller has to erase it.
+     * Returns the PKCS#8 encoding of {@code key}, for providers of the Java platform. The caller has to erase it.
      *
      * @throws IllegalArgumentException if it is not a key of {@link SignatureScheme#DEFAULT}
      */

@@ -10,10 +10,9 @@ public final class Plugins {
     private Plugins() {}
 
     /**
-     * The implementations of an interface, each made when the stream gets to it. First come those from the interface's
-     * own class loader: on a thread of a pool, the context class loader does not see the jars of a web application or
-     * of a nested jar. Then come those that only the context class loader sees: Quorate may be shared by several
-     * applications.
+     * Returns the implementations of an interface, instantiated lazily. First come those from the interface's own class loader:
+     * on a thread of a pool, the context class loader does not see the jars of a web application or of a nested jar. Then come
+     * those that only the context class loader sees: Quorate may be shared by several applications.
      *
      * @throws java.util.ServiceConfigurationError from the stream, if an implementation cannot be loaded
      */

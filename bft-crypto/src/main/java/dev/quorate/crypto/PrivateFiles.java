@@ -16,15 +16,15 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Files and directories that survive a loss of power, and that only their owner may read. */
+/** Files and directories that survive a power failure, and that only their owner may read. */
 public final class PrivateFiles {
     private static final Integer ROOT = 0;
 
     private PrivateFiles() {}
 
     /**
-     * Whether a file or a directory exists. Unlike {@link Files#exists}, it throws if the answer is unknown, after a
-     * disk error or without permission to look: a file mistaken for missing might be recreated.
+     * Returns whether a file or a directory exists. Unlike {@link Files#exists}, it throws if the answer is unknown, after a disk
+     * error or without permission to look: a file mistaken for missing might be recreated.
      */
     public static boolean exists(Path path) throws IOException {
         try {
@@ -50,7 +50,7 @@ public final class PrivateFiles {
         syncDirectory(file.toAbsolutePath().getParent());
     }
 
-    /** Makes a directory, and those above it, unless they exist. */
+    /** Creates a directory and its parents, unless they exist. */
     public static void createDirectory(Path directory) throws IOException {
         createDirectory(directory, ownerOnly(directory, "rwx------"));
     }
@@ -65,8 +65,8 @@ public final class PrivateFiles {
     }
 
     /**
-     * Returns when the names in a directory (new, changed and deleted ones) survive a loss of power. Windows neither needs
-     * nor allows this.
+     * Syncs a directory, so that its new, changed and deleted entries survive a power failure. Windows neither needs nor allows
+     * this.
      */
     public static void syncDirectory(Path directory) throws IOException {
         if (!hasPermissions(directory)) {
@@ -87,8 +87,8 @@ public final class PrivateFiles {
     }
 
     /**
-     * Gives a file or a directory that root has made, with its contents, to the owner of the folder that it is in. The
-     * program that runs there could not read it otherwise. Does nothing for other users' files, or if there is no such file.
+     * Transfers a file or directory tree that root has created to the owner of its parent directory. The program that runs there
+     * could not read it otherwise. Does nothing for other users' files, or if there is no such file.
      */
     public static void giveToFolderOwner(Path made) throws IOException {
         if (!hasPermissions(made) || !exists(made)) {
@@ -100,7 +100,7 @@ public final class PrivateFiles {
         }
     }
 
-    /** Contents first, and no links: the folder's owner must not be able to swap in another of root's files. */
+    /** Contents first, and no links: the directory's owner must not be able to swap in another of root's files. */
     private static void give(Path path, Map<String, Object> owner) throws IOException {
         if (path.endsWith("lost+found")) {
             return; // It belongs to the file system, and only root may list it.
@@ -123,8 +123,8 @@ public final class PrivateFiles {
     }
 
     /**
-     * Makes a folder that takes the place of {@code model}, unless it exists. Nobody else gets more rights to it than to the model. If
-     * root makes it, it gets the model's owner.
+     * Creates a directory to replace {@code model}, unless it exists. It grants other users no more access than the model does
+     * and, if root creates it, gets the model's owner.
      */
     public static void createFolderLike(Path folder, Path model) throws IOException {
         if (exists(folder)) {
@@ -143,7 +143,7 @@ public final class PrivateFiles {
     }
 
     /**
-     * The attributes that set a file's or directory's permissions on creation; empty if the file system has no
+     * Returns the attributes that set a file's or directory's permissions on creation; empty if the file system has no
      * permissions.
      */
     public static FileAttribute<?>[] ownerOnly(Path path, String permissions) {
@@ -159,7 +159,7 @@ public final class PrivateFiles {
         return path.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 
-    /** A human-readable description of the error: the message of many exceptions is only a file name. */
+    /** Returns a human-readable description of the error: the message of many exceptions is only a file name. */
     public static String explain(IOException e) {
         if (e instanceof AccessDeniedException denied) {
             return "access to " + denied.getFile() + " was denied to user " + System.getProperty("user.name")

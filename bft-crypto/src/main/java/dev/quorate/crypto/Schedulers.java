@@ -4,11 +4,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Timers of Quorate's own. The application can fill the common pool, and block the timer of {@code CompletableFuture}. Not for programs. */
+/**
+ * Quorate's own schedulers, needed because the application can saturate the common pool or block the timer of
+ * {@code CompletableFuture}. For internal use only.
+ */
 public final class Schedulers {
     private Schedulers() {}
 
-    /** A scheduler that needs no closing: its daemon thread ends a second after the last task has run or was cancelled. */
+    /** Creates a scheduler that needs no closing: its daemon thread ends a second after the last task has run or was cancelled. */
     public static ScheduledExecutorService named(String name) {
         ScheduledThreadPoolExecutor scheduler = new ScheduledThreadPoolExecutor(1, task -> {
             Thread thread = new Thread(task, name);

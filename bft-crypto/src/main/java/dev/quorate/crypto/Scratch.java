@@ -17,10 +17,10 @@ import java.util.stream.Stream;
 
 /**
  * A temporary directory that only its user may enter. Closing it deletes it. If its process dies first, the next scratch with the
- * same parent, suffix and user deletes it. Thread-safe. Not for programs.
+ * same parent, suffix and user deletes it. Thread-safe. For internal use only.
  *
- * <p>The process holds a lock on a marker in the directory. The marker is named after the directory, so a directory that somebody has
- * renamed or copied is no scratch any more.
+ * <p>The process holds a lock on a marker in the directory. The marker is named after the directory, so a directory that somebody
+ * has renamed or copied is no longer a scratch.
  */
 public final class Scratch implements Closeable {
     /** Five digits leave room for a socket's path. A name that is taken adds a digit. */
@@ -44,17 +44,17 @@ public final class Scratch implements Closeable {
         this.lock = lock;
     }
 
-    /** Makes a scratch in {@code java.io.tmpdir}. */
+    /** Creates a scratch in {@code java.io.tmpdir}. */
     public static Scratch temporary(String prefix) throws IOException {
         return in(Path.of(System.getProperty("java.io.tmpdir")), prefix, "");
     }
 
-    /** Makes a scratch whose name has a number between the prefix and the suffix. */
+    /** Creates a scratch whose name has a number between the prefix and the suffix. */
     public static Scratch in(Path parent, String prefix, String suffix) throws IOException {
         return in(parent, prefix, suffix, abandoned -> {});
     }
 
-    /** Makes a scratch, and shows each abandoned one to {@code heir}. */
+    /** Creates a scratch, and shows each abandoned one to {@code heir}. */
     static Scratch in(Path parent, String prefix, String suffix, Heir heir) throws IOException {
         for (long least = FIRST_NUMBER; ; least *= 10) {
             Path path = parent.resolve(prefix + ThreadLocalRandom.current().nextLong(least, 10 * least) + suffix);

@@ -4,8 +4,9 @@ import java.nio.ByteBuffer;
 import org.bouncycastle.crypto.digests.SHA256Digest;
 
 /**
- * The end of a message, with the state of SHA-256 in place of all that precedes it. It shows that the message with a certain digest ends
- * with these bytes, and hides the rest. Another end with the same digest would be a collision of SHA-256's compression function.
+ * The end of a message, with the state of SHA-256 in place of all that precedes it. It shows that the message with a certain
+ * digest ends with these bytes, and hides the rest. Another suffix with the same digest would be a collision of SHA-256's
+ * compression function.
  *
  * @param omittedBytes the length of the hidden part, in whole blocks of 64 bytes
  * @param state the intermediate hash value after that part (FIPS 180-4, section 6.2.2)
@@ -23,7 +24,7 @@ public record Sha256Suffix(int omittedBytes, Digest state, Bytes suffix) {
         }
     }
 
-    /** Shows the last {@code length} bytes of a message, and fewer than 64 bytes before them. */
+    /** Creates a suffix that reveals the last {@code length} bytes of a message, and fewer than 64 bytes before them. */
     public static Sha256Suffix of(Bytes message, int length) {
         int omitted = (message.length() - length) / BLOCK_BYTES * BLOCK_BYTES;
         SHA256Digest hash = new SHA256Digest();
@@ -32,12 +33,12 @@ public record Sha256Suffix(int omittedBytes, Digest state, Bytes suffix) {
         return new Sha256Suffix(omitted, Digest.of(state.toArray()), message.last(message.length() - omitted));
     }
 
-    /** Whether it has no whole block before its last {@code length} bytes. */
+    /** Returns whether this suffix reveals no whole block before its last {@code length} bytes. */
     public boolean isShortestWith(int length) {
         return suffix.length() - length < BLOCK_BYTES;
     }
 
-    /** The SHA-256 of the whole message. */
+    /** Returns the SHA-256 of the whole message. */
     public Digest digest() {
         SHA256Digest hash = new SHA256Digest(ByteBuffer.wrap(new SHA256Digest().getEncodedState())
                 .putLong(LENGTH_OFFSET, omittedBytes)

@@ -32,12 +32,12 @@ public final class SharedKey {
         this.key = new SecretKeySpec(secret.toArray(), ALGORITHM);
     }
 
-    /** A tag that proves to the other member that this key's owner vouches for {@code content}. */
+    /** Returns a tag that proves to the other member that this key's owner vouches for {@code content}. */
     public byte[] tag(Digest content) {
         return Arrays.copyOf(mac(content), TAG_BYTES);
     }
 
-    /** Whether the tag at {@code index} of a row of tags is the one for {@code content}; runs in constant time. */
+    /** Returns whether the tag at {@code index} in a sequence of tags is the one for {@code content}; runs in constant time. */
     public boolean verify(Digest content, Bytes tags, int index) {
         byte[] right = mac(content);
         int difference = 0;

@@ -4,6 +4,6 @@ package dev.quorate.crypto;
 public interface SignatureVerifier {
     PublicKey publicKey();
 
-    /** Whether {@code signature} is valid for {@code message}. False, never an exception, for any malformed input. */
+    /** Returns whether {@code signature} is valid for {@code message}. Malformed input yields false, never an exception. */
     boolean verify(byte[] message, byte[] signature);
 }

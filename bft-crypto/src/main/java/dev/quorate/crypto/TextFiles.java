@@ -23,7 +23,7 @@ public final class TextFiles {
 
     private TextFiles() {}
 
-    /** A file is too large, or not text; the message names it and says what to do. */
+    /** Thrown when a file is too large, or not text; the message names it and says what to do. */
     public static final class NotTextException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -33,8 +33,8 @@ public final class TextFiles {
     }
 
     /**
-     * The text of a file in UTF-8, with or without a byte-order mark, or in UTF-16 with one. The mark is left out, and
-     * no-break spaces, which come along with text from a web page, become blanks.
+     * Reads a text file in UTF-8, with or without a byte-order mark, or in UTF-16 with one. The mark is dropped, and no-break
+     * spaces, which come along with text from a web page, become ordinary spaces.
      *
      * @throws NotTextException if it is longer than {@code maxBytes}, or in another encoding
      */
@@ -48,14 +48,14 @@ public final class TextFiles {
                 return text.substring(marked ? 1 : 0).replace(NO_BREAK_SPACE, ' ');
             }
         } catch (CharacterCodingException e) {
-            // Said below.
+            // Reported below.
         }
         throw new NotTextException(file + " is not a text file in UTF-8: save it in that encoding");
     }
 
     /**
-     * The text of a mail or a pasted message, of which only the ASCII parts matter. Any encoding will do that {@link #read} accepts or
-     * that extends ASCII. Invisible characters are left out.
+     * Decodes an email or a pasted message, of which only the ASCII parts matter. Accepts the encodings of {@link #read} and any
+     * that extends ASCII. Invisible characters are dropped.
      */
     public static String pasted(byte[] bytes) {
         return INVISIBLE
@@ -65,8 +65,8 @@ public final class TextFiles {
     }
 
     /**
-     * Reads a file with a mail or a pasted message, of which only the ASCII parts matter. Throws a {@link NotTextException} if it
-     * is longer than {@code maxBytes}.
+     * Reads a file with an email or a pasted message, of which only the ASCII parts matter. Throws a {@link NotTextException} if
+     * it is longer than {@code maxBytes}.
      */
     public static String readPasted(Path file, int maxBytes) throws IOException {
         return pasted(bytesOf(file, maxBytes));

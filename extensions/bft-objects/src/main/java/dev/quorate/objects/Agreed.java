@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * What the replicas agreed on for the call that an object is executing: use it instead of local sources such as the
- * clock. An object gets it in its constructor:
+ * The values that the replicas agreed on for the current call. Use them instead of local sources such as the clock. An object
+ * receives this interface in its constructor:
  *
  * <pre>{@code
  * final class Tickets implements TicketOffice {
@@ -26,47 +26,47 @@ import java.util.random.RandomGenerator;
  * }
  * }</pre>
  *
- * <p>For a test of the object by itself, implement this interface. It is valid during a call only: not in the constructor, and
- * not on other threads.
+ * <p>To test the object in isolation, implement this interface. It is valid only during a call: not in the constructor, and not
+ * on other threads.
  */
 public interface Agreed {
     /**
-     * The agreed time: the same at every replica, never goes back. A faulty primary can shift it by {@code maxClockSkewMillis}, and in
-     * MinBFT back to the time of the call before.
+     * Returns the agreed time, which is the same at every replica and never goes back. A faulty primary can shift it by
+     * {@code maxClockSkewMillis}, and in MinBFT hold it back to the time of the previous call.
      */
     Instant time();
 
     /**
-     * Random numbers: the same at every replica, different in each call. Clients cannot foresee them, but a faulty
-     * primary can choose them: not for lotteries.
+     * Returns random numbers that are the same at every replica and differ from call to call. Clients cannot predict them, but a
+     * faulty primary can choose them, so do not use them for lotteries.
      */
     RandomGenerator random();
 
-    /** The client that called; in a timer, the one that has set it last. */
+    /** Returns the calling client or, in a timer, the client that last set it. */
     ClientId client();
 
-    /** The name of {@link #client} in the cluster's configuration; empty if it has none. */
+    /** Returns the name of {@link #client} in the cluster's configuration; empty if it has none. */
     default Optional<String> clientName() {
         return Optional.empty();
     }
 
-    /** The position of the call's batch, as receipts, watches and the journal show it. The calls of a batch share it. */
+    /** Returns the position of the call's batch, as receipts, watches and the journal show it. The calls of a batch share it. */
     default SequenceNumber position() {
         return SequenceNumber.ZERO;
     }
 
-    /** The cluster's limits, which administrators can change while it runs. */
+    /** Returns the cluster's limits, which administrators can change while it runs. */
     default Limits limits() {
         return Limits.defaults();
     }
 
-    /** The version of the service that is in force: see {@link ObjectService#serviceVersions}. In a migration, it is the new one. */
+    /** Returns the service version in effect: see {@link ObjectService#serviceVersions}. In a migration, it is the new one. */
     default int serviceVersion() {
         return 0;
     }
 
     /**
-     * What {@link ObjectService#predicting} predicted for this call; empty if that failed.
+     * Returns the value that {@link ObjectService#predicting} predicted for this call, or empty if the prediction failed.
      *
      * @param type the type that was passed to {@code predicting}
      */

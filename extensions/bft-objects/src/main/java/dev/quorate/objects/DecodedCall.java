@@ -34,10 +34,10 @@ import java.util.Optional;
 public final class DecodedCall {
     private static final Shape TEXT = Shape.parse("String");
 
-    /** How a call has ended. Only {@link #RETURNED} shows that it has succeeded. */
+    /** How a call ended. Only {@link #RETURNED} confirms success. */
     public enum Outcome {
         RETURNED,
-        /** The method threw an exception that it declares, and the call was undone. */
+        /** The method threw an exception that it declares, and the call was rolled back. */
         THREW,
         REFUSED,
         /** The method threw an exception that it does not declare. */
@@ -48,7 +48,7 @@ public final class DecodedCall {
         ANSWERED
     }
 
-    /** A declared exception: the stored name of its class, and the values of its fields in their order. */
+    /** A declared exception: the stored name of its class, and the values of its fields in order. */
     public record DeclaredException(String name, List<Object> fields) {}
 
     /** A decoded reply. Each part is null if the reply lacks it. */
@@ -88,7 +88,7 @@ public final class DecodedCall {
         };
     }
 
-    /** Decodes what a receipt proves. */
+    /** Decodes the call that a receipt proves. */
     public static DecodedCall of(ExecutedCall call) {
         return new DecodedCall("", call.operation(), call.operation(), call.outcome(), call.value());
     }
@@ -100,7 +100,8 @@ public final class DecodedCall {
     }
 
     /**
-     * Decodes the stored outcome of a call with a key. The replicas store neither the arguments nor the result's type with it.
+     * Decodes the stored outcome of a call with an idempotency key. The replicas store neither the arguments nor the result's
+     * type with it.
      *
      * @param type the interface through which the call was made. Unless it has exactly one method of that name, a result stays {@link Outcome#ANSWERED}
      */
@@ -118,12 +119,12 @@ public final class DecodedCall {
                 outcome.value());
     }
 
-    /** The stored name, such as {@code Accounts.transfer}; empty if it is unknown. */
+    /** Returns the stored name, such as {@code Accounts.transfer}; empty if it is unknown. */
     public String method() {
         return method;
     }
 
-    /** The arguments in their order; empty if they are unknown or malformed. */
+    /** Returns the arguments in order, or empty if they are unknown or malformed. */
     public Optional<List<Object>> arguments() {
         return arguments;
     }
@@ -133,7 +134,7 @@ public final class DecodedCall {
     }
 
     /**
-     * What the method has returned; null if it returns nothing.
+     * Returns the method's result, or null for a void method.
      *
      * @throws IllegalStateException unless the outcome is {@link Outcome#RETURNED}
      */
@@ -144,29 +145,32 @@ public final class DecodedCall {
         return reply.orElseThrow().result();
     }
 
-    /** The declared exception that the method threw, if it can be decoded. */
+    /** Returns the declared exception that the method threw, if it can be decoded. */
     public Optional<DeclaredException> exception() {
         return reply.map(Reply::exception);
     }
 
-    /** The reason for a refusal, or the message of a declared exception. */
+    /** Returns the reason for a refusal, or the message of a declared exception. */
     public Optional<String> reason() {
         return outcome == Outcome.REFUSED
                 ? Optional.of(new String(value.unsafeArray(), UTF_8))
                 : reply.map(Reply::message);
     }
 
-    /** A hook: the type of the result as the caller has described it. */
+    /** Returns the result type that the caller declared. This method is an API hook. */
     public Optional<Shape> expectedShape() {
         return described.flatMap(MethodShape::result);
     }
 
-    /** A hook: the type of the result as the replicas have written it, or a shape whose parts are the exception's fields. */
+    /**
+     * Returns the result type that the replicas wrote, or a shape whose parts are the exception's fields. This method is an API
+     * hook.
+     */
     public Optional<Shape> replyShape() {
         return reply.map(Reply::shape);
     }
 
-    /** A new map with the members that the commands print. A part that cannot be decoded is there as {@link Bytes}. */
+    /** Returns a new map with the members that the commands print. A part that cannot be decoded appears as {@link Bytes}. */
     public Map<String, Object> toMap() {
         Map<String, Object> members = method.isEmpty() ? Untyped.object() : Untyped.object("method", method);
         arguments.ifPresentOrElse(all -> members.put("arguments", all), () -> members.put("callBytes", operation));

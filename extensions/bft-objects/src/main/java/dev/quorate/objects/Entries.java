@@ -22,14 +22,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A client's view of a stored collection, to watch, read and prove its entries. Immutable and thread-safe, so it fits a constant
- * in the interface:
+ * A client's view of a stored collection, for watching, reading and proving its entries. Immutable and thread-safe, so it can be
+ * a constant in the interface:
  *
  * <pre>{@code
  * Entries<String, Long> BALANCES = Entries.ofMap(Accounts.class, "balances", String.class, Long.class);
  * }</pre>
  *
- * <p>A field is named as it is stored: by its {@link KnownAs}, if it has one. Values of other versions are read as results are.
+ * <p>Refer to a field by its stored name, which is its {@link KnownAs} if it has one. Values written by other versions are
+ * converted by the same rules as results.
  */
 public final class Entries<K, V> {
     private final Layout<K, V> layout;
@@ -46,91 +47,91 @@ public final class Entries<K, V> {
                 Codecs.ofImmutable(value, Object.class, new Version(Version.NEWEST)));
     }
 
-    /** The entries of a {@link StoredMap}. */
+    /** Creates a view of a {@link StoredMap}. */
     public static <K, V> Entries<K, V> ofMap(Class<?> object, String field, Class<K> key, Class<V> value) {
         return new Entries<>(object, field, StoredMap.class, key, value);
     }
 
-    /** The entries of a {@link StoredMap} with values of a generic type. */
+    /** Creates a view of a {@link StoredMap} whose values have a generic type. */
     public static <K, V> Entries<K, V> ofMap(Class<?> object, String field, Class<K> key, ValueType<V> value) {
         return new Entries<>(object, field, StoredMap.class, key, value.type());
     }
 
-    /** The elements of a {@link StoredSet}, each with the value {@code true}. */
+    /** Creates a view of a {@link StoredSet}, which maps each element to {@code true}. */
     public static <E> Entries<E, Boolean> ofSet(Class<?> object, String field, Class<E> element) {
         return new Entries<>(object, field, StoredSet.class, element, Boolean.class);
     }
 
-    /** The elements of a {@link StoredQueue}, by their numbers. */
+    /** Creates a view of a {@link StoredQueue}, keyed by element number. */
     public static <E> Entries<Long, E> ofQueue(Class<?> object, String field, Class<E> element) {
         return new Entries<>(object, field, StoredQueue.class, Long.class, element);
     }
 
-    /** The elements of a {@link StoredQueue}, by their numbers, with elements of a generic type. */
+    /** Creates a view of a {@link StoredQueue} whose elements have a generic type, keyed by element number. */
     public static <E> Entries<Long, E> ofQueue(Class<?> object, String field, ValueType<E> element) {
         return new Entries<>(object, field, StoredQueue.class, Long.class, element.type());
     }
 
-    /** The deadlines of {@link StoredTimers}. */
+    /** Creates a view of the deadlines in {@link StoredTimers}. */
     public static <K> Entries<K, Instant> ofTimers(Class<?> object, String field, Class<K> key) {
         return new Entries<>(object, field, StoredTimers.class, key, Instant.class);
     }
 
-    /** A {@link StoredValue}, under the key {@link StoredValue#KEY}. */
+    /** Creates a view of a {@link StoredValue}, under the key {@link StoredValue#KEY}. */
     public static <V> Entries<Long, V> ofValue(Class<?> object, String field, Class<V> value) {
         return new Entries<>(object, field, StoredValue.class, Long.class, value);
     }
 
-    /** A {@link StoredValue} with a value of a generic type. */
+    /** Creates a view of a {@link StoredValue} of a generic type. */
     public static <V> Entries<Long, V> ofValue(Class<?> object, String field, ValueType<V> value) {
         return new Entries<>(object, field, StoredValue.class, Long.class, value.type());
     }
 
     /**
-     * Begins to watch keys, if the collection's {@link WatchRule} allows it. The watch sees every call that is made after this method
-     * has returned. So first watch, and then read what is there.
+     * Starts watching keys, if the collection's {@link WatchRule} allows it. The watch sees every call made after this method
+     * returns, so start it before reading the current entries.
      *
-     * @throws InvocationException if it is refused, or the cluster does not answer
+     * @throws InvocationException if the watch is refused, or the cluster does not answer
      */
     public Watch<K, V> watch(BftClient client, Span<K> span) throws InterruptedException {
         return Watch.await(watchAsync(client, span));
     }
 
-    /** Begins to {@linkplain #watch(BftClient, Span) watch keys} without blocking. */
+    /** Starts {@linkplain #watch(BftClient, Span) watching keys} without blocking. */
     public CompletableFuture<Watch<K, V>> watchAsync(BftClient client, Span<K> span) {
         return client.watch(range(span)).thenApply(now -> watch(client, span, now.position()));
     }
 
-    /** Resumes a watch at its {@link Watch#position}, perhaps in another process. Returns at once. */
+    /** Resumes a watch at its {@link Watch#position}, possibly in another process. Returns immediately. */
     public Watch<K, V> watch(BftClient client, Span<K> span, SequenceNumber after) {
         return new Watch<>(client, new Values<>(layout), range(span), after);
     }
 
-    /** Begins to watch the keys with a prefix: see {@link #watch(BftClient, Span)}. */
+    /** Starts watching the keys with a prefix: see {@link #watch(BftClient, Span)}. */
     public Watch<K, V> watch(BftClient client, Prefix<K> prefix) throws InterruptedException {
         return Watch.await(watchAsync(client, prefix));
     }
 
-    /** Begins to watch the keys with a prefix, without blocking. */
+    /** Starts watching the keys with a prefix, without blocking. */
     public CompletableFuture<Watch<K, V>> watchAsync(BftClient client, Prefix<K> prefix) {
         return client.watch(layout.range(prefix)).thenApply(now -> watch(client, prefix, now.position()));
     }
 
-    /** Resumes the watch of a prefix at its {@link Watch#position}. Returns at once. */
+    /** Resumes the watch of a prefix at its {@link Watch#position}. Returns immediately. */
     public Watch<K, V> watch(BftClient client, Prefix<K> prefix, SequenceNumber after) {
         return new Watch<>(client, new Values<>(layout), layout.range(prefix), after);
     }
 
     /**
-     * Entries in the order of their keys.
+     * A page of entries, in key order.
      *
      * @param next the cursor for the next page; empty after the last one
      */
     public record Page<K, V>(List<Map.Entry<K, V>> entries, Optional<Bytes> next) {}
 
     /**
-     * Reads one page of the entries that a watch of the same keys follows. It needs the limit {@code maxPageEntries}, and the right to that watch. Each page is
-     * a call of its own. The future fails as that of {@link BftClient#read} does.
+     * Reads one page of the entries in a span. This requires the limit {@code maxPageEntries} and permission to watch the same
+     * keys. Each page is a separate call, whose future fails like that of {@link BftClient#read}.
      *
      * @param cursor {@link Bytes#EMPTY} for the first page, and then {@link Page#next}
      * @param limit at least 1. A page may have fewer entries, even if more follow
@@ -164,14 +165,14 @@ public final class Entries<K, V> {
     }
 
     /**
-     * Gets a proof of what these keys hold, if the service {@linkplain ObjectService#provingTo allows it}. It covers every call that
-     * has completed. The future fails as that of {@link BftClient#prove(ProofQuery)} does.
+     * Requests a proof of the entries in a span, if the service {@linkplain ObjectService#provingTo allows it}. The proof
+     * reflects every completed call. The future fails like that of {@link BftClient#prove(ProofQuery)}.
      */
     public CompletableFuture<EntryProof> prove(BftClient client, Span<K> span) {
         return prove(client, Prefix.empty(), span);
     }
 
-    /** Gets a proof for the keys of a span that have a prefix. */
+    /** Requests a proof of the entries in a span whose keys have the given prefix. */
     public CompletableFuture<EntryProof> prove(BftClient client, Prefix<K> prefix, Span<K> span) {
         ProofQuery query = ProofQuery.range(layout.start(prefix, span), Optional.of(layout.end(prefix, span)));
         return client.prove(query).thenCompose(proof -> {
@@ -189,9 +190,9 @@ public final class Entries<K, V> {
     }
 
     /**
-     * Checks a proof without any connection, and returns what it proves.
+     * Verifies a proof offline, and returns the proven entries.
      *
-     * @throws InvalidProofException if it is forged, of another cluster, or of another collection
+     * @throws InvalidProofException if it is forged, or belongs to another cluster or collection
      */
     public ProvenValues<K, V> check(EntryProof proof, ClusterConfig cluster) throws InvalidProofException {
         ProvenEntries proven = proof.check(cluster);
@@ -203,12 +204,12 @@ public final class Entries<K, V> {
         return new ProvenValues<>(values, proven);
     }
 
-    /** The type of its keys, for programs that learn of it only as they run. */
+    /** Returns the type of the collection's keys, for programs that discover it at run time. */
     public Type keyType() {
         return keyType;
     }
 
-    /** The type of the collection's values. */
+    /** Returns the type of the collection's values. */
     public Type valueType() {
         return valueType;
     }

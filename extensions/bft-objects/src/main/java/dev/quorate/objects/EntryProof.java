@@ -23,7 +23,7 @@ import java.util.TreeSet;
  * It is a {@link StateProof} with the declarations of the versions that wrote its values. Immutable.
  */
 public final class EntryProof {
-    /** The longest encoding. */
+    /** The maximum size of an encoded proof. */
     public static final int MAX_BYTES = 2 * StateProof.MAX_BYTES;
 
     private static final byte[] MAGIC = "QUORATE ENTRIES 1\n".getBytes(StandardCharsets.US_ASCII);
@@ -36,7 +36,7 @@ public final class EntryProof {
         this.proof = proof;
     }
 
-    /** The bytes to store or to hand on. */
+    /** Encodes this proof for storage or transmission. */
     public byte[] encode() {
         return Codec.bytesOf(out -> {
             out.writeRawBytes(MAGIC);
@@ -47,12 +47,15 @@ public final class EntryProof {
         });
     }
 
-    /** The proof as {@linkplain ProofText text}, to be mailed or pasted. */
+    /** Returns this proof as {@linkplain ProofText text}, suitable for mailing or pasting. */
     public String toText() {
         return ProofText.write(Bytes.wrap(encode()));
     }
 
-    /** Reads what {@link #encode} or {@link #toText} gave. The bytes may be hostile, and nothing is believed before it is checked. */
+    /**
+     * Decodes the output of {@link #encode} or {@link #toText}. The input may be hostile, and the result is untrusted until
+     * checked.
+     */
     public static EntryProof decode(byte[] given) throws InvalidProofException {
         byte[] bytes = ProofText.read(Bytes.wrap(given), new String(MAGIC, StandardCharsets.US_ASCII))
                 .unsafeArray();
@@ -83,12 +86,15 @@ public final class EntryProof {
         }
     }
 
-    /** The names and types with which the values were written. They are unverified until the proof is checked. */
+    /** Returns the names and types with which the values were written. They are unverified until the proof is checked. */
     public SortedSet<String> declarations() {
         return new TreeSet<>(declarations);
     }
 
-    /** Verifies the entries, and that the declarations are exactly theirs. Returns bytes: {@link Entries#check} gives objects. */
+    /**
+     * Verifies the entries, and that the declarations match them exactly. The result holds raw bytes; use {@link Entries#check}
+     * for objects.
+     */
     public ProvenEntries check(ClusterConfig cluster) throws InvalidProofException {
         ProvenEntries proven = proof.check(cluster);
         Set<Bytes> versions = new TreeSet<>();

@@ -43,9 +43,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A client for unit tests. It calls one service in this process, with no cluster and no store. Calls are encoded, checked and rolled
- * back as in a cluster, and keys, watches and timers work. The service runs in its newest version, at the newest level. Proofs and
- * receipts need a {@code TestCluster}. Thread-safe.
+ * A client for unit tests. It calls one service in this process, with no cluster and no store. Calls are encoded, checked and
+ * rolled back as in a cluster, and idempotency keys, watches and timers work. The service runs in its newest version, at the
+ * newest feature level. Proofs and receipts need a {@code TestCluster}. Thread-safe.
  *
  * <pre>{@code
  * LocalClient client = LocalClient.of(ObjectService.of(Accounts.class, Ledger::new));
@@ -85,7 +85,7 @@ public final class LocalClient implements BftClient {
         this.self = self;
     }
 
-    /** Client 0 of a service. The agreed time stands at 2030-01-01T00:00:00Z until {@link #advance} moves it. */
+    /** Creates client 0 of a service. The agreed time stays at 2030-01-01T00:00:00Z until {@link #advance} moves it. */
     public static LocalClient of(ReplicatedService service) {
         Limits limits = Limits.defaults().with(Limit.MAX_RESULT_BYTES, Limit.MAX_RESULT_BYTES.max());
         for (Limit offAtFirst : List.of(Limit.MAX_PAGE_ENTRIES, Limit.KEYED_CALL_MIB)) {
@@ -95,19 +95,19 @@ public final class LocalClient implements BftClient {
     }
 
     /**
-     * Client 0 of a service under a cluster's rules, such as {@link CallRules#newest}. Otherwise calls have no budget, and
-     * results may have 64 MiB.
+     * Creates client 0 of a service under a cluster's rules, such as {@link CallRules#newest}. Without rules, calls have no
+     * budget, and results may be up to 64 MiB.
      */
     public static LocalClient of(ReplicatedService service, CallRules rules) {
         return new LocalClient(new Host(service, rules), new ClientId(0));
     }
 
-    /** Another client of the same service. */
+    /** Returns another client of the same service. */
     public LocalClient as(int client) {
         return new LocalClient(host, new ClientId(client));
     }
 
-    /** Another client of the same service, which has this {@linkplain Agreed#clientName name} from now on. */
+    /** Returns another client of the same service, which has this {@linkplain Agreed#clientName name} from now on. */
     public LocalClient as(int client, String name) {
         synchronized (host) {
             host.names.put(new ClientId(client), name);
@@ -115,14 +115,14 @@ public final class LocalClient implements BftClient {
         return as(client);
     }
 
-    /** The agreed time that the service sees. Compute a test's deadlines from it, and not from {@link Instant#now}. */
+    /** Returns the agreed time that the service sees. Compute a test's deadlines from it, and not from {@link Instant#now}. */
     public Instant now() {
         synchronized (host) {
             return host.now;
         }
     }
 
-    /** Moves the agreed time forward in one step, and fires the timers that are due then. A timer that fails is logged. */
+    /** Moves the agreed time forward in one step, and fires the timers that become due. A timer that fails is logged. */
     public void advance(Duration time) {
         if (time.isNegative()) {
             throw new IllegalArgumentException("the agreed time never goes back");
@@ -171,7 +171,7 @@ public final class LocalClient implements BftClient {
         waiting.complete(null);
     }
 
-    /** If the service fails, the {@link InvocationException} has its exception as the cause. */
+    /** Executes an operation. If the service fails, its exception becomes the cause of the {@link InvocationException}. */
     @Override
     public CompletableFuture<byte[]> invoke(byte[] operation) {
 
@@ -310,7 +310,7 @@ public final class LocalClient implements BftClient {
                 "a LocalClient has no replicas that could sign " + what + ": use a TestCluster of bft-junit");
     }
 
-    /** There are no replicas. */
+    /** Returns an empty map, because there are no replicas. */
     @Override
     public Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect() {
         return Map.of();

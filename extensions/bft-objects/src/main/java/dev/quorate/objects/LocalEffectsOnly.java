@@ -7,11 +7,11 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks code that reads the machine's clock or randomness only for a log or a metric. {@link ObjectSimulation} then does not search it, or
- * what it calls. The simulation still fails if a result or a state differs.
+ * Marks code that reads the machine's clock or randomness only for a log or a metric. {@link ObjectSimulation} then does not scan
+ * it or the code it calls. The simulation still fails if a result or a state differs.
  *
- * <p>Without this annotation, such code fails the simulation. It only draws a warning if it also uses a logger, another library, a
- * {@code transient} field, or a static field that is not a constant.
+ * <p>Without this annotation, such code fails the simulation. It causes only a warning if it also uses a logger, another library,
+ * a {@code transient} field, or a static field that is not a constant.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Makes proxies of replicated objects: each call of one is an operation that the cluster executes, once.
+ * Creates proxies for replicated objects. Each call on a proxy is an operation that the cluster executes once.
  *
  * <pre>{@code
  * try (BftClient client = BftClient.connect(cluster, identity)) {
@@ -25,10 +25,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * }</pre>
  *
  * <p>A proxy is thread-safe. A call returns what the object returned, and throws the declared exceptions that the object threw.
- * Everything else, such as too few replicas that answer, is an {@link InvocationException}, which tells whether the call may have
+ * Any other failure, such as too few replicas answering, is an {@link InvocationException}, which tells whether the call may have
  * been executed.
  *
- * <p>A method that returns a {@link CompletableFuture} returns at once, and the future ends in the same ways. A blocking
+ * <p>A method that returns a {@link CompletableFuture} returns immediately, and the future completes in the same ways. A blocking
  * call on the thread that completes such a future throws an {@link IllegalStateException}.
  */
 public final class ObjectClient {
@@ -43,17 +43,17 @@ public final class ObjectClient {
     private ObjectClient() {}
 
     /**
-     * A proxy of an object.
+     * Creates a proxy for a replicated object.
      *
-     * @throws dev.quorate.objects.UnfitException if the interface cannot be called; names each offending method
+     * @throws dev.quorate.objects.UnfitException if the interface cannot be called; the message names each offending method
      */
     public static <T> T of(Class<T> type, BftClient client) {
         return of(type, type, client);
     }
 
     /**
-     * A proxy of an object through another interface, whose methods return futures of what the object's own methods
-     * return. It may leave methods out, and declares no exceptions.
+     * Creates an asynchronous proxy. The methods of {@code view} return futures of the results of the object's own methods. The
+     * view may omit methods, and declares no exceptions.
      *
      * <pre>{@code
      * public interface AccountsLater {
@@ -90,10 +90,10 @@ public final class ObjectClient {
     }
 
     /**
-     * What the first call with a {@link CallKey} has returned; null if its method returns nothing.
+     * Returns the result of the first call with a {@link CallKey}, or null for a void method.
      *
-     * @throws Exception what the call has thrown
-     * @throws dev.quorate.objects.UnfitException unless the interface has exactly one method of that name. Repeat the call instead
+     * @throws Exception the exception that the call threw
+     * @throws dev.quorate.objects.UnfitException unless the interface has exactly one method of that name. Retry the call instead
      */
     public static Object resultOf(Class<?> type, CallKey.Outcome outcome) throws Exception {
         byte[] result = outcome.result();
@@ -127,7 +127,7 @@ public final class ObjectClient {
                 return answer.join();
             } catch (CompletionException e) {
                 if (e.getCause() instanceof InvocationException failure) {
-                    failure.fillInStackTrace(); // Where it was called, not where the client noticed.
+                    failure.fillInStackTrace(); // Show the caller's stack, not that of the client's thread.
                     throw failure;
                 }
                 throw e;

@@ -50,16 +50,16 @@ import java.util.function.ToDoubleFunction;
  * accounts.deposit("ann", 100);
  * }</pre>
  *
- * <p>The object's state is what its fields hold, except {@code transient} ones. Keep whatever grows in a {@link StoredMap}, {@link
- * StoredSet}, {@link StoredQueue} or {@link StoredValue}. One thread at a time calls the object, so it needs no locks. A call that
- * throws changes nothing.
+ * <p>The object's state consists of its fields, except {@code transient} ones. Keep growing data in a {@link StoredMap},
+ * {@link StoredSet}, {@link StoredQueue} or {@link StoredValue}. One thread at a time calls the object, so it needs no locks. A
+ * call that throws changes nothing.
  *
- * <p>What its methods take, return and throw, and what its fields hold, has to be of types that can be written identically on every
- * machine: numbers, text, time, {@code byte[]}, enums, records, and collections, maps and {@code Optional} of these. Other types are
- * refused when the service is made.
+ * <p>Parameters, results, exceptions and fields must have types that are encoded identically on every machine: numbers, strings,
+ * times, {@code byte[]}, enums, records, and collections, maps and {@code Optional} of these. Other types are refused when the
+ * service is created.
  *
- * <p>Clients' arguments are bounded by {@code maxOperationBytes} and read strictly by their declared types, through the constructors
- * of records.
+ * <p>Clients' arguments are bounded by {@code maxOperationBytes} and decoded strictly by their declared types, through the
+ * constructors of records.
  */
 public sealed class ObjectService extends MapService permits PredictingObjects {
     private final HostedObjects objects;
@@ -81,7 +81,8 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
      * Replicates an object that needs nothing but its state.
      *
      * @param type the interface that clients call
-     * @param object makes a new one in its initial state: now, for each state that is restored, and to roll back a call
+     * @param object creates an instance in its initial state; called immediately, for each restored state, and to roll back a
+     *     call
      * @throws dev.quorate.objects.UnfitException if it cannot be replicated; the message names each offending method and field
      */
     public static <T> ObjectService of(Class<T> type, Supplier<? extends T> object) {
@@ -132,9 +133,10 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     }
 
     /**
-     * Says which {@linkplain ReplicatedService#newestServiceVersion versions} this code can run; by default only 0. Objects find the
-     * one in force in {@link Agreed#serviceVersion}, mark what they add with {@link dev.quorate.objects.evolution.SinceVersion}, and
-     * convert their state by implementing {@link dev.quorate.objects.evolution.Migrating}.
+     * Declares which {@linkplain ReplicatedService#newestServiceVersion versions} this code can run; by default only 0. Objects
+     * find the one in effect in {@link Agreed#serviceVersion}, mark what they add with
+     * {@link dev.quorate.objects.evolution.SinceVersion}, and convert their state by implementing
+     * {@link dev.quorate.objects.evolution.Migrating}.
      */
     public ObjectService serviceVersions(int oldest, int newest) {
         objects.serviceVersions(oldest, newest);
@@ -142,8 +144,9 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     }
 
     /**
-     * Names a setting that decides results, such as a quota from a file. From level 3 on, replicas with different values refuse each
-     * other before they acknowledge anything. They compare the objects' methods and types in the same way. Call only before the service starts.
+     * Declares a setting that affects results, such as a quota from a file. From feature level 3 on, replicas with different
+     * values refuse each other before they acknowledge anything. They compare the objects' methods and types in the same way.
+     * Call only before the service starts.
      */
     public ObjectService withSetting(String name, String value) {
         objects.declare(name, value);
@@ -159,9 +162,9 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
      *         .predicting(Rate.class, rates::latest, rate -> rate.isCloseTo(rates.latest()))
      * }</pre>
      *
-     * @param type of what is predicted: a record, say
-     * @param predict called at the primary; has to return at once
-     * @param accepts called at the others; has to allow for clock skew and network delay
+     * @param type the type of the prediction, such as a record
+     * @param predict called at the primary; must return immediately
+     * @param accepts called at the backups; must allow for clock skew and network delay
      */
     public <P> ReplicatedService predicting(
             Class<P> type, Supplier<? extends P> predict, Predicate<? super P> accepts) {
@@ -170,7 +173,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
         return predicting;
     }
 
-    /** The function may read the objects' stored collections, and must change nothing. */
+    /** Registers a function that measures a quota's usage. It may read the objects' stored collections, but must change nothing. */
     @Override
     public final void measureQuota(Limit limit, ToDoubleFunction<Operation> usedRatio) {
         quotas.put(limit, usedRatio);
@@ -184,32 +187,39 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
         });
     }
 
-    /** The methods and fields of this version, one in a line. Keep this text for {@link #requireCompatibleWith}. */
+    /**
+     * Returns a description of this version's methods and fields, one per line. Keep this text for
+     * {@link #requireCompatibleWith}.
+     */
     public String description() {
         return objects.description().toString();
     }
 
     /**
-     * Checks that this version can read the stores of an earlier one, and serves its clients. Call it in a test, before you deploy.
-     * It compares names and types only: it cannot see that a constructor or a converter refuses a stored value. For an
-     * upgrade without a stop, use {@link #requireSideBySideWith}.
+     * Checks that this version can read the stores of an earlier one, and serve its clients. Call it in a test, before you
+     * deploy. It compares names and types only: it cannot see that a constructor or a converter refuses a stored value. For a
+     * rolling upgrade, use {@link #requireSideBySideWith}.
      *
      * @param earlier the {@link #description} of that version
-     * @throws dev.quorate.objects.UnfitException if not; the message names each method and field in the way, and what to do
+     * @throws dev.quorate.objects.UnfitException if the versions are incompatible; the message names each offending method and
+     *     field, and the remedy
      */
     public void requireCompatibleWith(String earlier) {
         objects.description().requireCompatibleWith(earlier);
     }
 
     /**
-     * Checks the same, and that replicas with this code and with the earlier one can run in one cluster, as they do in an upgrade
-     * without a stop. It compares names and types, and refuses a writing method that calls {@code values()} or {@code valueOf} of an enum with a later
-     * constant, but not {@link Agreed#serviceVersion}. It cannot see what else methods, constructors and converters do, nor a change of
-     * {@code throws}, {@link ReadOnly} or {@link Guarded}, nor a {@code SinceVersion} that was removed too early: test with both versions.
+     * Performs the checks of {@link #requireCompatibleWith}, and also checks that replicas with this code and with the earlier
+     * one can run in one cluster, as they do in a rolling upgrade. It compares names and types, and refuses a writing method that
+     * calls {@code values()} or {@code valueOf} of an enum with a later constant, unless it also calls
+     * {@link Agreed#serviceVersion}. It cannot see what else methods, constructors and converters do, nor a change of
+     * {@code throws}, {@link ReadOnly} or {@link Guarded}, nor a {@code SinceVersion} that was removed too early: test with both
+     * versions.
      *
      * @param earlier the {@link #description} of the earlier code
-     * @param serviceVersion the one that is in force during the upgrade
-     * @throws dev.quorate.objects.UnfitException if not; the message names each method and field in the way, and what to do
+     * @param serviceVersion the service version in effect during the upgrade
+     * @throws dev.quorate.objects.UnfitException if the versions are incompatible; the message names each offending method and
+     *     field, and the remedy
      */
     public void requireSideBySideWith(String earlier, int serviceVersion) {
         if (serviceVersion < oldestServiceVersion() || serviceVersion > newestServiceVersion()) {
@@ -227,7 +237,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     final byte[] transact(Operation operation) throws Exception {
         objects.follow(operation.serviceVersion());
         try {
-            // A timer does not show that clients can repeat their calls, so it must not age their outcomes.
+            // A timer does not show that clients can retry their calls, so it must not age their outcomes.
             return operation.isTimer() ? recorded(operation) : keyed.execute(operation, this::recorded);
         } finally {
             objects.noteUseOf(state());
@@ -239,7 +249,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
         try {
             return super.answerRefused(operation, refusal);
         } catch (OperationRefusedException e) {
-            if (e.equals(refusal)) { // Otherwise a key has repeated its outcome.
+            if (e.equals(refusal)) { // Otherwise this is a retry, which got the stored outcome.
                 objects.recorder().onRefused(KeyedCalls.withoutKey(operation), serviceMap(), refusal);
             }
             throw e;
@@ -353,7 +363,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
         return objects;
     }
 
-    /** The objects' own string representations. */
+    /** Returns the objects' own string representations. */
     @Override
     public final String toString() {
         return objects.toString();

@@ -22,8 +22,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Puts replicated objects into the simulator: whole clusters with crashes, partitions and lying replicas, on virtual time. Needs {@code
- * bft-simulator} on the class path, with scope {@code test}. One line in a test:
+ * Runs replicated objects in the simulator: whole clusters with crashes, partitions and Byzantine replicas, on virtual time.
+ * Needs {@code bft-simulator} on the class path, with scope {@code test}. One line in a test:
  *
  * <pre>{@code
  * @Test
@@ -32,15 +32,16 @@ import java.util.stream.Stream;
  * }
  * }</pre>
  *
- * <p>Clients call all methods. Most arguments are drawn from a few values. The others are hostile: nulls, extreme numbers and times, NaN,
- * empty and long texts, and duplicates. So a method must limit a number before it loops or allocates that often. Some calls come from
- * older or altered interfaces, whose records lack components. Some have a {@link CallKey}, and may be repeated.
- * Methods that never returned are logged at the end.
+ * <p>Clients call all methods. Most arguments are drawn from a few values. The others are hostile: nulls, extreme numbers and
+ * times, NaN, empty and long strings, and duplicates. A method must therefore bound a number before using it as a loop count or
+ * an allocation size. Some calls come from older or altered interfaces, whose records lack components. Some have a
+ * {@link CallKey}, and may be retried. Methods that never returned are logged at the end.
  *
- * <p>The simulation fails if replicas come to different states or results, if a client's result differs from the unreplicated object's,
- * if a {@link ReadOnly} method changes anything, if an assertion fails, or if a call ends differently in an object that was just restored.
- * Each {@code of} throws an {@link AssertionError} that names a method which reads the machine's clock or randomness. If that method
- * may need the value for a log or a metric, it is only named among the remarks: see {@link LocalEffectsOnly}.
+ * <p>The simulation fails if replicas reach different states or results, if a client's result differs from the unreplicated
+ * object's, if a {@link ReadOnly} method changes anything, if an assertion fails, or if a call ends differently in an object that
+ * was just restored. Each {@code of} throws an {@link AssertionError} naming any method that reads the machine's clock or
+ * randomness. If that method may need the value for a log or a metric, it is only named among the remarks: see
+ * {@link LocalEffectsOnly}.
  */
 public final class ObjectSimulation {
     /** One in so many calls may have hostile arguments. */
@@ -71,13 +72,13 @@ public final class ObjectSimulation {
      * ObjectSimulation.of(() -> ObjectService.of(Exchange.class, Market::new).predicting(Rate.class, ...))
      * }</pre>
      *
-     * @param services makes a new one each time, as {@link ObjectService} does
+     * @param services creates a new service on each call, using {@link ObjectService}
      */
     public static Simulation of(Supplier<? extends ReplicatedService> services) {
         return of(services, Workload.of(Declarations.class));
     }
 
-    /** A simulation with calls that set the service up, and with calls of certain clients. */
+    /** Simulates a service under a workload, which can set the service up and make calls as specific clients. */
     public static <T> Simulation of(Supplier<? extends ReplicatedService> services, Workload<T> workload) {
         HostedObjects objects = objectService(services.get()).objects();
         return of(services, objects, workload, random -> {
@@ -94,7 +95,7 @@ public final class ObjectSimulation {
         });
     }
 
-    /** The key follows from the call, so a client that draws the call again repeats it. */
+    /** The key follows from the call, so a client that draws the call again retries it. */
     private static Bytes withKey(Bytes call) {
         return noted(() -> new CallKey(Digest.sha256(call).toBytes().toHex())
                 .on(note(same -> same))
@@ -122,14 +123,14 @@ public final class ObjectSimulation {
     }
 
     /**
-     * A simulation with calls of your own, one at a time, instead of random ones:
+     * Simulates a service with your own calls, one at a time, instead of random ones:
      *
      * <pre>{@code
      * ObjectSimulation.of(Accounts.class, () -> ObjectService.of(Accounts.class, Ledger::new),
      *         (accounts, random) -> accounts.deposit("ann", random.nextInt(3)))
      * }</pre>
      *
-     * @param call makes one call, drawn from the random numbers alone; code after that call does not run
+     * @param call makes one call, determined only by the random generator; code after that call does not run
      */
     public static <T> Simulation of(
             Class<T> type,

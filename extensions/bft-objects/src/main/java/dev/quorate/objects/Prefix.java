@@ -5,7 +5,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.KeyCodec;
 
 /**
- * The record keys whose first components have certain values. Immutable.
+ * Selects the record keys whose leading components have given values. Immutable.
  *
  * <pre>{@code
  * record Holding(String firm, long number) {}
@@ -13,7 +13,7 @@ import dev.quorate.objects.codec.KeyCodec;
  * holdings.entries(Prefix.of(Holding.class, "acme"), Span.all())
  * }</pre>
  *
- * <p>No key is made for it, so the record's constructor may refuse whatever it likes.
+ * <p>A prefix creates no key, so checks in the record's constructor do not apply to it.
  */
 public final class Prefix<K> {
     private final Bytes bytes;
@@ -23,7 +23,7 @@ public final class Prefix<K> {
     }
 
     /**
-     * The keys that begin with these components.
+     * Creates a prefix of the given leading components.
      *
      * @throws UnfitException unless the values have the types of the first components, and leave out at least one
      */
@@ -31,18 +31,18 @@ public final class Prefix<K> {
         return new Prefix<>(Bytes.wrap(KeyCodec.encodeFirst(key, first)));
     }
 
-    /** That of every key. */
+    /** The prefix of every key. */
     static <K> Prefix<K> empty() {
         return new Prefix<>(Bytes.EMPTY);
     }
 
-    /** Whether both bounds of a span have this prefix, and so all its keys. */
+    /** Returns whether both bounds of a span, and hence all its keys, have this prefix. */
     public boolean encloses(Span<K> span) {
         return span.from().filter(this::begins).isPresent()
                 && span.to().filter(this::begins).isPresent();
     }
 
-    /** Whether all keys with the other prefix have this one. */
+    /** Returns whether all keys with the other prefix have this one. */
     public boolean encloses(Prefix<K> other) {
         return KeyRange.withPrefix(bytes).contains(other.bytes);
     }

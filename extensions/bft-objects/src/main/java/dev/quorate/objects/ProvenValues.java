@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What an {@link EntryProof} proves: the entries of some keys at one checkpoint. They may have changed since. */
+/** The entries that an {@link EntryProof} proves, as of one checkpoint. They may have changed since. */
 public final class ProvenValues<K, V> {
     private final Values<K, V> values;
     private final ProvenEntries proven;
@@ -16,18 +16,18 @@ public final class ProvenValues<K, V> {
         this.proven = proven;
     }
 
-    /** The position of the checkpoint. */
+    /** Returns the position of the checkpoint. */
     public SequenceNumber position() {
         return proven.position();
     }
 
-    /** The version of the service at that checkpoint. Another version may keep the same data in other collections. */
+    /** Returns the service version at that checkpoint. Another version may keep the same data in other collections. */
     public int serviceVersion() {
         return proven.serviceVersion();
     }
 
     /**
-     * The value of a key; empty if the key was absent.
+     * Returns the value of a key; empty if the key was absent.
      *
      * @throws IllegalArgumentException if the proof does not {@linkplain #covers cover} the key
      */
@@ -35,19 +35,25 @@ public final class ProvenValues<K, V> {
         return proven.get(values.layout().encodeKey(key)).map(values::decode);
     }
 
-    /** The proven entries in the order of their keys. A proof has a limit of size, so ask {@link #covers} whether any are missing. */
+    /**
+     * Returns the proven entries in key order. A proof's size is limited, so use {@link #covers} to check whether any are
+     * missing.
+     */
     public List<Map.Entry<K, V>> entries() {
         return proven.entries().stream()
                 .map(entry -> Map.entry(values.layout().decodeKey(entry.key()), values.decode(entry.value())))
                 .toList();
     }
 
-    /** Whether the proof has every entry of a span. If not, prove the keys {@linkplain Span#after after} its last entry. */
+    /**
+     * Returns whether the proof includes every entry of a span. If not, prove the keys {@linkplain Span#after after} its last
+     * entry.
+     */
     public boolean covers(Span<K> span) {
         return covers(Prefix.empty(), span);
     }
 
-    /** Whether the proof has every entry for the keys of a span that have a prefix. */
+    /** Returns whether the proof includes every entry in a span whose key has the given prefix. */
     public boolean covers(Prefix<K> prefix, Span<K> span) {
         return proven.query().from().compareTo(values.layout().start(prefix, span)) <= 0
                 && proven.completeUpTo().orElseThrow().compareTo(values.layout().end(prefix, span)) >= 0;

@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A method of a replicated interface that changes nothing. In a cluster with {@code fastReads} the replicas answer it at once,
- * without ordering it: one round trip instead of three phases. Linearizable either way.
+ * Marks a method of a replicated interface that changes nothing. In a cluster with {@code fastReads} the replicas answer it
+ * directly, without ordering it: one round trip instead of three phases. The call is linearizable either way.
  *
  * <pre>{@code
  * public interface Accounts {
@@ -19,8 +19,8 @@ import java.lang.annotation.Target;
  * }
  * }</pre>
  *
- * <p>A method that changes something in spite of its annotation lets the replicas' states diverge in a cluster with {@code
- * fastReads}. A simulation finds it.
+ * <p>A method that changes something despite this annotation makes the replicas' states diverge in a cluster with
+ * {@code fastReads}. A simulation detects this.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

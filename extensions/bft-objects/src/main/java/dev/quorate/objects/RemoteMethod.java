@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A method of a replicated interface, for programs that learn of it only as they run, such as a gateway. Others use {@link ObjectClient}.
- * Immutable and thread-safe.
+ * A method of a replicated interface, for programs that discover it at run time, such as a gateway. Others use
+ * {@link ObjectClient}. Immutable and thread-safe.
  */
 public final class RemoteMethod {
     private final Signature signature;
@@ -22,9 +22,9 @@ public final class RemoteMethod {
     }
 
     /**
-     * All methods of an interface, by name.
+     * Returns all methods of an interface, sorted by name.
      *
-     * @throws IllegalArgumentException if the interface cannot be called; names each offending method
+     * @throws IllegalArgumentException if the interface cannot be called; the message names each offending method
      */
     public static List<RemoteMethod> of(Class<?> type) {
         return Signature.of(type).stream().map(RemoteMethod::new).toList();
@@ -34,42 +34,49 @@ public final class RemoteMethod {
         return signature.method();
     }
 
-    /** Its name in a {@link CallKey.Outcome}. Overloaded methods share one. */
+    /** Returns the method's name as it appears in a {@link CallKey.Outcome}. Overloaded methods share a name. */
     public String name() {
         return signature.name();
     }
 
-    /** Whether its calls go to {@link BftClient#read}. Others go to {@link BftClient#invoke}. */
+    /** Returns whether calls go to {@link BftClient#read} rather than {@link BftClient#invoke}. */
     public boolean isReadOnly() {
         return signature.isReadOnly();
     }
 
-    /** What it returns, without a {@code CompletableFuture} around it. */
+    /** Returns the result type, unwrapped from any {@code CompletableFuture}. */
     public Type resultType() {
         return Signature.returned(method());
     }
 
-    /** The classes of the declared exceptions that {@link #decode} throws, with the fields that travel. These are accessible. */
+    /**
+     * Returns the declared exception classes that {@link #decode} throws, each with its transmitted fields. The fields have been
+     * made accessible.
+     */
     public Map<Class<? extends Exception>, List<Field>> exceptions() {
         Map<Class<? extends Exception>, List<Field>> all = new LinkedHashMap<>();
         signature.exceptions().forEach(each -> all.put(each.type(), each.fields()));
         return all;
     }
 
-    /** The operation that calls it with these arguments. */
+    /** Encodes a call with the given arguments as an operation. */
     public byte[] encode(Object[] arguments) {
         return signature.call(arguments);
     }
 
-    /** Whether the cluster's answer holds a declared exception, so that the call was undone. It need not be one that {@link #decode} can read. */
+    /**
+     * Returns whether the cluster's answer holds a declared exception, meaning that the call was rolled back. It need not be one
+     * that {@link #decode} can read.
+     */
     public boolean hasThrown(byte[] answer) {
         return Signature.isThrown(answer);
     }
 
     /**
-     * The result in the cluster's answer; null if the method returns nothing.
+     * Decodes the result from the cluster's answer. Returns null for a void method.
      *
-     * @throws Exception what the object has thrown, as its declared class, or an {@link InvocationException} if this interface does not declare that
+     * @throws Exception the exception that the object threw, as its declared class, or an {@link InvocationException} if this
+     *     interface does not declare it
      */
     public Object decode(byte[] answer) throws Exception {
         return signature.answer(answer, List.of());

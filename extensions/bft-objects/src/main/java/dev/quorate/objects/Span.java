@@ -17,32 +17,32 @@ public record Span<K>(Optional<K> from, boolean includesFrom, Optional<K> to, bo
         includesTo = includesTo && to.isPresent();
     }
 
-    /** Every key. */
+    /** Returns the span of all keys. */
     public static <K> Span<K> all() {
         return new Span<>(Optional.empty(), false, Optional.empty(), false);
     }
 
-    /** One key. */
+    /** Returns the span of a single key. */
     public static <K> Span<K> key(K key) {
         return new Span<>(bound(key), true, bound(key), true);
     }
 
-    /** This key and all later ones. */
+    /** Returns the span of {@code first} and all later keys. */
     public static <K> Span<K> from(K first) {
         return new Span<>(bound(first), true, Optional.empty(), false);
     }
 
-    /** All later keys: the next page of a list. */
+    /** Returns the span of all keys after {@code last}, for example to read the next page. */
     public static <K> Span<K> after(K last) {
         return new Span<>(bound(last), false, Optional.empty(), false);
     }
 
-    /** The keys from {@code first} up to {@code end}, without {@code end}. */
+    /** Returns the span from {@code first}, inclusive, to {@code end}, exclusive. */
     public static <K> Span<K> between(K first, K end) {
         return from(first).before(end);
     }
 
-    /** The texts that begin with {@code prefix}. */
+    /** Returns the span of all strings that start with {@code prefix}. */
     public static Span<String> startingWith(String prefix) {
         int length = bound(prefix).orElseThrow().length();
         while (length > 0 && prefix.charAt(length - 1) == Character.MAX_VALUE) {
@@ -53,17 +53,17 @@ public record Span<K>(Optional<K> from, boolean includesFrom, Optional<K> to, bo
                 : between(prefix, prefix.substring(0, length - 1) + (char) (prefix.charAt(length - 1) + 1));
     }
 
-    /** A span with this one's lower bound, up to {@code end} and without it. */
+    /** Returns a span from this one's lower bound to {@code end}, exclusive. */
     public Span<K> before(K end) {
         return new Span<>(from, includesFrom, bound(end), false);
     }
 
-    /** A span with this one's lower bound, up to {@code last} and with it. */
+    /** Returns a span from this one's lower bound to {@code last}, inclusive. */
     public Span<K> through(K last) {
         return new Span<>(from, includesFrom, bound(last), true);
     }
 
-    /** Whether the other span lies within this one, in the order of stored keys. For a {@link WatchRule}. */
+    /** Returns whether the other span lies within this one, in the order of stored keys. Useful in a {@link WatchRule}. */
     public boolean encloses(Span<K> other) {
         return reaches(from, other.from, includesFrom || !other.includesFrom, -1)
                 && reaches(to, other.to, includesTo || !other.includesTo, 1);

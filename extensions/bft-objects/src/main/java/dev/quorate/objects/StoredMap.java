@@ -13,14 +13,16 @@ import java.util.stream.Stream;
  * private final StoredMap<String, Long> balances = new StoredMap<>();
  * }</pre>
  *
- * <p>Keys are texts, integers, {@code BigDecimal}s, times, enums, UUIDs, {@code byte[]}, or records of these, of up to 2 000 bytes. They are in their
- * natural order. Enums are ordered by name, and records component by component, whatever their {@code compareTo} says.
+ * <p>Keys are strings, integers, {@code BigDecimal}s, times, enums, UUIDs, {@code byte[]}, or records of these, of up to 2,000
+ * bytes. They are sorted in natural order. Enums are ordered by name, and records component by component, whatever their
+ * {@code compareTo} says.
  *
- * <p>Values are immutable: {@link #get} returns a copy, whose collections are unmodifiable. To change a value, {@link #put} another.
- * A null key or value, and whatever else cannot be stored, refuses the call. Use it only during a call, on that thread.
+ * <p>Values are immutable: {@link #get} returns a copy, whose collections are unmodifiable. To change a value, {@link #put}
+ * another. A call that passes a null key or value, or anything else that cannot be stored, is refused. Use the map only during a
+ * call, on that call's thread.
  */
 public final class StoredMap<K, V> extends StoredCollection<K, V> {
-    /** A map that no client may watch. */
+    /** Creates a map that no client may watch. */
     public StoredMap() {
         this(WatchRule.nobody());
     }
@@ -29,7 +31,7 @@ public final class StoredMap<K, V> extends StoredCollection<K, V> {
         super(rule);
     }
 
-    /** The value of a key; empty if the key is absent. */
+    /** Returns the value of a key; empty if the key is absent. */
     public Optional<V> get(K key) {
         return table().get(key);
     }
@@ -47,12 +49,15 @@ public final class StoredMap<K, V> extends StoredCollection<K, V> {
         table().put(key, value);
     }
 
-    /** Sets the value of a key that is absent. Returns whether it was. */
+    /** Sets the value of a key if the key is absent, and returns whether it was absent. */
     public boolean putIfAbsent(K key, V value) {
         return table().putIfAbsent(key, value);
     }
 
-    /** Sets the value of a key to {@code value} if it is absent, and else to {@code merge(old, value)}. Returns what it has set. */
+    /**
+     * Sets the value of a key to {@code value} if it is absent, and otherwise to {@code merge(old, value)}. Returns the new
+     * value.
+     */
     public V merge(K key, V value, BinaryOperator<V> merge) {
         Optional<V> old = get(key);
         V merged = old.isPresent() ? merge.apply(old.get(), value) : value;
@@ -60,12 +65,12 @@ public final class StoredMap<K, V> extends StoredCollection<K, V> {
         return merged;
     }
 
-    /** Removes a key. Returns whether it was there. */
+    /** Removes a key. Returns whether it was present. */
     public boolean remove(K key) {
         return table().remove(key);
     }
 
-    /** The number of entries. Takes constant time. */
+    /** Returns the number of entries. Takes constant time. */
     public long size() {
         return table().size();
     }
@@ -75,34 +80,34 @@ public final class StoredMap<K, V> extends StoredCollection<K, V> {
     }
 
     /**
-     * The entries of a span in the order of their keys, as they are now: the map may be changed while the stream is read. Entries are
-     * read as the stream reaches them. Nothing else executes meanwhile, so {@linkplain Stream#limit limit} it.
+     * Returns the entries in a span, in key order. The stream is a snapshot, so the map may be changed while it is consumed.
+     * Entries are read lazily, and nothing else executes meanwhile, so {@linkplain Stream#limit limit} the stream.
      */
     public Stream<Map.Entry<K, V>> entries(Span<K> span) {
         return table().entries(span);
     }
 
-    /** The entries, in ascending order, for the keys of a span that have a prefix. */
+    /** Returns the entries in a span whose keys have the given prefix, in ascending order. */
     public Stream<Map.Entry<K, V>> entries(Prefix<K> prefix, Span<K> span) {
         return table().entries(prefix, span, false);
     }
 
-    /** The {@link #entries} of a span, the last one first. For the next page, pass {@code span.before(key)}. */
+    /** Returns the {@link #entries} in a span, in descending order. For the next page, pass {@code span.before(key)}. */
     public Stream<Map.Entry<K, V>> descending(Span<K> span) {
         return descending(Prefix.empty(), span);
     }
 
-    /** The entries, in descending order, for the keys of a span that have a prefix. */
+    /** Returns the entries in a span whose keys have the given prefix, in descending order. */
     public Stream<Map.Entry<K, V>> descending(Prefix<K> prefix, Span<K> span) {
         return table().entries(prefix, span, true);
     }
 
-    /** The keys of {@link #entries}. */
+    /** Returns the keys of {@link #entries}. */
     public Stream<K> keys(Span<K> span) {
         return table().keys(span);
     }
 
-    /** The values of {@link #entries}. */
+    /** Returns the values of {@link #entries}. */
     public Stream<V> values(Span<K> span) {
         return entries(span).map(Map.Entry::getValue);
     }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * which nothing is removed, the number is the index.
  */
 public final class StoredQueue<E> extends StoredCollection<Long, E> {
-    /** A queue that no client may watch. */
+    /** Creates a queue that no client may watch. */
     public StoredQueue() {
         this(WatchRule.nobody());
     }
@@ -27,12 +27,12 @@ public final class StoredQueue<E> extends StoredCollection<Long, E> {
         return number;
     }
 
-    /** The number that the next element will get. */
+    /** Returns the number that the next element will get. */
     public long nextNumber() {
         return table().added();
     }
 
-    /** The element with this number; empty if there is none. */
+    /** Returns the element with this number; empty if there is none. */
     public Optional<E> get(long number) {
         return table().get(number);
     }
@@ -46,24 +46,24 @@ public final class StoredQueue<E> extends StoredCollection<Long, E> {
         return isThere;
     }
 
-    /** Removes the element with this number. Returns whether it was there. */
+    /** Removes the element with this number. Returns whether it was present. */
     public boolean remove(long number) {
         return table().remove(number);
     }
 
-    /** The oldest element; empty if there is none. */
+    /** Returns the oldest element; empty if there is none. */
     public Optional<E> peek() {
         return entries(Span.all()).findFirst().map(Map.Entry::getValue);
     }
 
-    /** Removes the oldest element, and returns it; empty if there is none. */
+    /** Removes and returns the oldest element, or returns empty if there is none. */
     public Optional<E> poll() {
         Optional<Map.Entry<Long, E>> oldest = entries(Span.all()).findFirst();
         oldest.ifPresent(entry -> remove(entry.getKey()));
         return oldest.map(Map.Entry::getValue);
     }
 
-    /** The number of elements. Takes constant time. */
+    /** Returns the number of elements. Takes constant time. */
     public long size() {
         return table().size();
     }
@@ -72,12 +72,12 @@ public final class StoredQueue<E> extends StoredCollection<Long, E> {
         return size() == 0;
     }
 
-    /** The elements of a span with their numbers, oldest first: see {@link StoredMap#entries}. */
+    /** Returns the elements of a span with their numbers, oldest first: see {@link StoredMap#entries}. */
     public Stream<Map.Entry<Long, E>> entries(Span<Long> span) {
         return table().entries(span);
     }
 
-    /** The elements of a span with their numbers, newest first. */
+    /** Returns the elements of a span with their numbers, newest first. */
     public Stream<Map.Entry<Long, E>> descending(Span<Long> span) {
         return table().entries(Prefix.empty(), span, true);
     }

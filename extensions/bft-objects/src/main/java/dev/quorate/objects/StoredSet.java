@@ -4,7 +4,7 @@ import java.util.stream.Stream;
 
 /** A sorted set that lives in the replica's store. Its elements follow the rules for the keys of a {@link StoredMap}. */
 public final class StoredSet<E> extends StoredCollection<E, Boolean> {
-    /** A set that no client may watch. */
+    /** Creates a set that no client may watch. */
     public StoredSet() {
         this(WatchRule.nobody());
     }
@@ -22,12 +22,12 @@ public final class StoredSet<E> extends StoredCollection<E, Boolean> {
         return table().putIfAbsent(element, true);
     }
 
-    /** Removes an element. Returns whether it was there. */
+    /** Removes an element. Returns whether it was present. */
     public boolean remove(E element) {
         return table().remove(element);
     }
 
-    /** The number of elements. Takes constant time. */
+    /** Returns the number of elements. Takes constant time. */
     public long size() {
         return table().size();
     }
@@ -36,22 +36,22 @@ public final class StoredSet<E> extends StoredCollection<E, Boolean> {
         return size() == 0;
     }
 
-    /** The elements of a span in their order: see {@link StoredMap#entries}. */
+    /** Returns the elements in a span, in ascending order: see {@link StoredMap#entries}. */
     public Stream<E> elements(Span<E> span) {
         return table().keys(span);
     }
 
-    /** The elements of a span that have a prefix, in their order. */
+    /** Returns the elements in a span that have the given prefix, in ascending order. */
     public Stream<E> elements(Prefix<E> prefix, Span<E> span) {
         return table().keys(prefix, span, false);
     }
 
-    /** The elements of a span, the last one first. */
+    /** Returns the elements in a span, in descending order. */
     public Stream<E> descending(Span<E> span) {
         return descending(Prefix.empty(), span);
     }
 
-    /** The elements of a span that have a prefix, the last one first. */
+    /** Returns the elements in a span that have the given prefix, in descending order. */
     public Stream<E> descending(Prefix<E> prefix, Span<E> span) {
         return table().keys(prefix, span, true);
     }

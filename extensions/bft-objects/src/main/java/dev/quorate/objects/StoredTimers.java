@@ -10,32 +10,34 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Deadlines by key, at which the replicas call a handler without any client. Declare it as a final field of a replicated object:
+ * Keyed timers, whose handler the replicas run at each deadline without a client's call. Declare it as a final field of a
+ * replicated object:
  *
  * <pre>{@code
  * private final StoredTimers<Long> deadlines = new StoredTimers<>(this::close);
  * }</pre>
  *
- * <p>Each timer fires once, and never before its deadline. It may be late, so a method must still compare the agreed time with a deadline
- * that it enforces. Keys are those of a {@link StoredMap}. Timers need level 4.
+ * <p>Each timer fires once, and never before its deadline. It may be late, so a method must still compare the agreed time with a
+ * deadline that it enforces. Keys follow the rules of a {@link StoredMap}. Timers require feature level 4.
  */
 public final class StoredTimers<K> extends StoredCollection<K, Instant> {
-    /** Stands for the client of a timer that a migration has set. Give no client this id. */
+    /** The client on whose behalf a timer runs if a migration set it. Do not assign this id to a real client. */
     public static final ClientId MIGRATION = new ClientId(Integer.MAX_VALUE);
 
-    /** What happens at a deadline. */
+    /** The action to run at a deadline. */
     @FunctionalInterface
     public interface Handler<K> {
         /**
-         * Runs like a call of the client that has set the timer last, but without {@link Guarded}. The timer is gone by then, and may be set
-         * again. If this method throws, its changes are undone, and it is not tried again.
+         * Handles a due timer, like a call from the client that last set it, but without consulting {@link Guarded}. The timer
+         * has already been removed, and may be set again. If this method throws, its changes are rolled back and it is not
+         * retried.
          */
         void fire(K key) throws Exception;
     }
 
     private final Handler<? super K> handler;
 
-    /** Timers that no client may watch. */
+    /** Creates timers that no client may watch. */
     public StoredTimers(Handler<? super K> handler) {
         this(handler, WatchRule.nobody());
     }
@@ -45,7 +47,10 @@ public final class StoredTimers<K> extends StoredCollection<K, Instant> {
         this.handler = Objects.requireNonNull(handler, "handler");
     }
 
-    /** Sets or moves the timer of a key. One in the past fires as soon as possible. A null refuses the call. */
+    /**
+     * Sets or reschedules the timer of a key. A timer in the past fires as soon as possible. If an argument is null, the call is
+     * refused.
+     */
     public void set(K key, Instant deadline) {
         Table<K, Instant> table = table();
         if (deadline == null) {
@@ -59,17 +64,20 @@ public final class StoredTimers<K> extends StoredCollection<K, Instant> {
         return table().tables().timers().cancel(table(), key);
     }
 
-    /** The deadline of a key, as it was set, or as a full journal has postponed it below level 5; empty if its timer has fired, or there is none. */
+    /**
+     * Returns the deadline of a key, or empty if its timer has fired or does not exist. This is the deadline that was set, unless
+     * a full journal postponed it below feature level 5.
+     */
     public Optional<Instant> deadline(K key) {
         return table().get(key);
     }
 
-    /** The number of timers that wait. Takes constant time. */
+    /** Returns the number of pending timers. Takes constant time. */
     public long size() {
         return table().size();
     }
 
-    /** The timers of a span in the order of their keys: see {@link StoredMap#entries}. */
+    /** Returns the timers in a span, in key order: see {@link StoredMap#entries}. */
     public Stream<Map.Entry<K, Instant>> entries(Span<K> span) {
         return table().entries(span);
     }

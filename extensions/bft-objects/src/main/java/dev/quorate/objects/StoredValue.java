@@ -2,12 +2,12 @@ package dev.quorate.objects;
 
 import java.util.Optional;
 
-/** One value that lives in the replica's store, or none. It follows the rules for the values of a {@link StoredMap}. */
+/** An optional single value that lives in the replica's store. It follows the rules for the values of a {@link StoredMap}. */
 public final class StoredValue<V> extends StoredCollection<Long, V> {
     /** The key under which {@link Entries} and a {@link WatchRule} see the value. */
     public static final long KEY = 0;
 
-    /** A value that no client may watch. */
+    /** Creates a value that no client may watch. */
     public StoredValue() {
         this(WatchRule.nobody());
     }
@@ -16,7 +16,7 @@ public final class StoredValue<V> extends StoredCollection<Long, V> {
         super(rule);
     }
 
-    /** The value; empty if none is set. */
+    /** Returns the value; empty if none is set. */
     public Optional<V> get() {
         return table().get(KEY);
     }

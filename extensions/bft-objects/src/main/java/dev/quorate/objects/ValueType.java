@@ -3,7 +3,10 @@ package dev.quorate.objects;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 
-/** Names a generic type of values for {@link Entries}, which a {@code Class} cannot: {@code new ValueType<List<String>>() {}}. */
+/**
+ * Captures a generic value type for {@link Entries}, which a {@code Class} cannot express: {@code new ValueType<List<String>>()
+ * {}}.
+ */
 public abstract class ValueType<V> {
     protected ValueType() {}
 

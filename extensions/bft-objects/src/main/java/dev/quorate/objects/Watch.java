@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Tells a client of the changes to some keys of a stored collection, in their order. What it tells rests on f+1 replicas. It holds
- * nothing at the replicas between calls of {@link #next}, so it need not be closed. For one thread at a time.
+ * Reports changes to a range of keys in a stored collection, in order. Each report is confirmed by f+1 replicas. A watch holds no
+ * resources at the replicas between calls to {@link #next}, so it need not be closed. Not thread-safe.
  */
 public final class Watch<K, V> {
     /**
@@ -25,9 +25,9 @@ public final class Watch<K, V> {
     public record Change<K, V>(K key, Optional<V> value) {}
 
     /**
-     * What has happened since the last call.
+     * The changes since the last call.
      *
-     * @param hasGap whether changes may be missing, because the replicas no longer remember them. Then read the keys anew
+     * @param hasGap whether changes may be missing, because the replicas no longer remember them. If so, read the keys again
      */
     public record Changes<K, V>(List<Change<K, V>> changes, boolean hasGap) {}
 
@@ -44,7 +44,8 @@ public final class Watch<K, V> {
     }
 
     /**
-     * Waits for changes, at most for {@code wait}. Returns none if there were none. After an exception, call it again: nothing is lost.
+     * Waits up to {@code wait} for changes, and returns an empty result if there were none. It is safe to retry after an
+     * exception: no change is lost.
      *
      * @throws InvocationException if the watch is refused, or the client is closed
      */
@@ -53,8 +54,8 @@ public final class Watch<K, V> {
     }
 
     /**
-     * Waits for changes without blocking. Let the future end before the next call. Cancelling it ends the wait, but may skip changes: to
-     * go on, resume at the {@link #position} from before this call.
+     * Waits for changes without blocking. Let the future complete before the next call. Cancelling it ends the wait, but may skip
+     * changes: to continue, resume at the {@link #position} from before this call.
      */
     public CompletableFuture<Changes<K, V>> nextAsync(Duration wait) {
         CompletableFuture<MapChanges> told = ask(wait);
@@ -88,7 +89,10 @@ public final class Watch<K, V> {
         return new Changes<>(changes, told.hasGap());
     }
 
-    /** The position up to which all changes have been reported. Keep it to {@linkplain Entries#watch(BftClient, Span, SequenceNumber) resume} later. */
+    /**
+     * Returns the position up to which all changes have been reported. Keep it to {@linkplain Entries#watch(BftClient, Span,
+     * SequenceNumber) resume} later.
+     */
     public SequenceNumber position() {
         return position;
     }
@@ -101,7 +105,7 @@ public final class Watch<K, V> {
             throw e;
         } catch (ExecutionException e) {
             if (e.getCause() instanceof InvocationException failure) {
-                failure.fillInStackTrace(); // Where it was called, not where the client noticed.
+                failure.fillInStackTrace(); // Show the caller's stack, not that of the client's thread.
                 throw failure;
             }
             throw new CompletionException(e.getCause());

@@ -5,33 +5,33 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Says who may {@linkplain Entries#watch watch} which keys of a stored collection. A watcher sees values without calling a method, so
- * no check in a method applies to it. A rule may read the object's state. What it changes in plain fields is undone before the next
- * call. It cannot write to stored collections, and {@link Agreed} is not available.
+ * Decides who may {@linkplain Entries#watch watch} which keys of a stored collection. A watcher sees values without calling a
+ * method, so no check in a method applies to it. A rule may read the object's state. Its changes to plain fields are rolled back
+ * before the next call. It cannot write to stored collections, and {@link Agreed} is not available.
  *
- * <p>Unless the limit {@code maxPageEntries} is 0, the rule also decides who may {@linkplain Entries#read read} the keys. That is a call, so the rule must be
- * deterministic, like a method.
+ * <p>Unless the limit {@code maxPageEntries} is 0, the rule also decides who may {@linkplain Entries#read read} the keys. A read
+ * is a call, so the rule must be deterministic, like a method.
  */
 @FunctionalInterface
 public interface WatchRule<K> {
     /**
-     * Whether a client may watch these keys. If this method throws, the watch is refused.
+     * Returns whether a client may watch these keys. If this method throws, the watch is refused.
      *
      * @param span chosen by the client, which may be hostile
      */
     boolean allows(ClientId client, Span<K> span);
 
-    /** Whether a client may watch the keys with a prefix. By default, it may if it may watch all keys. */
+    /** Returns whether a client may watch the keys with a prefix. By default, this requires permission to watch all keys. */
     default boolean allowsPrefix(ClientId client, Prefix<K> prefix) {
         return allows(client, Span.all());
     }
 
-    /** Whether a client may watch any keys. A client that may not is refused before the constructors of its keys run. */
+    /** Returns whether a client may watch any keys at all. If not, it is refused before the constructors of its keys run. */
     default boolean admits(ClientId client) {
         return true;
     }
 
-    /** This rule, for the clients that pass a test. All others are refused before their keys are read. */
+    /** Returns this rule restricted to the clients that match a predicate. All others are refused before their keys are decoded. */
     default WatchRule<K> onlyFor(Predicate<ClientId> clients) {
         WatchRule<K> rule = this;
         return new WatchRule<>() {
@@ -52,7 +52,7 @@ public interface WatchRule<K> {
         };
     }
 
-    /** Each client may watch the keys that have its own prefix. If the function throws, the watch is refused. */
+    /** Returns a rule that lets each client watch the keys with its own prefix. If the function throws, the watch is refused. */
     static <K> WatchRule<K> within(Function<ClientId, Prefix<K>> own) {
         return new WatchRule<>() {
             @Override
@@ -67,12 +67,12 @@ public interface WatchRule<K> {
         };
     }
 
-    /** Every client may watch every key. */
+    /** Returns a rule that lets every client watch every key. */
     static <K> WatchRule<K> anyone() {
         return (client, span) -> true;
     }
 
-    /** No client may watch. This is the default. */
+    /** Returns a rule that lets no client watch. This is the default. */
     static <K> WatchRule<K> nobody() {
         return WatchRule.<K>anyone().onlyFor(client -> false);
     }

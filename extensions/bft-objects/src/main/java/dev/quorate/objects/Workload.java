@@ -14,9 +14,9 @@ import java.util.random.RandomGenerator;
  * }</pre>
  */
 public final class Workload<T> {
-    /** Hands out proxies. */
+    /** Supplies a proxy for each client. */
     public interface Callers<T> {
-        /** A proxy whose calls the service takes for those of this client, however few clients a run has. */
+        /** Returns a proxy whose calls the service attributes to the given client, even if the run has fewer clients. */
         T client(int id);
     }
 
@@ -26,7 +26,7 @@ public final class Workload<T> {
         void run(Callers<T> as) throws Exception;
     }
 
-    /** Makes one call, drawn from the random numbers alone. Code after that call does not run. */
+    /** Makes one call, determined only by the random generator. Code after that call does not run. */
     @FunctionalInterface
     public interface Draw<T> {
         void call(Callers<T> as, RandomGenerator random) throws Exception;
@@ -44,22 +44,22 @@ public final class Workload<T> {
         this.draw = draw;
     }
 
-    /** Random calls of all methods, by any client. */
+    /** Creates a workload in which any client calls any method at random. */
     public static <T> Workload<T> of(Class<T> type) {
         return new Workload<>(type, List.of(), Optional.empty(), Optional.empty());
     }
 
-    /** What {@link Agreed#clientName} returns for the clients 0, 1 and so on. */
+    /** Returns a copy in which {@link Agreed#clientName} gives these names to clients 0, 1 and so on. */
     public Workload<T> clientNames(String... inOrder) {
         return new Workload<>(type, List.of(inOrder), setUp, draw);
     }
 
-    /** Calls that run once, before all others. If one throws, the simulation fails. */
+    /** Returns a copy with calls that run once, before all others. If one throws, the simulation fails. */
     public Workload<T> setUp(SetUp<T> calls) {
         return new Workload<>(type, names, Optional.of(calls), draw);
     }
 
-    /** Calls of your own, in place of the random ones. */
+    /** Returns a copy that makes your calls instead of random ones. */
     public Workload<T> calls(Draw<T> call) {
         return new Workload<>(type, names, setUp, Optional.of(call));
     }

@@ -36,7 +36,7 @@ public final class Ports {
 
     private Ports() {}
 
-    /** A port that nobody listens on, and that no other test gets. */
+    /** Returns a free port that no other test will get. */
     public static synchronized int next() {
         while (RELEASED.size() > RESTING) {
             int port = RELEASED.remove();
@@ -56,22 +56,22 @@ public final class Ports {
                 "all ports from " + FIRST + " to " + END + " are taken; run fewer builds at once");
     }
 
-    /** That many different ports. */
+    /** Returns {@code count} distinct ports. */
     public static List<Integer> next(int count) {
         return Stream.generate(Ports::next).limit(count).toList();
     }
 
-    /** The next port as {@code 127.0.0.1:PORT}. */
+    /** Returns the next port as {@code 127.0.0.1:PORT}. */
     public static String address() {
         return HOST + ":" + next();
     }
 
-    /** That many different addresses. */
+    /** Returns {@code count} distinct addresses. */
     public static List<String> addresses(int count) {
         return Stream.generate(Ports::address).limit(count).toList();
     }
 
-    /** A loopback socket that already listens. The caller closes it. */
+    /** Opens a listening loopback socket, which the caller must close. */
     public static ServerSocket listen() throws IOException {
         return bind(next());
     }

@@ -35,10 +35,11 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
  * extension, use {@link TestClusterBuilder#open()} in a try-with-resources statement.
  *
  * <p>Methods name a replica by its {@linkplain ClusterConfig.ReplicaInfo#number number}; the first is 0. A replica that
- * <em>halts</em>, which means that it stops because of a failure, fails the test with the cause. So does a <em>split</em>, in which more
- * than <i>f</i> replicas differ from the others, unless the test repairs it, and stops a replica for that within 30 seconds. All clients are closed
- * then, so that no call waits for its timeout. A wait fails with an {@link AssertionError} after two minutes. An {@link
- * java.io.IOException} is thrown as an {@link java.io.UncheckedIOException}.
+ * <em>halts</em>, which means that it stops because of a failure, fails the test with the cause. So does divergence without a
+ * quorum (a <em>split</em>), in which more than <i>f</i> replicas differ from the others, unless the test begins to repair it by
+ * stopping a replica within 30 seconds. Either failure closes all clients, so that no call waits for its timeout. A wait fails
+ * with an {@link AssertionError} after two minutes. An {@link java.io.IOException} is thrown as an
+ * {@link java.io.UncheckedIOException}.
  *
  * <p>Thread-safe, but only one thread at a time may start or stop replicas.
  *
@@ -67,9 +68,9 @@ public final class TestCluster
     }
 
     /**
-     * Begins to describe a cluster.
+     * Returns a builder for a cluster of the given service.
      *
-     * @param service makes a new instance, in its initial state, for each start of a replica
+     * @param service creates a new instance, in its initial state, for each start of a replica
      */
     public static TestClusterBuilder of(Supplier<? extends ReplicatedService> service) {
         return new TestClusterBuilder(service);
@@ -77,57 +78,57 @@ public final class TestCluster
 
     // --- clients
 
-    /** The client with this id. Each call returns the same one until that is closed. The cluster closes it at its end. */
+    /** Returns the client with this id, which is the same instance until it is closed. Closing the cluster closes it too. */
     public BftClient client(int id) {
         parts().halts.check();
         return parts().clients.shared(id);
     }
 
-    /** One more client with this id, in a session of its own. The cluster closes it at its end. */
+    /** Connects another client with this id, in its own session. Closing the cluster closes it too. */
     public BftClient connect(int id) {
         parts().halts.check();
         return parts().clients.connect(id);
     }
 
     /**
-     * Changes the running cluster as its administrators, and returns the new configuration once it is in force.
+     * Reconfigures the running cluster as its administrators, and returns the new configuration once it is in effect.
      *
-     * @throws java.util.concurrent.CompletionException if the replicas refuse the change, or it times out
+     * @throws java.util.concurrent.CompletionException if the replicas refuse the reconfiguration, or it times out
      */
     public ClusterConfig change(UnaryOperator<ClusterChange> change) {
         return parts().clients.change(change);
     }
 
-    // --- what it consists of
+    // --- accessors
 
-    /** The folder with the configuration, all keys and the stores. */
+    /** Returns the cluster directory, which holds the configuration, all keys and the stores. */
     public ClusterFolder folder() {
         return parts().clusterFiles.folder();
     }
 
-    /** The configuration in the folder, which the replicas keep up to date. */
+    /** Returns the configuration in the cluster directory, which the replicas keep up to date. */
     public ClusterConfig config() {
         return parts().clusterFiles.config();
     }
 
-    /** The replica as it was started last. It may have stopped since. */
+    /** Returns the most recently started instance of a replica, which may have stopped since. */
     public Replica replica(int number) {
         return parts().replicas.get(number).replica;
     }
 
-    /** The replicas that are running, in the order of their numbers. */
+    /** Returns the running replicas, ordered by number. */
     public List<Replica> replicas() {
         return parts().replicas.running().stream()
                 .<Replica>map(run -> run.replica)
                 .toList();
     }
 
-    /** The service of that replica. Read it only after {@link #awaitCaughtUp}, while no call is under way; never change it. */
+    /** Returns a replica's service. Read it only after {@link #awaitCaughtUp}, while no call is in flight; never change it. */
     public ReplicatedService service(int number) {
         return parts().replicas.get(number).service;
     }
 
-    /** The number of the primary, according to the replicas that run and are not isolated. */
+    /** Returns the primary's number, according to the running replicas that are not isolated. */
     public int primary() {
         return parts().replicas
                 .primary()
@@ -154,7 +155,7 @@ public final class TestCluster
         return parts().replicas.start(number, Objects.requireNonNull(service), options);
     }
 
-    /** Stops a replica in an orderly way: it first has the cluster take a checkpoint. Does nothing if it has stopped. */
+    /** Shuts a replica down gracefully, first having the cluster take a checkpoint. Does nothing if it has stopped. */
     public void stop(int number) {
         parts().replicas.stop(parts().replicas.get(number));
     }
@@ -175,7 +176,7 @@ public final class TestCluster
         parts().replicas.setIsolated(parts().replicas.get(number), true);
     }
 
-    /** Ends an isolation. Does not wait until the replica has caught up. */
+    /** Reconnects an isolated replica. Does not wait until the replica has caught up. */
     public void reconnect(int number) {
         parts().replicas.setIsolated(parts().replicas.get(number), false);
     }
@@ -194,8 +195,8 @@ public final class TestCluster
     }
 
     /**
-     * Ends all isolations, and stops the running replicas at a checkpoint, so that none has anything to replay. If fewer
-     * than a quorum run, they stop without one. No call may be under way.
+     * Reconnects all isolated replicas, and stops the running replicas at a checkpoint, so that none has anything to replay. If
+     * fewer than a quorum run, they stop without one. No call may be in flight.
      */
     public void stopAll() {
         parts().replicas.stopAll();
@@ -207,7 +208,10 @@ public final class TestCluster
         parts().replicas.killAll();
     }
 
-    /** {@linkplain #stopAll Stops} all replicas, and starts them on their stores with another version. Clients stay open. */
+    /**
+     * Performs an offline upgrade: {@linkplain #stopAll stops} all replicas, and starts them on their stores with another
+     * version. Clients stay open.
+     */
     public void upgrade(Supplier<? extends ReplicatedService> version) {
         Objects.requireNonNull(version);
         stopAll();
@@ -215,16 +219,16 @@ public final class TestCluster
     }
 
     /**
-     * Gives one replica after the other new code, as an operator does without stopping the cluster. The code must act like the old
-     * one until the test {@linkplain ClusterChange#raiseServiceVersion raises the version}.
+     * Performs a rolling upgrade, restarting one replica at a time with new code. That code must behave like the old until the
+     * test {@linkplain ClusterChange#raiseServiceVersion raises the service version}.
      */
     public void upgradeInTurn(Supplier<? extends ReplicatedService> code) {
         upgradeInTurn(code, () -> {});
     }
 
     /**
-     * Gives one replica after the other new code, with calls between the steps, while old and new code run side by side. It fails
-     * as soon as the replicas refuse each other, or come to different results or states.
+     * Performs a rolling upgrade with calls between the steps, while old and new code run side by side. It fails as soon as the
+     * replicas refuse each other, or reach different results or states.
      *
      * @param calls run after each replica's restart
      */
@@ -255,9 +259,9 @@ public final class TestCluster
     // --- time
 
     /**
-     * Moves the clocks of all replicas forward, and with them the agreed time of later calls. This holds for replicas that start later,
-     * too. The clocks keep running, and no timeout of a replica or a client fires because of it. No call may be under way.
-     * Timers that are due then fire soon afterwards.
+     * Moves the clocks of all replicas forward, and with them the agreed time of later calls. This holds for replicas that start
+     * later, too. The clocks keep running, and no timeout of a replica or a client fires because of it. No call may be in flight.
+     * Timers that become due fire soon afterwards.
      */
     public void advance(Duration time) {
         if (time.isNegative()) {
@@ -268,7 +272,7 @@ public final class TestCluster
 
     // --- waiting
 
-    /** Waits until each replica that runs and is not isolated has executed all that any replica has executed so far. */
+    /** Waits until every running replica that is not isolated has executed everything that any replica has executed so far. */
     public void awaitCaughtUp() {
         parts().replicas.awaitCaughtUp();
     }
@@ -278,12 +282,12 @@ public final class TestCluster
         parts().replicas.await(what, condition);
     }
 
-    /** From now on, a replica that halts does not fail the test. */
+    /** Allows replicas to halt from now on without failing the test. */
     public void allowHalts() {
         parts().halts.allow();
     }
 
-    /** From now on, a split does not fail the test. */
+    /** Allows divergence without a quorum (a split) from now on without failing the test. */
     public void allowSplits() {
         parts().halts.allowSplits();
     }
@@ -323,10 +327,10 @@ public final class TestCluster
     }
 
     /**
-     * Closes all clients and replicas, and deletes a temporary folder. In any other folder the replicas {@linkplain
-     * #stopAll stop at a checkpoint}, so that another version can open it. Further calls do nothing.
+     * Closes all clients and replicas, and deletes a temporary directory. In any other directory the replicas
+     * {@linkplain #stopAll stop at a checkpoint}, so that another version can open it. Further calls do nothing.
      *
-     * @throws AssertionError if a replica has halted or the replicas are still split, and that was not allowed
+     * @throws AssertionError if a replica has halted or the replicas still diverge without a quorum, and that was not allowed
      */
     @Override
     public void close() {

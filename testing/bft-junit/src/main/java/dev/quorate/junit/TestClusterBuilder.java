@@ -15,7 +15,7 @@ import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** The options of a {@link TestCluster}. Each has a default. Not thread-safe. */
+/** Builds a {@link TestCluster}. Every option has a default. Not thread-safe. */
 public final class TestClusterBuilder {
     private final Supplier<? extends ReplicatedService> service;
     private Choices choices = Choices.of(Protocol.PBFT)
@@ -33,32 +33,35 @@ public final class TestClusterBuilder {
         this.service = Objects.requireNonNull(service);
     }
 
-    /** Default: PBFT. */
+    /** Sets the protocol. Default: PBFT. */
     public TestClusterBuilder protocol(Protocol protocol) {
         Objects.requireNonNull(protocol);
         return choices(old ->
                 new Choices(protocol, old.limits(), old.fastReads(), old.usig(), old.usigSettings(), old.signatures()));
     }
 
-    /** The number of replicas; one starts fastest. Default: as few as tolerate one fault, which is 4 for PBFT and 3 for MinBFT. */
+    /**
+     * Sets the number of replicas; a single one starts fastest. Default: the fewest that tolerate one fault, which is 4 for PBFT
+     * and 3 for MinBFT.
+     */
     public TestClusterBuilder replicas(int count) {
         replicas = Optional.of(atLeast(1, count, "replicas"));
         return this;
     }
 
-    /** How many clients the cluster admits. Their ids begin at 0. Default: 4. */
+    /** Sets the number of clients that the cluster admits. Their ids begin at 0. Default: 4. */
     public TestClusterBuilder clients(int count) {
         clients = atLeast(1, count, "clients");
         return this;
     }
 
-    /** Names the clients 0, 1 and so on of a new cluster, and admits at least so many. Default: no names. */
+    /** Names the clients 0, 1 and so on of a new cluster, and admits at least that many. Default: no names. */
     public TestClusterBuilder clientNames(String... inOrder) {
         clientNames = List.of(inOrder);
         return this;
     }
 
-    /** How many administrators there are; all have to sign a change. With 0, the replicas sign. Default: 1. */
+    /** Sets the number of administrators, all of whom must sign a reconfiguration. With 0, the replicas sign. Default: 1. */
     public TestClusterBuilder administrators(int count) {
         administrators = atLeast(0, count, "administrators");
         return this;
@@ -75,12 +78,12 @@ public final class TestClusterBuilder {
         return choices(old -> old.withLimits(limits));
     }
 
-    /** Whether reads may skip ordering. Default: false. */
+    /** Sets whether fast reads are enabled. Default: false. */
     public TestClusterBuilder fastReads(boolean allowed) {
         return choices(old -> old.withFastReads(allowed));
     }
 
-    /** The level and the service version at which a new cluster begins. Default: the newest level, and version 0. */
+    /** Sets the feature level and the service version at which a new cluster starts. Default: the newest level, and version 0. */
     public TestClusterBuilder versions(Versions first) {
         versions = Objects.requireNonNull(first);
         return this;
@@ -93,11 +96,12 @@ public final class TestClusterBuilder {
     }
 
     /**
-     * Keeps the cluster in a folder that outlives it. Default: a temporary folder, which is deleted.
+     * Keeps the cluster in a directory that outlives it. Default: a temporary directory, which is deleted.
      *
-     * <p>If the folder holds a cluster, that one is opened with its stores, members, protocol and limits. Its {@code
-     * cluster.yaml} gets new loopback addresses, and its clients get the timeout of this builder. Clocks return to the machine's
-     * time, so after an earlier {@link TestCluster#advance} the agreed time stands still until they are advanced as far again.
+     * <p>If the directory already holds a cluster, it is opened with its stores, members, protocol and limits. Its
+     * {@code cluster.yaml} gets new loopback addresses, and its clients get the timeout of this builder. Clocks return to the
+     * machine's time, so after an earlier {@link TestCluster#advance} the agreed time stands still until they are advanced as far
+     * again.
      */
     public TestClusterBuilder folder(Path path) {
         folder = Optional.of(path);
@@ -116,7 +120,7 @@ public final class TestClusterBuilder {
         return this;
     }
 
-    /** A cluster for a field with {@code @RegisterExtension}. JUnit opens and closes it. */
+    /** Builds a cluster for a field with {@code @RegisterExtension}. JUnit opens and closes it. */
     public TestCluster build() {
         int count = replicas.orElse(choices.protocol() == Protocol.PBFT ? 4 : 3);
         return new TestCluster(new Plan(
@@ -132,7 +136,7 @@ public final class TestClusterBuilder {
                 startsReplicas));
     }
 
-    /** A cluster that is open already. The caller closes it. */
+    /** Builds and opens a cluster, which the caller must close. */
     public TestCluster open() {
         TestCluster cluster = build();
         cluster.open();

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the default scheme use native code where that runs, unless the system property {@code quorate.native} is {@code false}.
+ * Makes the default scheme use native code where available, unless the system property {@code quorate.native} is {@code false}.
  *
  * <p>The library accepts a signature only if S is reduced and R is the canonical encoding of [S]B - [k]A. The default scheme
  * checks the same equation multiplied by the cofactor, which follows from it (RFC 8032, section 5.1.7).

@@ -23,14 +23,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /**
- * Ed25519 by native code, which signs in a third and verifies in half of the time of the default scheme. The default
- * scheme uses it through {@link CorrettoAccelerator}. A configuration may also name it. Then every replica and every client needs
- * this module, and Linux on x86-64.
+ * Ed25519 in native code, which signs in a third and verifies in half of the time of the default scheme. The default scheme uses
+ * it through {@link CorrettoAccelerator}. A configuration may also name it. Then every replica and every client needs this
+ * module, and Linux on x86-64.
  *
- * <p>Private keys are those of the default scheme, so key files are the same for both. Only signatures are made and verified here.
+ * <p>Private keys are those of the default scheme, so key files are the same for both. This class only signs and verifies.
  */
 public final class Ed25519Corretto implements SignatureScheme {
-    /** The name that a cluster's configuration says. */
+    /** The scheme's name in a cluster's configuration. */
     public static final String NAME = "ed25519-accp";
 
     private static final String ALGORITHM = "EdDSA";
@@ -44,7 +44,7 @@ public final class Ed25519Corretto implements SignatureScheme {
 
     private final SignatureScheme keys = SignatureScheme.named(SignatureScheme.DEFAULT);
 
-    /** Why the library does not run on this machine; empty if it does. */
+    /** Returns the reason why the library cannot run on this machine, or empty if it can. */
     public static Optional<String> obstacle() {
         Throwable cause = AmazonCorrettoCryptoProvider.INSTANCE.getLoadingError();
         return Optional.ofNullable(cause).map(Throwable::toString);

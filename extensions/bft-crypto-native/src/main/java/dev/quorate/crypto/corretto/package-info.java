@@ -1,5 +1,5 @@
 /**
- * Ed25519 by the native code of the Amazon Corretto Crypto Provider, as a signature scheme of its own.
+ * Ed25519 using the native code of the Amazon Corretto Crypto Provider, as a separate signature scheme.
  *
  * <p>API level: internal.
  */

@@ -8,9 +8,9 @@ import java.lang.annotation.Target;
 import java.util.function.Function;
 
 /**
- * Says how to read what was stored, or is still sent, with an earlier type. It applies to a record component, a parameter, a field,
- * or every use of a record, an enum or a sealed interface. On a field that holds a collection, it applies to the elements, or to the
- * values of a map.
+ * Specifies how to convert values that were stored, or are still sent, with an earlier type. It applies to a record component, a
+ * parameter, a field, or every use of a record, an enum or a sealed interface. On a field that holds a collection, it applies to
+ * the elements, or to the values of a map.
  *
  * <pre>{@code
  * record Order(String to, @ConvertedBy(FromCents.class) Money amount) {}
@@ -28,6 +28,9 @@ import java.util.function.Function;
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.FIELD, ElementType.RECORD_COMPONENT, ElementType.PARAMETER})
 public @interface ConvertedBy {
-    /** One class for each earlier type. It implements {@code Function<Earlier, Present>} itself, and has a constructor without parameters. */
+    /**
+     * Returns one converter class for each earlier type. It must implement {@code Function<Earlier, Present>} directly, and have
+     * a no-argument constructor.
+     */
     Class<? extends Function<?, ?>>[] value();
 }

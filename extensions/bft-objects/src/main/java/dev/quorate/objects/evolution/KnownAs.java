@@ -7,7 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Renames something in Java only: stores and calls keep its first name. It applies to a replicated interface, its methods and
+ * Renames something in Java only: stores and calls keep its original name. It applies to a replicated interface, its methods and
  * exceptions, the fields of an object, records and their components, sealed interfaces, and enums and their constants.
  *
  * <pre>{@code
@@ -19,6 +19,6 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.METHOD, ElementType.FIELD, ElementType.RECORD_COMPONENT})
 public @interface KnownAs {
-    /** The first name: a Java identifier. Keep it for ever, also through further renames. */
+    /** Returns the original name, a Java identifier. Keep it permanently, even through further renames. */
     String value();
 }

@@ -13,7 +13,7 @@ public final class Journal {
      * Entries with consecutive numbers.
      *
      * @param missed how many of the requested entries have expired. They came before {@code entries}
-     * @param next the number from which to read on
+     * @param next the number from which to continue reading
      * @param end the number that the next call will get. If that is below {@code next}, the cluster may have been restored
      */
     public record Page(List<JournalEntry> entries, long missed, long next, long end) {
@@ -25,8 +25,9 @@ public final class Journal {
     private Journal() {}
 
     /**
-     * Reads about 256 KiB of entries from a number on, and at least one if there is one. The future fails as that of {@link BftClient#read}
-     * does. It is refused if there is no journal, or the client is {@linkplain JournalRules#readableBy no reader}.
+     * Reads about 256 KiB of entries starting at {@code from}, and at least one if any exists. The future fails like that of
+     * {@link BftClient#read}. The read is refused if there is no journal, or the client is {@linkplain JournalRules#readableBy
+     * not a reader}.
      */
     public static CompletableFuture<Page> read(BftClient client, long from) {
         if (from < 0) {
@@ -35,7 +36,7 @@ public final class Journal {
         return JournalRead.page(client, from);
     }
 
-    /** Whether a call was refused because its client has used up its share of the journal. */
+    /** Returns whether a call was refused because its client has used up its share of the journal. */
     public static boolean isFull(InvocationException failure) {
         return JournalStore.FULL.equals(failure.getMessage());
     }

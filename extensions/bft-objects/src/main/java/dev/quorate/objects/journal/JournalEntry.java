@@ -13,11 +13,11 @@ import java.util.Optional;
  * @param number counts from 0, without gaps
  * @param client the caller, or the client that set the timer
  * @param method such as {@code Accounts.transfer}, or the field of a timer; empty if the service had no such method
- * @param operation the call in the service's own types, also if the client had other ones. A timer's key is its one argument. The arguments
- *     of a refused call may be malformed
- * @param unread in place of {@code operation}: bytes that the service has refused without converting them to its own types. From level 5
- *     on, more than 1,024 such bytes are cut to that length, and followed by the SHA-256 of all of them
- * @param value the reply of a call that has returned or {@linkplain #hasThrown thrown}, or the reason of a refusal
+ * @param operation the call in the service's own types, even if the client used others. A timer's key is its one argument. The
+ *     arguments of a refused call may be malformed
+ * @param unread in place of {@code operation}: bytes that the service has refused without converting them to its own types. From
+ *     feature level 5 on, more than 1,024 such bytes are truncated to that length, and followed by the SHA-256 of all of them
+ * @param value the reply of a call that has returned or {@linkplain #hasThrown thrown}, or the reason for a refusal
  */
 public record JournalEntry(
         long number,
@@ -32,7 +32,7 @@ public record JournalEntry(
         Bytes unread,
         CallKey.Outcome.Kind outcome,
         Bytes value) {
-    /** Whether the reply holds a declared exception, so that the call was undone. */
+    /** Returns whether the reply holds a declared exception, meaning that the call was rolled back. */
     public boolean hasThrown() {
         return outcome == CallKey.Outcome.Kind.RETURNED && value.at(0) != 0;
     }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 
-/** The bounds and the readers of a journal, for {@link dev.quorate.objects.ObjectService#withJournal}. Immutable. */
+/** The retention, quota and readers of a journal, for {@link dev.quorate.objects.ObjectService#withJournal}. Immutable. */
 public final class JournalRules {
     private static final Duration LONGEST = Duration.ofDays(36_500);
 
@@ -36,12 +36,18 @@ public final class JournalRules {
         }
     }
 
-    /** Rules that apply from a service version on: 30 days, 1 GiB for each client, and no readers. See also {@link #after}. */
+    /**
+     * Creates rules that apply from a service version on. The defaults are a retention of 30 days, 1 GiB per client, and no
+     * readers. See also {@link #after}.
+     */
     public static JournalRules since(int serviceVersion) {
         return new JournalRules(serviceVersion, Optional.empty(), OptionalLong.empty(), client -> false);
     }
 
-    /** These rules as they apply after earlier ones, from level 5 on: a bound that they do not name does not shrink. */
+    /**
+     * Returns these rules as they apply after earlier ones, from feature level 5 on: a bound that they do not set explicitly
+     * never shrinks.
+     */
     public JournalRules after(JournalRules earlier) {
         return keptFor(keptFor.orElse(Collections.max(List.of(keptFor(), earlier.keptFor()))))
                 .bytesPerClient(bytesPerClient.orElse(Math.max(bytesPerClient(), earlier.bytesPerClient())));
@@ -51,7 +57,7 @@ public final class JournalRules {
         return since;
     }
 
-    /** No entry is removed before it has this age, in agreed time. */
+    /** Returns a copy that retains each entry for at least this long, in agreed time. */
     public JournalRules keptFor(Duration age) {
         return new JournalRules(since, Optional.of(age), bytesPerClient, readers);
     }
@@ -60,7 +66,10 @@ public final class JournalRules {
         return keptFor.orElse(Duration.ofDays(30));
     }
 
-    /** A call is refused if its client's entries and the call's own bytes together exceed this share. The limit {@code journalMib} replaces it. */
+    /**
+     * Returns a copy with this quota per client. A call is refused if its own bytes plus its client's entries exceed the quota.
+     * The limit {@code journalMib} overrides it.
+     */
     public JournalRules bytesPerClient(long bytes) {
         return new JournalRules(since, keptFor, OptionalLong.of(bytes), readers);
     }
@@ -70,7 +79,8 @@ public final class JournalRules {
     }
 
     /**
-     * Lets clients read the arguments and results of all clients' calls. Only these clients can get proofs.
+     * Returns a copy that lets the matching clients read the arguments and results of all clients' calls. Only these clients can
+     * get proofs.
      *
      * @param clients the same at all replicas; called on any thread; must not use the objects
      */

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Who may use an object besides its owner and the administrators: see {@link Ownership#restrict}. Immutable.
+ * Who may use an object besides its owner and the Toolbox administrators: see {@link Ownership#restrict}. Immutable.
  *
  * <pre>{@code
  * Access.ownerOnly().allowAll(Permission.READ).allow(Permission.WRITE, new ClientId(1), new ClientId(2))
@@ -28,12 +28,12 @@ public final class Access {
         this.grants = List.copyOf(grants);
     }
 
-    /** Allows nothing to other clients. */
+    /** Returns an access that grants nothing to other clients. */
     public static Access ownerOnly() {
         return new Access(List.of());
     }
 
-    /** This access, and a permission for these clients. */
+    /** Returns a copy that also grants a permission to the given clients. */
     public Access allow(Permission permission, ClientId... clients) {
         Access access = this;
         for (ClientId client : clients) {
@@ -42,7 +42,7 @@ public final class Access {
         return access;
     }
 
-    /** This access, and a permission for every client of the cluster. */
+    /** Returns a copy that also grants a permission to every client of the cluster. */
     public Access allowAll(Permission permission) {
         return with(permission, Grant.ALL);
     }

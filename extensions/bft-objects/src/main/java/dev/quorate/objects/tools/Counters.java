@@ -5,15 +5,15 @@ import dev.quorate.objects.ReadOnly;
 /** Named counters that all clients share. Each starts at 0. */
 public interface Counters {
     /**
-     * Adds to a number, and returns the sum: no two clients get the same one by adding 1.
+     * Atomically adds to a counter and returns the new value, so no two clients get the same value by adding 1.
      *
-     * @throws ArithmeticException if the sum is beyond the range of a long; nothing is changed then
+     * @throws ArithmeticException if the sum overflows a long, in which case the counter is unchanged
      */
     long add(String name, long amount) throws ArithmeticException;
 
     @ReadOnly
     long get(String name);
 
-    /** Sets a number if it is the expected one; false if it is another. */
+    /** Sets a counter if it has the expected value, and returns whether it did. */
     boolean compareAndSet(String name, long expected, long value);
 }

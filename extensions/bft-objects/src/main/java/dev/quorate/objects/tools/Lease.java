@@ -16,11 +16,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Something that this client holds for a while: a lock, a permit, an item of a queue. Thread-safe.
+ * This client's temporary right to a lock, a permit or a queue item. Thread-safe.
  *
- * <p>It runs out unless it is renewed. A process that was paused may then go on as if it held the lock while another
- * one has it. So give the {@link #fencing} number to whatever the lock protects, and have that resource refuse lower
- * numbers than it has seen:
+ * <p>A lease expires unless it is renewed. A paused process may then continue as if it held a lock that has passed to another
+ * client. To guard against this, pass the {@linkplain #fencing fencing token} to the protected resource, and have it reject
+ * tokens lower than the highest it has seen:
  *
  * <pre>{@code
  * try (Lease lease = tools.lock("billing").acquire(Duration.ofSeconds(30))) {
@@ -40,7 +40,7 @@ public final class Lease implements AutoCloseable {
     /** By the clock of the {@link Waiter}. Counted from before it was asked for, so that the cluster's lasts longer. */
     private volatile long end;
 
-    /** Whether the replicas have said that it has run out. */
+    /** Whether the replicas have said that it has expired. */
     private volatile boolean hasRunOut;
 
     private final AtomicBoolean isReleased = new AtomicBoolean();
@@ -62,7 +62,7 @@ public final class Lease implements AutoCloseable {
         this.end = asked + duration.toNanos();
     }
 
-    /** The fencing number, which is higher than that of every earlier holder. */
+    /** Returns the fencing token, which is higher than that of every earlier holder. */
     public long fencing() {
         return turn.fencing();
     }
@@ -76,8 +76,8 @@ public final class Lease implements AutoCloseable {
     }
 
     /**
-     * Whether this client still holds the lease, by this machine's monotonic clock. The replicas keep it for longer, so that a faulty
-     * primary cannot give it to another client meanwhile.
+     * Returns whether this client still holds the lease, by this machine's monotonic clock. The replicas keep it for longer, so
+     * that a faulty primary cannot give it to another client meanwhile.
      */
     public boolean isHeld() {
         return !isOver() && caller.waiter().now() < end;
@@ -88,8 +88,8 @@ public final class Lease implements AutoCloseable {
     }
 
     /**
-     * Renews the lease for its original duration, counted from now. Returns false if it has run out: somebody else may
-     * have it.
+     * Renews the lease for its original duration, counted from now. Returns false if it has expired, in which case another client
+     * may hold it.
      *
      * @throws InvocationException if the cluster does not answer, or this client has lost its permission; {@link #isHeld} still
      *     tells whether the lease is held
@@ -114,12 +114,12 @@ public final class Lease implements AutoCloseable {
     }
 
     /**
-     * Renews the lease in the background until it is closed or this process ends: for leaders and members of groups.
-     * Returns this lease. A renewal that fails is repeated for as long as the lease lasts. If none arrives in time, the lease is lost,
-     * and a warning is logged. So look at {@link #isHeld} before each step that only a holder may do.
+     * Renews the lease in the background until it is closed or this process ends, as leaders and group members need. Returns this
+     * lease. A failed renewal is retried for as long as the lease lasts. If none arrives in time, the lease is lost, and a
+     * warning is logged. Check {@link #isHeld} before each step that only a holder may take.
      *
-     * <p>Each renewal is an ordered request, and there are three in each duration. With TPMs, they count against the budget of writes:
-     * see docs/operate/tpm.md.
+     * <p>Each renewal is an ordered request, and there are three per lease duration. With TPMs, they count against the write
+     * budget: see docs/operate/tpm.md.
      */
     public Lease keep() {
         if (isKept.compareAndSet(false, true)) {
@@ -160,7 +160,7 @@ public final class Lease implements AutoCloseable {
                 reportIfLost();
             } else {
                 obstacle = Caller.cause(failure).getMessage();
-                // A refusal is repeated at the usual pace: the permission may come back.
+                // A refusal is retried at the usual pace: the permission may come back.
                 at(began + (Caller.isPassing(failure) ? RETRY_NANOS : duration.toNanos() / 3), this::renewInBackground);
             }
         });
@@ -177,8 +177,9 @@ public final class Lease implements AutoCloseable {
     }
 
     /**
-     * Releases the lease for the next client, and waits for the cluster's answer. If the call times out or the client is overloaded, this
-     * logs a warning and returns. The release is then repeated in the background, until it arrives or the client is closed.
+     * Releases the lease for the next client, and waits for the cluster's answer. If the call times out or the client is
+     * overloaded, this logs a warning and returns. The release is then retried in the background, until it arrives or the client
+     * is closed.
      */
     @Override
     public void close() {

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Tells a client of the changes to some keys of a {@link SharedMap}, in their order. It holds nothing at the replicas between calls
- * of {@link #next}, so it need not be closed. For one thread at a time.
+ * Reports changes to a range of keys in a {@link SharedMap}, in order. A watch holds no resources at the replicas between calls
+ * to {@link #next}, so it need not be closed. Not thread-safe.
  */
 public final class MapWatch<V> {
     private final Watch<EntryKey, Content> watch;
@@ -29,13 +29,13 @@ public final class MapWatch<V> {
     }
 
     /**
-     * Waits for changes, at most for {@code wait}, and returns none if there were none. Of several changes to a key in one batch,
-     * only the last is reported.
+     * Waits up to {@code wait} for changes, and returns an empty result if there were none. Of several changes to a key in one
+     * batch, only the last is reported.
      *
-     * <p>If the result {@linkplain Changes#hasGap has a gap}, read the keys again. There is one if the replicas no longer remember a
-     * change, if this client cannot read a value, and if a value has 900 000 bytes or more.
+     * <p>If the result {@linkplain Changes#hasGap has a gap}, read the keys again. A gap occurs if the replicas no longer
+     * remember a change, if this client cannot read a value, or if a value has 900,000 bytes or more.
      *
-     * @throws InvocationException if the cluster does not answer, or refuses. Nothing is lost: call this again
+     * @throws InvocationException if the cluster does not answer, or refuses. No change is lost, so it is safe to retry
      */
     public Changes<String, Versioned<V>> next(Duration wait) throws InterruptedException {
         Changes<EntryKey, Content> told = watch.next(Duration.ofNanos(Waiter.nanos(wait)));

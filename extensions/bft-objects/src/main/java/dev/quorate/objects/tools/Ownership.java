@@ -8,9 +8,9 @@ import java.util.Optional;
 /**
  * Restricts and deletes an object of the {@link Toolbox}. Thread-safe.
  *
- * <p>Only an object whose name is {@linkplain ToolboxRules#reserve reserved} is owned by its creator. All others are common property:
- * every client may use and clear them, and only an administrator may restrict them. So being first gives a client no rights.
- * A client that lacks the right gets an {@link InvocationException} with the reason {@code REFUSED}.
+ * <p>Only an object whose name is {@linkplain ToolboxRules#reserve reserved} is owned by its creator. All others are shared:
+ * every client may use and clear them, and only a Toolbox administrator may restrict them. Creating such an object gives a client
+ * no rights. A client that lacks permission gets an {@link InvocationException} with the reason {@code REFUSED}.
  */
 public final class Ownership {
     private final Caller caller;
@@ -21,7 +21,7 @@ public final class Ownership {
         this.use = use;
     }
 
-    /** The owner; empty if the object has none, or does not exist. Needs {@link Permission#READ}. */
+    /** Returns the owner; empty if the object has none, or does not exist. Needs {@link Permission#READ}. */
     public Optional<ClientId> owner() {
         return caller.read(calls -> calls.owner(use.id())).map(ClientId::new);
     }
@@ -30,7 +30,7 @@ public final class Ownership {
      * Replaces the object's permissions, and makes the caller its owner. The object is created if necessary, and stays until it is
      * {@linkplain #delete deleted}. If it is empty, it gets the caller's count or type.
      *
-     * <p>A lease that is held stays valid until it runs out, but is renewed only with {@link Permission#ACQUIRE}.
+     * <p>A lease that is held stays valid until it expires, but is renewed only with {@link Permission#ACQUIRE}.
      */
     public void restrict(Access access) {
         caller.call(calls -> calls.restrict(use, access.grants()));
@@ -42,8 +42,9 @@ public final class Ownership {
     }
 
     /**
-     * {@linkplain #clear Clears} the object. It then ceases to exist, with its permissions, as soon as it is empty and its last lease
-     * has ended. Every client that may use the name can then watch a map's recent values, so only clear a map that held secrets.
+     * {@linkplain #clear Clears} the object. It then ceases to exist, with its permissions, as soon as it is empty and its last
+     * lease has ended. Every client that may use the name can then watch a map's recent values, so if a map held secrets, clear
+     * it instead of deleting it.
      */
     public void delete() {
         clear(true);

@@ -14,9 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * Permits that a set number of clients may hold at a time, with the holders visible to all: a lock, a semaphore,
- * leadership, the membership of a group. First come, first served. Thread-safe; not reentrant: each lease is
- * independent.
+ * Permits that a set number of clients may hold at a time, with the holders visible to all: a lock, a semaphore, leadership or
+ * group membership. First come, first served. Thread-safe; not reentrant: each lease is independent.
  *
  * <pre>{@code
  * try (Lease lease = tools.lock("billing").acquire(Duration.ofSeconds(30))) {
@@ -36,10 +35,10 @@ public final class Permits {
     private final Use use;
 
     /**
-     * One who holds a permit.
+     * The holder of a permit.
      *
-     * @param client who it is: the replicas have authenticated that
-     * @param name what it calls itself in {@link Toolbox#of}. Any client can choose any name
+     * @param client the holder's identity, as authenticated by the replicas
+     * @param name the name that it passed to {@link Toolbox#of}. Any client can choose any name
      */
     public record Holder(ClientId client, String name, long fencing) {}
 
@@ -51,7 +50,7 @@ public final class Permits {
     /**
      * Waits until a permit is free, and acquires it.
      *
-     * @param lease how long to hold it, unless it is renewed or given back: up to a day. If this process ends, others get it after
+     * @param lease how long to hold it, unless it is renewed or released: up to a day. If this process ends, others get it after
      *     that time and a margin for clock skew: twice {@code maxClockSkewMillis} in PBFT, three times in MinBFT
      * @throws IllegalArgumentException if the semaphore is in use with another number of permits
      */
@@ -60,19 +59,23 @@ public final class Permits {
     }
 
     /**
-     * Acquires a permit, but waits for {@code wait} at most, and a quarter of a second for the last answer. Empty if no permit was free, or
-     * the cluster did not answer in that time. With a wait of zero it asks once, and awaits the answer as any call does.
+     * Acquires a permit, waiting up to {@code wait}, plus a quarter of a second for the last answer. Returns empty if no permit
+     * was free or the cluster did not answer in time. With a wait of zero, it tries once and awaits the answer like any other
+     * call.
      */
     public Optional<Lease> tryAcquire(Duration lease, Duration wait) throws InterruptedException {
         return new Line(caller, use, Optional.empty(), lease).await(wait);
     }
 
-    /** The names of the current holders, in order of arrival. Clients choose these: to trust a holder, use {@link #heldBy}. */
+    /**
+     * Returns the names of the current holders, in order of arrival. Clients choose their own names, so use {@link #heldBy} for
+     * authenticated identities.
+     */
     public List<String> holders() {
         return names(heldBy());
     }
 
-    /** The current holders, in order of arrival. More than 500 take several calls. */
+    /** Returns the current holders, in order of arrival. More than 500 take several calls. */
     public List<Holder> heldBy() {
         return caller.read(this::allHolders).holders();
     }
@@ -122,7 +125,7 @@ public final class Permits {
         return holders.stream().map(Holder::name).toList();
     }
 
-    /** Who may use these permits. */
+    /** Returns the access control for these permits. */
     public Ownership ownership() {
         return new Ownership(caller, use);
     }

@@ -7,12 +7,12 @@ package dev.quorate.objects.tools;
  * loses the permission to remove its entries, they count until the object's owner or a Toolbox administrator removes them. A client at
  * its quota can still remove entries, release leases, take items, and overwrite its own entries with values that are no larger.
  *
- * @param entries how many entries of maps, items of queues, counters and restricted objects
- * @param bytes how large these may be in all, with their names, keys and types. The same bound applies separately to the leases
- * @param leases how many leases and places in line
+ * @param entries the number of map entries, queue items, counters and restricted objects
+ * @param bytes their total size, including names, keys and types. The same bound applies separately to the leases
+ * @param leases the number of leases and places in wait queues
  */
 public record Quota(long entries, long bytes, long leases) {
-    /** Five million entries, 1 GiB, and 100 000 leases. */
+    /** Five million entries, 1 GiB, and 100,000 leases. */
     public static final Quota DEFAULT = new Quota(5_000_000, 1L << 30, 100_000);
 
     public Quota {

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A sorted map that all clients share, and in which they notice changes. Thread-safe.
+ * A sorted map that all clients share and can watch for changes. Thread-safe.
  *
  * <pre>{@code
  * SharedMap<Settings> settings = tools.map("settings", Settings.class);
@@ -33,7 +33,7 @@ import java.util.function.Function;
  * <p>A key of more than 1024 bytes is stored, listed and reported in a short form, which ends with its digest. Both forms name the
  * same entry.
  *
- * @param <V> a record, or another type that can be written
+ * @param <V> a record, or another type that can be encoded
  */
 public final class SharedMap<V> {
     private static final Entries<EntryKey, Content> ENTRIES =
@@ -50,14 +50,14 @@ public final class SharedMap<V> {
     }
 
     /**
-     * A value, and which of its versions it is.
+     * A value and its version.
      *
-     * @param version above 0, and higher after each change
+     * @param version positive, and higher after each change
      */
     public record Versioned<V>(V value, long version) {}
 
     /**
-     * The value of a key; empty if there is none.
+     * Returns the value of a key; empty if there is none.
      *
      * @throws IllegalArgumentException if it was written with a type that this client cannot read
      */
@@ -85,7 +85,7 @@ public final class SharedMap<V> {
     }
 
     /**
-     * Computes a new value from the current one, and sets it. No change of another client is lost.
+     * Computes a new value from the current one, and sets it. Concurrent updates by other clients are never lost.
      *
      * @param change may be called several times
      */
@@ -99,19 +99,19 @@ public final class SharedMap<V> {
         }
     }
 
-    /** Removes a value; false if there was none. */
+    /** Removes a value, and returns whether it was present. */
     public boolean remove(String key) {
         return caller.call(calls -> calls.remove(name, stored(key)));
     }
 
-    /** The first {@code limit} keys, in their order. Continue with {@link #keys(String, int)} and the last of them. */
+    /** Returns the first {@code limit} keys, in order. To continue, pass the last of them to {@link #keys(String, int)}. */
     public List<String> keys(int limit) {
         return keys(Optional.empty(), limit);
     }
 
     /**
-     * Up to {@code limit} keys that come after {@code after}, in their order. More than 500 take several calls. The empty key comes
-     * after none, so only {@link #keys(int)} lists it.
+     * Returns up to {@code limit} keys that follow {@code after}, in order. More than 500 take several calls. The empty key
+     * follows no other key, so only {@link #keys(int)} lists it.
      */
     public List<String> keys(String after, int limit) {
         Arguments.requireLocally(after, "the key");
@@ -131,8 +131,8 @@ public final class SharedMap<V> {
     }
 
     /**
-     * Waits until a key has a version other than {@code seen}, at most for {@code wait}. Returns what it has then.
-     * Changes that follow each other quickly may be seen as one: {@link #watch} reports each.
+     * Waits up to {@code wait} until a key has a version other than {@code seen}, and returns its value at that point. Changes in
+     * quick succession may be seen as one; use {@link #watch} to see each.
      *
      * @param seen the version that the caller knows; 0 for none
      */
@@ -169,14 +169,14 @@ public final class SharedMap<V> {
                 .flatMap(this::watched);
     }
 
-    /** Begins to watch a key: see {@link #watch(Span)}. */
+    /** Starts watching a key: see {@link #watch(Span)}. */
     public MapWatch<V> watch(String key) throws InterruptedException {
         return watch(only(key));
     }
 
     /**
-     * Begins to watch keys, such as {@code Span.startingWith("shop/")}. The watch reports every change that is made after this method
-     * has returned, or says that it has missed some. So first watch, and then read what is there. Needs {@link Permission#READ}.
+     * Starts watching keys, such as {@code Span.startingWith("shop/")}. The watch reports every change made after this method
+     * returns, or else a gap, so start it before reading the current entries. Needs {@link Permission#READ}.
      */
     public MapWatch<V> watch(Span<String> keys) throws InterruptedException {
         return new MapWatch<>(ENTRIES.watch(caller.client(), span(keys)), this::watched);
@@ -208,7 +208,7 @@ public final class SharedMap<V> {
         }
     }
 
-    /** Who may use this map. */
+    /** Returns the access control for this map. */
     public Ownership ownership() {
         return new Ownership(caller, type.use());
     }

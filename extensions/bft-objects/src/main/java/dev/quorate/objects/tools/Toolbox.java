@@ -18,8 +18,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Ready-made replicated objects, by their names; each is there as soon as somebody uses it. The replicas run {@link #service}, and
- * each client has a toolbox:
+ * Ready-made replicated objects, identified by name and created on first use. The replicas run {@link #service}, and each client
+ * has a toolbox:
  *
  * <pre>{@code
  * Replica.builder().service(Toolbox.service()). ...
@@ -35,8 +35,8 @@ import java.util.Optional;
  * restricted}. Its count and type are fixed for as long as it exists. A call that waits blocks its thread, and watches the replicas
  * without ordering anything. Thread-safe.
  *
- * <p>A wrong argument, count or type is an {@link IllegalArgumentException}. A missing permission or a full quota is an {@link
- * InvocationException} with the reason {@code REFUSED}. Neither changes anything.
+ * <p>A wrong argument, count or type causes an {@link IllegalArgumentException}. A missing permission or an exhausted quota
+ * causes an {@link InvocationException} with the reason {@code REFUSED}. Neither changes anything.
  */
 public final class Toolbox {
     static final Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
@@ -48,14 +48,14 @@ public final class Toolbox {
     }
 
     /**
-     * What the replicas run, with {@link ToolboxRules#forExistingCluster}: all clients share all names. Add objects of your own with
-     * {@link ObjectService#and}.
+     * Creates the service that the replicas run, with {@link ToolboxRules#forExistingCluster}: all clients share all names. Add
+     * objects of your own with {@link ObjectService#and}.
      */
     public static ObjectService service() {
         return service(ToolboxRules.forExistingCluster());
     }
 
-    /** The Toolbox's service with administrators, reserved names and quotas of your own. */
+    /** Creates the Toolbox service with your own administrators, reserved names and quotas. */
     public static ObjectService service(ToolboxRules rules) {
         Move move = new Move(Objects.requireNonNull(rules, "rules"));
         ObjectService service = ObjectService.of(ToolboxCalls.class, move::newBook)
@@ -68,48 +68,48 @@ public final class Toolbox {
     }
 
     /**
-     * The toolbox of a client. The toolbox never closes the client.
+     * Creates a toolbox for a client. The toolbox never closes the client.
      *
-     * @param owner the name under which others see this client. It proves nothing: see {@link Permits#heldBy}
+     * @param owner the name under which others see this client. It is not authenticated: see {@link Permits#heldBy}
      */
     public static Toolbox of(BftClient client, String owner) {
         return new Toolbox(client, owner, Waiter.SYSTEM);
     }
 
-    /** The toolbox of a client on another clock than the machine's: a hook for simulations. */
+    /** Creates a toolbox with a custom clock. This method is an API hook for simulations. */
     public static Toolbox of(BftClient client, String owner, Waiter waiter) {
         return new Toolbox(client, owner, waiter);
     }
 
     /**
-     * A lock, which one client holds at a time. To elect a leader, let each candidate acquire one lock, and
+     * Returns a lock, which one client holds at a time. To elect a leader, let each candidate acquire one lock, and
      * {@link Lease#keep} it.
      */
     public Permits lock(String name) {
         return semaphore(name, 1);
     }
 
-    /** A semaphore, which up to {@code permits} clients hold at a time. A client that passes another number is refused. */
+    /** Returns a semaphore, which up to {@code permits} clients hold at a time. A client that passes another number is refused. */
     public Permits semaphore(String name, int permits) {
         return new Permits(caller, use(Kind.SEMAPHORE, name, permits));
     }
 
     /**
-     * A group, which any number of clients join to see each other. A client whose process ends leaves when its lease
-     * runs out.
+     * Returns a group, which any number of clients join to see each other. A client whose process ends leaves when its lease
+     * expires.
      */
     public Permits group(String name) {
         return new Permits(caller, use(Kind.GROUP, name, 1));
     }
 
     /**
-     * A barrier: waits until {@code parties} clients wait here, this one included. The next ones form the next round.
+     * Waits at a barrier until {@code parties} clients have arrived, including this one. Later arrivals form the next round.
      *
      * <p>The barrier exists until every caller has seen it open, or for about ten minutes if one dies first, so use a new name for a
      * different number of callers. {@code wait} is treated as in {@link Permits#tryAcquire}.
      *
      * @param parties at most 1000
-     * @return false if they were not there within {@code wait}
+     * @return false if they did not all arrive within {@code wait}
      */
     public boolean meet(String name, int parties, Duration wait) throws InterruptedException {
         Optional<Lease> met =
@@ -118,36 +118,36 @@ public final class Toolbox {
         return met.isPresent();
     }
 
-    /** Who may {@link #meet} at a barrier. */
+    /** Returns the access control for a {@linkplain #meet barrier}. */
     public Ownership barrierOwnership(String name, int parties) {
         return new Ownership(caller, use(Kind.BARRIER, name, parties));
     }
 
     /**
-     * A queue of work.
+     * Returns a work queue.
      *
-     * @param type of its items: a record, say
+     * @param type the type of its items, such as a record
      */
     public <T> WorkQueue<T> queue(String name, Class<T> type) {
         return new WorkQueue<>(caller, ObjectId.of(Kind.QUEUE, String.valueOf(name)), Codecs.of(type));
     }
 
-    /** A map from strings to values of one type. */
+    /** Returns a map from strings to values of one type. */
     public <V> SharedMap<V> map(String name, Class<V> type) {
         return new SharedMap<>(caller, ObjectId.of(Kind.MAP, name), Codecs.of(type));
     }
 
-    /** All counters. */
+    /** Returns the shared counters. */
     public Counters counters() {
         return new SharedCounters(caller);
     }
 
-    /** Who may use a counter. */
+    /** Returns the access control for a counter. */
     public Ownership counterOwnership(String name) {
         return new Ownership(caller, new Use(ObjectId.of(Kind.COUNTER, name), 1, "", ""));
     }
 
-    /** How much of its quota this client has used. */
+    /** Returns how much of its quota this client has used. */
     public Quota usage() {
         return caller.read(ToolboxCalls.Later::usage);
     }

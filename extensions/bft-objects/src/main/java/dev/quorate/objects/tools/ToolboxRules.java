@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Which clients may use which names of the {@link Toolbox}, and how much. Immutable.
+ * The access rules and quotas of the {@link Toolbox}. Immutable.
  *
  * <pre>{@code
  * Toolbox.service(ToolboxRules.forNewCluster()
@@ -51,29 +51,33 @@ public final class ToolboxRules {
     }
 
     /**
-     * The default rules: no administrator, no reserved names, and {@link Quota#DEFAULT}. They are in force from the first call. Never
-     * use this on stores of the epochs version (see docs/operate/earlier-versions.md): the calls in their logs would be refused.
+     * Returns the default rules: no administrator, no reserved names, and {@link Quota#DEFAULT}. They apply from the first call.
+     * Never use this on stores of the epochs version (see docs/operate/earlier-versions.md): the calls in their logs would be
+     * refused.
      */
     public static ToolboxRules forNewCluster() {
         return new ToolboxRules(false, Set.of(), Map.of(), Quota.DEFAULT, Map.of());
     }
 
     /**
-     * The default rules for a cluster that may have run the Toolbox of the epochs version. Until the first call of a present
-     * {@link Toolbox}, the replicas also execute that release's calls, to which no rules apply.
+     * Returns the default rules for a cluster that may have run the Toolbox of the epochs version. Until the first call from a
+     * current {@link Toolbox}, the replicas also execute that release's calls, to which no rules apply.
      */
     public static ToolboxRules forExistingCluster() {
         return new ToolboxRules(true, Set.of(), Map.of(), Quota.DEFAULT, Map.of());
     }
 
-    /** Sets the clients that may use, restrict and delete every object. They are unrelated to the keys that sign changes. */
+    /**
+     * Sets the clients that may use, restrict and delete every object. They are unrelated to the cluster administrators, who sign
+     * reconfigurations.
+     */
     public ToolboxRules administrators(ClientId... clients) {
         return new ToolboxRules(isUpgrade, numbers(clients), teams, quota, quotas);
     }
 
     /**
-     * Reserves all names that begin with a prefix for a team of clients. Only they can create objects there, and use those that are
-     * not restricted. The creator owns an object. If several prefixes match a name, the longest counts.
+     * Reserves all names that begin with a prefix for a team of clients. Only they can create objects there, and use those that
+     * are not restricted. The creator owns an object. If several prefixes match a name, the longest applies.
      *
      * @param prefix at most 100 characters; the empty one matches all names
      */

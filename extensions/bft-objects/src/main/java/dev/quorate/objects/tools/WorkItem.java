@@ -4,7 +4,7 @@ package dev.quorate.objects.tools;
  * An item of a {@link WorkQueue} that this client works on. Closing it without {@link #done} gives it to the next
  * client that asks, before all other items.
  *
- * @param <T> its type
+ * @param <T> the item's type
  */
 public final class WorkItem<T> implements AutoCloseable {
     private final Lease lease;
@@ -19,15 +19,16 @@ public final class WorkItem<T> implements AutoCloseable {
         return value;
     }
 
-    /** The lease under which this client holds the item. Renew it to keep the item longer. */
+    /** Returns the lease under which this client holds the item. Renew it to keep the item longer. */
     public Lease lease() {
         return lease;
     }
 
     /**
-     * Takes the item out of the queue for good. False means that the replicas no longer had the lease, so somebody else may do the item again.
+     * Removes the item from the queue permanently. Returns false if the replicas no longer had the lease, in which case another
+     * client may process the item again.
      *
-     * @throws dev.quorate.core.InvocationException if the cluster does not answer. The call is then repeated in the background
+     * @throws dev.quorate.core.InvocationException if the cluster does not answer. The call is then retried in the background
      */
     public boolean done() {
         return lease.done();

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A queue shared by all clients. An item belongs to one client at a time, and stays until that client marks it done. If
- * the client's process ends first, another client gets the item. So each is done at least once, and by two at a time
- * only if a lease ran out. Thread-safe.
+ * A queue shared by all clients. An item belongs to one client at a time, and stays until that client marks it done. If the
+ * client's process ends first, another client gets the item. Each item is therefore processed at least once, and by two clients
+ * at a time only if a lease has expired. Thread-safe.
  *
  * <pre>{@code
  * record Job(String customer, LocalDate month) {}
@@ -25,7 +25,7 @@ import java.util.UUID;
  * }
  * }</pre>
  *
- * @param <T> a record, or another type that can be written
+ * @param <T> a record, or another type that can be encoded
  */
 public final class WorkQueue<T> {
     private static final System.Logger LOG = System.getLogger(WorkQueue.class.getName());
@@ -60,7 +60,7 @@ public final class WorkQueue<T> {
         return poll(lease, Toolbox.FOREVER).orElseThrow();
     }
 
-    /** Takes the first item, but waits for {@code wait} at most, as {@link Permits#tryAcquire} does; empty if there was none. */
+    /** Takes the first item, waiting up to {@code wait} as {@link Permits#tryAcquire} does. Returns empty if there was none. */
     public Optional<WorkItem<T>> poll(Duration lease, Duration wait) throws InterruptedException {
         long deadline = caller.waiter().deadline(wait);
         Duration left = wait;
@@ -90,22 +90,25 @@ public final class WorkQueue<T> {
         var unused = caller.releases().send(new Releases.Release(id, ticket, ToolboxCalls.ANY, Fate.REJECTED));
     }
 
-    /** How many items are waiting, excluding those in progress and those set aside. */
+    /** Returns the number of waiting items, excluding those in progress and those set aside. */
     public long size() {
         return caller.read(calls -> calls.line(id)).free();
     }
 
-    /** How many items were set aside, because the client that took them could not read them. Each was logged there as a warning. */
+    /**
+     * Returns the number of items set aside because the client that took them could not read them. That client logged a warning
+     * for each.
+     */
     public long rejected() {
         return caller.read(calls -> calls.line(id)).rejected();
     }
 
-    /** Returns the {@link #rejected} items to their places in the queue, for clients that can read them. Returns how many. */
+    /** Puts the {@link #rejected} items back in their places in the queue, for clients that can read them. Returns their number. */
     public long retryRejected() {
         return takeRejected(true);
     }
 
-    /** Deletes the {@link #rejected} items. Returns how many. */
+    /** Deletes the {@link #rejected} items. Returns their number. */
     public long discardRejected() {
         return takeRejected(false);
     }
@@ -120,7 +123,7 @@ public final class WorkQueue<T> {
         return count;
     }
 
-    /** Who may use this queue. */
+    /** Returns the access control for this queue. */
     public Ownership ownership() {
         return new Ownership(caller, type.use());
     }

@@ -46,7 +46,7 @@ public abstract class ReplicaStoreContract {
     private StoreUnderTest place;
     private OpenedStore open;
 
-    /** A new place for a store. */
+    /** Creates a new store location in the given empty directory. */
     protected abstract StoreUnderTest place(Path emptyFolder) throws Exception;
 
     @BeforeEach

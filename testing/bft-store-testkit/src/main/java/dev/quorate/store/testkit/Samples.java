@@ -14,9 +14,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Records, cells and snapshots to be put into stores, and what is expected to come back. */
+/** Sample records, cells and snapshots for testing stores. */
 public final class Samples {
-    /** Whose store it is, in these tests. */
+    /** The owner of the stores in these tests. */
     public static final StoreOwner OWNER = owner(1, 2);
 
     private Samples() {}
@@ -35,7 +35,7 @@ public final class Samples {
         return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A record that contains {@code text}. */
+    /** Returns a record that contains {@code text}. */
     public static LogEntry.Logged logged(long sequenceNumber, String text) {
         return new LogEntry.Logged(at(sequenceNumber), text(text));
     }
@@ -44,7 +44,7 @@ public final class Samples {
         return new LogEntry.Cell(name, text(value));
     }
 
-    /** Records with the sequence numbers from {@code first} to {@code last}. */
+    /** Returns records with the sequence numbers from {@code first} to {@code last}. */
     public static List<LogEntry> records(long first, long last) {
         List<LogEntry> records = new ArrayList<>();
         for (long number = first; number <= last; number++) {
@@ -53,7 +53,7 @@ public final class Samples {
         return records;
     }
 
-    /** A snapshot with chunks of these contents. */
+    /** Returns a snapshot with the given chunks. */
     public static Snapshot snapshot(long sequenceNumber, String... chunks) {
         return new Snapshot(
                 at(sequenceNumber),
@@ -64,7 +64,7 @@ public final class Samples {
                         .toList());
     }
 
-    /** The full contents of a stored snapshot; empty if a chunk is missing or damaged. */
+    /** Returns the full contents of a stored snapshot; empty if a chunk is missing or damaged. */
     public static Optional<Snapshot> whole(StoredSnapshot stored) {
         List<Snapshot.Chunk> chunks = new ArrayList<>();
         List<Digest> digests = stored.chunkDigests();

@@ -40,10 +40,10 @@ public abstract class StateEngineContract {
     private ReplicaStore store;
     private StateEngine engine;
 
-    /** A new place for a store. */
+    /** Creates a new store location in the given empty directory. */
     protected abstract StoreUnderTest place(Path emptyFolder) throws Exception;
 
-    /** Whether {@link StoreUnderTest#kill} also cuts the power, so that writes which were not synced may be lost. */
+    /** Returns whether {@link StoreUnderTest#kill} also cuts the power, so that writes which were not synced may be lost. */
     protected boolean killLosesPower() {
         return false;
     }

@@ -5,24 +5,24 @@ import dev.quorate.core.storage.StoreProvider;
 
 /** The location of one store, and a way to kill the process that uses it. */
 public interface StoreUnderTest {
-    /** The provider for this location. It opens the same store every time. */
+    /** Returns the provider for this location. It opens the same store every time. */
     StoreProvider provider();
 
     /**
-     * Ends the process that has the store open, at this very instant, without any chance to write anything more. Stores
-     * opened earlier are not used again.
+     * Kills the process that has the store open, giving it no chance to write anything more. Stores opened earlier are not used
+     * again.
      */
     void kill() throws Exception;
 
     /**
-     * The store's condition after it was used and opened again: {@link Condition#INTACT} if it remembers,
+     * Returns the store's condition after it was used and opened again: {@link Condition#INTACT} if it keeps its contents,
      * {@link Condition#LOST} if it only remembers that it was used, {@link Condition#FRESH} if not even that.
      */
     Condition afterwards();
 
     /**
-     * Whether {@link #kill} may also lose what is not synced, as a power failure does. If not, the contract checks in mode sync, too, that a {@link
-     * dev.quorate.core.storage.DeferredLog#write} survives.
+     * Returns whether {@link #kill} may also lose what is not synced, as a power failure does. If not, the contract also checks
+     * in sync mode that a {@link dev.quorate.core.storage.DeferredLog#write} survives.
      */
     default boolean mayLosePower() {
         return true;

@@ -19,7 +19,7 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 
-/** What a certificate proves, and what it does not. */
+/** Tests what a certificate does and does not prove. */
 public interface CertificateContract extends HasWorkbench {
     private Sample sample() throws Exception {
         UsigContext context = bench().usig();

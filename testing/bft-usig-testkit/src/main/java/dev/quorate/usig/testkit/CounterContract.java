@@ -19,7 +19,7 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** How a counter counts while the USIG is open. */
+/** Tests how the counter advances while the USIG is open. */
 public interface CounterContract extends HasWorkbench {
     @Test
     default void countersStartAtOneAndAreConsecutive() throws Exception {
@@ -171,7 +171,7 @@ public interface CounterContract extends HasWorkbench {
         assertThat(all).allMatch(issued -> verifier.verify(issued.message(), issued.ui()));
     }
 
-    /** Tries again as long as it is refused: while another caller is inside, which is soon over. */
+    /** Retries while the call is refused, which lasts only as long as another call is in progress. */
     private static UniqueIdentifier createAmongOthers(Usig usig, Digest message) throws IOException {
         for (int refused = 0; ; refused++) {
             try {

@@ -3,7 +3,7 @@ package dev.quorate.usig.testkit;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a USIG preserves when it crashes in the middle of a call. These tests are skipped unless
+ * Tests what a USIG preserves when it crashes in the middle of a call. These tests are skipped unless
  * {@link UsigContract#cutOffAfter} is overridden; those of power losses also need {@link UsigContract#losePower}.
  */
 public interface CrashContract extends HasWorkbench {

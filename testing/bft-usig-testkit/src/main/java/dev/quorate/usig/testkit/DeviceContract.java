@@ -16,7 +16,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
-/** What a replica expects of a USIG that may be slow, wear out, or go missing. */
+/** Tests what a replica expects of a USIG that may be slow, wear out, or go missing. */
 public interface DeviceContract extends HasWorkbench {
     /** A replica opens its USIG on one thread, certifies on another, and may close it on a third. */
     @Test
@@ -100,7 +100,7 @@ public interface DeviceContract extends HasWorkbench {
         for (int i = 0; i < 4; i++) {
             long writes = writes(usig);
             assertThat(writes).as("writes").isGreaterThanOrEqualTo(before);
-            // An idle replica asks only such questions.
+            // An idle replica makes only these calls.
             assertThat(usig.lastConfirmed()).isLessThanOrEqualTo(usig.lastCounter());
             assertThat(usig.identity()).isNotNull();
             assertThat(writes(usig)).as("writes of an idle USIG").isEqualTo(writes);
@@ -124,8 +124,8 @@ public interface DeviceContract extends HasWorkbench {
     }
 
     /**
-     * A replica calls a USIG that never blocks on its own thread, and handles no message meanwhile. A durable counter
-     * has to wait for a disk or a device. Override this test only if your counter is durable without waiting, for
+     * If a USIG claims never to block, the replica calls it on the replica's own thread, and handles no message meanwhile. A
+     * durable counter has to wait for a disk or a device. Override this test only if your counter is durable without waiting, for
      * example in battery-backed memory. Claiming to block is always safe: it costs two thread switches for each identifier.
      */
     @Test
@@ -138,7 +138,7 @@ public interface DeviceContract extends HasWorkbench {
         assertThat(usig.mayBlock()).as("mayBlock()").isTrue();
     }
 
-    /** The counter is intact, so the failure must not ask for a new epoch. */
+    /** The counter is intact, so the failure must not ask for a new generation. */
     @Test
     default void aMissingDeviceIsReportedAndGoesOnWhenItIsBack() throws Exception {
         Trial trial = new Trial(bench());
@@ -154,7 +154,7 @@ public interface DeviceContract extends HasWorkbench {
         trial.assertWorks();
     }
 
-    /** A silent new start would give the old counters to new messages, or change the identity unannounced. */
+    /** Silently starting over would give the old counters to new messages, or change the identity unannounced. */
     @Test
     default void aClearedDeviceIsReportedAndNeverStartsOver() throws Exception {
         Trial trial = new Trial(bench());

@@ -22,7 +22,10 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Test;
 
-/** A replica that has lost its store, and perhaps its USIG's directory, rejoins with a new epoch. These tests make the calls that it makes. */
+/**
+ * A replica that has lost its store, and perhaps its USIG's directory, rejoins with a new generation. These tests make the calls
+ * that it makes.
+ */
 public interface RejoinContract extends HasWorkbench {
     @Test
     default void aReplicaThatLostItsStoreRejoins() throws Exception {
@@ -128,7 +131,7 @@ public interface RejoinContract extends HasWorkbench {
             if (e.reason() != UsigStateException.Reason.UNREACHABLE) {
                 throw e;
             }
-            // Its process has gone with its files. An operator makes them again, and starts it.
+            // Its process has gone with its files. An operator recreates them, and starts it.
             bench().stop(context);
             made = bench().provider().renewForChange(context, epoch);
             bench().start(context);

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** What a USIG preserves across a restart. */
+/** Tests what a USIG preserves across a restart. */
 public interface RestartContract extends HasWorkbench {
     @Test
     default void aRestartKeepsWhatItsDurabilityPromises() throws Exception {
@@ -174,7 +174,7 @@ public interface RestartContract extends HasWorkbench {
         assertApart(context, old, before, promised, after);
     }
 
-    /** The others may have missed any number of epochs when a replica rejoins. */
+    /** The others may have missed any number of generations when a replica rejoins. */
     @Test
     default void aNewEpochMayFollowWhicheverTheOthersKnow() throws Exception {
         List<UsigContext> cluster = bench().cluster(2);
@@ -193,7 +193,7 @@ public interface RestartContract extends HasWorkbench {
 
     // --- what they share
 
-    /** Checks how it goes on after a restart; returns what is known of the epoch that it is in now. */
+    /** Checks how it continues after a restart; returns what is known of its current generation. */
     private List<IssuedUi> assertGoesOn(
             UsigContext context, Usig usig, UsigIdentity before, List<IssuedUi> created, long confirmed)
             throws IOException {

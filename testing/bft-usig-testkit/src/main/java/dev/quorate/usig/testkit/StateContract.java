@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** How a USIG is made and opened, and how it handles damaged or missing state. */
+/** Tests how a USIG is created and opened, and how it handles damaged or missing state. */
 public interface StateContract extends HasWorkbench {
     @Test
     default void itIsFoundByItsName() {

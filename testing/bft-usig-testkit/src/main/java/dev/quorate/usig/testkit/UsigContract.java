@@ -25,9 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
  * process or a device beside it overrides {@link #start}, {@link #stop} and {@link #crash}. What the tests expect after
  * a restart follows from the durability that the USIG declares.
  *
- * <p>The tests of failing devices need {@link #cutOffAfter}, {@link #losePower}, {@link #removeDevice} and
- * {@link #clearDevice}. Each is optional: without it, its tests are skipped. For a device that is slow or wears out,
- * override {@link #maxUisInALoop}. No test asserts a time.
+ * <p>The tests of failing devices need {@link #cutOffAfter}, {@link #losePower}, {@link #removeDevice} and {@link #clearDevice}.
+ * Each is optional: without it, its tests are skipped. For a device that is slow or wears out, override {@link #maxUisInALoop}.
+ * No test depends on timing.
  */
 public abstract class UsigContract
         implements CertificateContract,
@@ -43,17 +43,17 @@ public abstract class UsigContract
 
     private Workbench bench;
 
-    /** What is tested. */
+    /** Returns the provider under test. */
     protected abstract UsigProvider provider();
 
-    /** The provider's settings. */
+    /** Returns the provider's settings. */
     protected Map<String, String> settings() {
         return Map.of();
     }
 
     /** Starts whatever has to run before the USIG in this context can be opened. The USIG is already initialised. */
     protected void start(UsigContext context) throws Exception {
-        // Nothing, for one in this process.
+        // An in-process USIG needs nothing.
     }
 
     /**
@@ -61,22 +61,21 @@ public abstract class UsigContract
      * repeatedly.
      */
     protected void stop(UsigContext context) throws Exception {
-        // Nothing, for one in this process.
+        // An in-process USIG needs nothing.
     }
 
     /**
-     * Brings the USIG down at this very instant, without any chance to write or send anything more, and makes it ready
-     * to be opened again. Returns the context to open: by default, a copy of the directory as it is at this instant.
-     * Instances opened earlier are not used again.
+     * Crashes the USIG, giving it no chance to write or send anything more, and makes it ready to be opened again. Returns the
+     * context to open: by default, a copy of the directory as it is at this instant. Instances opened earlier are not used again.
      */
     protected UsigContext crash(UsigContext context) throws Exception {
         return new UsigContext(bench.copyOf(context.directory()), context.settings());
     }
 
     /**
-     * Lets the USIG take {@code steps} more steps, and makes all later ones fail with an {@code IOException}. You choose
-     * what a step is: for example a command that reaches the device, an answer that comes back, or a write to a file. The
-     * finer the steps, the more crashes are tried. The count goes on in an instance that is opened later.
+     * Lets the USIG take {@code steps} more steps, and makes all later ones fail with an {@code IOException}. You choose what a
+     * step is: for example a command that reaches the device, an answer that comes back, or a write to a file. The finer the
+     * steps, the more crashes are tried. The count continues in an instance that is opened later.
      *
      * <p>The test then calls {@code createUi} or {@code open}, and afterwards {@link #crash} or {@link #losePower}. Both
      * must lift the limit, and release what the old instance holds. The test repeats this with 0, 1, 2 and more steps, until
@@ -92,15 +91,16 @@ public abstract class UsigContract
      * Like {@link #crash}, but the machine loses power: the device forgets its volatile memory without a shutdown, and
      * files lose what was not synced.
      *
-     * @return the context to open; the default returns none, which skips the test
+     * @return the context to open; the default returns empty, which skips the test
      */
     protected Optional<UsigContext> losePower(UsigContext context) throws Exception {
         return Optional.empty();
     }
 
     /**
-     * Whether the counter goes on after {@link #losePower}. If not, {@code open} may throw a
-     * {@link dev.quorate.usig.UsigStateException} that needs a new epoch, and the test renews the USIG. A silent gap still fails.
+     * Returns whether the counter continues after {@link #losePower}. If not, {@code open} may throw a
+     * {@link dev.quorate.usig.UsigStateException} that needs a new generation, and the test renews the USIG. A silent gap still
+     * fails.
      */
     protected boolean survivesPowerLoss() {
         return true;
@@ -131,18 +131,18 @@ public abstract class UsigContract
      * such as a shared secret.
      */
     protected void afterDiskLoss(UsigContext context, UsigContext peer) throws Exception {
-        // Nothing, for one that needs nothing from others.
+        // A self-contained USIG needs nothing.
     }
 
     /**
-     * The most identifiers that one loop of a test makes. Values below 8 count as 8. The test that fills
+     * Returns the maximum number of identifiers that one loop of a test creates. Values below 8 count as 8. The test that fills
      * {@code maxUnconfirmed()} is skipped if that takes more.
      */
     protected int maxUisInALoop() {
         return Integer.MAX_VALUE;
     }
 
-    /** In how many places each file of the USIG's directory is damaged, one at a time. */
+    /** Returns the number of places at which each file in the USIG's directory is damaged, one at a time. */
     protected int damagedPlaces() {
         return 64;
     }

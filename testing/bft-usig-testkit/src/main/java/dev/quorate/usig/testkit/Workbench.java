@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Makes, opens, crashes and tidies up the USIGs of one test. */
+/** Creates, opens, crashes and cleans up the USIGs of one test. */
 public final class Workbench {
     private static final int SHORTEST_LOOP = 8;
 
@@ -122,12 +122,12 @@ public final class Workbench {
         return contract.survivesPowerLoss();
     }
 
-    /** How many identifiers a loop makes that would like to make {@code wanted}. */
+    /** Caps {@code wanted} at the number of identifiers that a loop may create. */
     int loop(int wanted) {
         return Math.min(wanted, Math.max(SHORTEST_LOOP, contract.maxUisInALoop()));
     }
 
-    /** What a log knows that has everything. */
+    /** The counter as a complete log knows it. */
     static Optional<KnownCounter> known(Usig usig) {
         return Optional.of(new KnownCounter(usig.identity().epoch(), usig.lastCounter()));
     }

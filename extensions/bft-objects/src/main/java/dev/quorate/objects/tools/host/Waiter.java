@@ -12,9 +12,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A Toolbox's clock, its way to wait, its random tickets and its log. Simulations have one that takes no real time. */
+/** Provides a Toolbox with a clock, waiting, random tickets and a log. Simulations use one that runs on virtual time. */
 public interface Waiter {
-    /** That of the machine. */
+    /** The waiter that uses the machine's clock. */
     Waiter SYSTEM = new Waiter() {
         private final long start = System.nanoTime();
         private final ScheduledExecutorService timer = Schedulers.named("quorate-toolbox-timer");
@@ -56,7 +56,7 @@ public interface Waiter {
         }
     };
 
-    /** Decades away. Sums of a few such times do not overflow. */
+    /** A time that is decades away. Sums of a few such times do not overflow. */
     long NEVER = Long.MAX_VALUE / 4;
 
     enum LeaseFailure {
@@ -67,10 +67,10 @@ public interface Waiter {
     /** Nanoseconds since this clock began. Never goes back. */
     long now();
 
-    /** Waits until a future has ended in any way, or until {@code deadline}. Returns whether it has ended. */
+    /** Waits until a future completes, normally or not, or until {@code deadline}. Returns whether it has completed. */
     boolean await(CompletableFuture<?> future, long deadline) throws InterruptedException;
 
-    /** Does something after a while, on another thread, which it must not block. */
+    /** Runs an action on another thread after a delay. The action must not block. */
     void later(long nanos, Runnable action);
 
     /** Acts like {@link #later}. Cancelling the result may drop the action, so that no thread waits for it. */
@@ -79,7 +79,7 @@ public interface Waiter {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Names a request for a lease. No other request of this client may have the same ticket. */
+    /** Returns a ticket that identifies a lease request. No other request of this client may have the same ticket. */
     default UUID newTicket() {
         return UUID.randomUUID();
     }
@@ -94,7 +94,7 @@ public interface Waiter {
         warn(message);
     }
 
-    /** When {@code wait} is over, counted from now. */
+    /** Returns the time at which {@code wait} elapses, counted from now. */
     default long deadline(Duration wait) {
         return now() + nanos(wait);
     }
@@ -103,7 +103,7 @@ public interface Waiter {
         await(new CompletableFuture<>(), deadline);
     }
 
-    /** From 0 to {@link #NEVER}. */
+    /** Converts a duration to nanoseconds, clamped to the range from 0 to {@link #NEVER}. */
     static long nanos(Duration span) {
         return Math.max(0, Math.min(TimeUnit.NANOSECONDS.convert(span), NEVER));
     }
