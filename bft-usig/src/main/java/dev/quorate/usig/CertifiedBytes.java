@@ -7,9 +7,9 @@ import java.nio.charset.StandardCharsets;
 /**
  * The bytes that a USIG certifies. Every USIG that can choose what it signs should sign these.
  *
- * <p>They hold the domain tag {@value #DOMAIN}, the epoch, the counter and the message's digest: 64 bytes, each part at
- * a fixed place, so that no two identifiers have the same bytes. They do not name cluster, message type, view or
- * sender: the digest is that of the bytes which the protocol would otherwise sign, and those name them.
+ * <p>They hold the domain tag {@value #DOMAIN}, the generation, the counter and the message's digest: 64 bytes, each part at a
+ * fixed offset, so that no two identifiers have the same bytes. The cluster, message type, view and sender are covered by the
+ * digest, which is that of the bytes that the protocol would otherwise sign.
  */
 public final class CertifiedBytes {
     /** Distinguishes a USIG's certificate from any other signature by the same key. */
@@ -21,7 +21,7 @@ public final class CertifiedBytes {
 
     private CertifiedBytes() {}
 
-    /** A new array of {@value #LENGTH} bytes: the tag, a zero, epoch and counter (big-endian), the digest. */
+    /** Returns a new array of {@value #LENGTH} bytes: the tag, a zero, generation and counter (big-endian), the digest. */
     public static byte[] of(long epoch, long counter, Digest message) {
         return ByteBuffer.allocate(LENGTH)
                 .put(TAG)

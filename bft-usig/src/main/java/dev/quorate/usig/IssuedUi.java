@@ -3,7 +3,7 @@ package dev.quorate.usig;
 import dev.quorate.crypto.Digest;
 
 /**
- * An identifier together with the message that it was given to.
+ * An identifier together with the message that it was issued for.
  *
  * @param message the digest that {@link Usig#createUi} was called with
  */

@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A trusted counter, opened by one replica: the <em>Unique Sequential Identifier Generator</em> of Veronese et al. 2013,
- * section 4. Even a compromised replica cannot make it give two messages the same counter, leave a counter out, or go
- * back, as far as the implementation is out of the replica's reach.
+ * A trusted counter, opened by one replica: the <em>Unique Sequential Identifier Generator</em> of Veronese et al. 2013, section
+ * 4. Even a compromised replica cannot make it give two messages the same counter, skip a counter, or go back, provided that the
+ * implementation is out of the replica's reach.
  *
  * <p><b>Restarts.</b> A counter whose message nobody has would block the replica's stream for ever. So a replica with a
  * {@link UsigDurability#DURABLE} USIG
@@ -18,31 +18,31 @@ import java.util.OptionalLong;
  * <ol>
  *   <li>writes the message to its log, and syncs it;
  *   <li>calls {@link #createUi}, writes the message with its identifier to its log, syncs it, and sends it;
- *   <li>calls {@link #confirm} for what is synced, so that the USIG may forget.
+ *   <li>calls {@link #confirm} for what is synced, so that the USIG may discard it.
  * </ol>
  *
  * After a crash it opens the USIG and looks at {@link #lastCounter}. For messages that its log has only without their
- * identifiers, it takes these from {@link #certificatesAfter}. An identifier for a message that its log does not have means
- * that somebody else used the USIG, or that the log was lost: then it needs a new epoch.
+ * identifiers, it takes these from {@link #certificatesAfter}. An identifier for a message that its log does not have means that
+ * somebody else used the USIG, or that the log was lost: then it needs a new generation.
  *
- * <p>With {@link UsigDurability#LOG} it writes message and identifier together and sends neither before both are
- * synced; before its first identifier of an epoch it syncs {@code (epoch, lastCounter)}.
+ * <p>With {@link UsigDurability#LOG} it writes message and identifier together and sends neither before both are synced; before
+ * its first identifier of a generation it syncs {@code (epoch, lastCounter)}.
  *
- * <p>One caller at a time, because the order of the counters is state of the protocol. A concurrent caller gets
+ * <p>Only one thread may call at a time, because the order of the counters is protocol state. A concurrent caller gets
  * {@link IllegalStateException}, or waits; no counter is repeated or skipped as a result.
  */
 public interface Usig extends AutoCloseable {
-    /** Stays the same while this is open. */
+    /** Returns this USIG's identity, which does not change while it is open. */
     UsigIdentity identity();
 
     UsigDurability durability();
 
-    /** The counter of the newest identifier of this epoch; 0 before the first. */
+    /** Returns the counter of the newest identifier of this generation; 0 before the first. */
     long lastCounter();
 
     /**
-     * Gives {@code message} the next counter. After any exception but the one for too many unconfirmed identifiers,
-     * this object issues no more identifiers. After reopening, {@link #lastCounter} tells whether the counter moved.
+     * Assigns the next counter to {@code message}. After any exception but the one for too many unconfirmed identifiers, this
+     * object issues no more identifiers. After reopening, {@link #lastCounter} tells whether the counter moved.
      *
      * @param message the digest of everything that the identifier has to bind, cluster, message type, view and sender
      *     included
@@ -53,8 +53,8 @@ public interface Usig extends AutoCloseable {
     UniqueIdentifier createUi(Digest message) throws IOException;
 
     /**
-     * Reissues every identifier of this epoch above {@code counter}, in order: the same counters for the same messages,
-     * with certificates that verify.
+     * Reissues every identifier of this generation above {@code counter}, in order: the same counters for the same messages, with
+     * certificates that verify.
      *
      * @throws IllegalArgumentException if {@code counter} is above {@link #lastCounter} or below {@link #lastConfirmed}
      */
@@ -68,56 +68,59 @@ public interface Usig extends AutoCloseable {
      */
     void confirm(long counter) throws IOException;
 
-    /** The highest counter known to be confirmed; later identifiers can be reissued. At most {@link #lastCounter}. */
+    /** Returns the highest counter known to be confirmed; later identifiers can be reissued. At most {@link #lastCounter}. */
     long lastConfirmed();
 
-    /** How many identifiers may be unconfirmed at once; at least 1. */
+    /** Returns how many identifiers may be unconfirmed at once; at least 1. */
     int maxUnconfirmed();
 
     /**
-     * Whether {@link #createUi} or {@link #confirm} may wait for a device, a disk or another process. A replica calls such a USIG
-     * from a thread of its own, one call at a time, and goes on meanwhile. Return false only if both take microseconds.
+     * Returns whether {@link #createUi} or {@link #confirm} may wait for a device, a disk or another process. A replica calls
+     * such a USIG from a dedicated thread, one call at a time, and keeps working meanwhile. Return false only if both take
+     * microseconds.
      */
     default boolean mayBlock() {
         return true;
     }
 
     /**
-     * How long {@link #createUi} may take at any replica with this provider and these settings; zero if that is not known. A
-     * replica extends its timeouts by a multiple of this time, or of the time that it measures if that is longer. So declare what
-     * a replica cannot measure on its own USIG, such as a limit of the rate. Stays the same until {@link #reconfigure}.
+     * Returns how long {@link #createUi} may take at any replica with this provider and these settings; zero if that is not
+     * known. A replica extends its timeouts by a multiple of this time, or of the time that it measures if that is longer. So
+     * declare what a replica cannot measure on its own USIG, such as a rate limit. The value stays the same until
+     * {@link #reconfigure}.
      */
     default Duration expectedUiTime() {
         return Duration.ZERO;
     }
 
     /**
-     * How often the device has written to memory that wears out, as far as this USIG knows; empty if it has no such memory. It
-     * does not fall while this is open, and returns without asking the device.
+     * Returns how often the device has written to memory that wears out, as far as this USIG knows; empty if it has no such
+     * memory. The count never decreases while the USIG is open, and is returned without querying the device.
      */
     default OptionalLong writes() {
         return OptionalLong.empty();
     }
 
     /**
-     * What is left of the budget that limits the device's wear; empty if there is none. Any thread may call this at any time, and it
-     * does not wait.
+     * Returns the remaining write budget, which limits the device's wear, or empty if it has no budget. Any thread may call this
+     * at any time, and it does not block.
      */
     default Optional<UsigBudget> budget() {
         return Optional.empty();
     }
 
     /**
-     * The cluster's administrators have changed {@linkplain UsigProvider#changeableSettings settings}. No identifier is under way.
+     * Applies {@linkplain UsigProvider#changeableSettings settings} that the administrators have changed. No identifier is being
+     * created during this call.
      *
      * @throws IllegalArgumentException if the new settings are invalid
      */
     default void reconfigure(UsigContext context) throws IOException {}
 
     /**
-     * Throws if the files of this USIG were deleted or replaced while it is open, or if its process has ended. The replica then stops.
-     * It calls this every few seconds from another thread, also during {@link #createUi}. If the call hangs, the replica is not ready,
-     * and interrupts the call when it closes.
+     * Throws if the files of this USIG were deleted or replaced while it is open, or if its process has ended. The replica then
+     * stops. It calls this every few seconds from another thread, even during {@link #createUi}. If the call hangs, the replica
+     * is not ready, and interrupts the call when it closes.
      */
     default void inspect() throws IOException {}
 

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 /**
  * Where one USIG lives, and how it is configured.
  *
- * @param directory holds its state, or the description of its device; each USIG has one of its own
- * @param settings of its provider, from the cluster's configuration: the same for every replica
+ * @param directory holds its state, or the description of its device; each USIG has its own
+ * @param settings the provider's settings, from the cluster's configuration: the same for every replica
  */
 public record UsigContext(Path directory, Map<String, String> settings) {
     /** Copies {@code settings}. */
@@ -18,12 +18,12 @@ public record UsigContext(Path directory, Map<String, String> settings) {
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));
     }
 
-    /** Without settings: the provider's defaults. */
+    /** Creates a context with the provider's default settings. */
     public UsigContext(Path directory) {
         this(directory, new TreeMap<>());
     }
 
-    /** The value of a setting, or {@code otherwise} where it is not set. */
+    /** Returns the value of a setting, or {@code otherwise} where it is not set. */
     public String setting(String name, String otherwise) {
         return settings.getOrDefault(name, otherwise);
     }

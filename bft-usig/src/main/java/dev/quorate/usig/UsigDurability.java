@@ -1,10 +1,10 @@
 package dev.quorate.usig;
 
-/** What becomes of a USIG's counter when the replica, or its machine, restarts. */
+/** What happens to a USIG's counter when the replica, or its machine, restarts. */
 public enum UsigDurability {
     /**
-     * The USIG keeps the counter itself, and can reissue unconfirmed identifiers. It returns an identifier only once
-     * the identifier would survive a loss of power.
+     * The USIG keeps the counter itself, and can reissue unconfirmed identifiers. It returns an identifier only once the
+     * identifier would survive a power failure.
      */
     DURABLE,
 
@@ -14,6 +14,6 @@ public enum UsigDurability {
      */
     LOG,
 
-    /** The counter is lost: every opening starts a new epoch, in which the others have to be told of a new identity. */
+    /** The counter is lost: every opening starts a new generation, whose new identity must be announced to the other replicas. */
     VOLATILE
 }

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /**
- * The public identity of a USIG in one epoch: what other replicas need to verify its identifiers.
+ * The public identity of a USIG in one generation: what other replicas need to verify its identifiers.
  *
  * @param provider the name of its {@link UsigProvider}, which knows how to read the rest: 1 to 64 of a–z, 0–9 and
  *     hyphens, not beginning with a hyphen
@@ -37,8 +37,8 @@ public record UsigIdentity(String provider, long epoch, Bytes key, Bytes attesta
     }
 
     /**
-     * The only encoding of this identity, for messages and, in hexadecimal, for configurations: length and name of the
-     * provider (1 byte, ASCII), epoch (8), length and bytes of the key (2), length and bytes of the attestation (2);
+     * Returns the canonical encoding of this identity, for messages and, in hexadecimal, for configurations: length and name of
+     * the provider (1 byte, ASCII), generation (8), length and bytes of the key (2), length and bytes of the attestation (2);
      * numbers are big-endian.
      */
     public Bytes encode() {

@@ -8,27 +8,30 @@ import java.util.Optional;
 import java.util.ServiceConfigurationError;
 
 /**
- * One kind of USIG, found through {@link java.util.ServiceLoader} by its name in the cluster configuration. It has a public
- * constructor without parameters. Thread-safe.
+ * One kind of USIG, found through {@link java.util.ServiceLoader} by its name in the cluster configuration. It must have a public
+ * no-argument constructor. Thread-safe.
  *
  * <p>Unknown settings and invalid values cause an {@link IllegalArgumentException} in every method that takes a
  * context.
  */
 public interface UsigProvider {
-    /** Unique and stable, as {@link UsigIdentity#provider()} has it: it is written into configurations. */
+    /**
+     * Returns the provider's name, in the format of {@link UsigIdentity#provider()}. It must be unique and stable, because
+     * configurations contain it.
+     */
     String name();
 
     /**
-     * Makes the USIG of one replica, at counter 0 of {@code epoch}, and returns its identity for the other replicas.
+     * Creates the USIG of one replica, at counter 0 of {@code epoch}, and returns its identity for the other replicas.
      *
      * @param epoch 0 for a replica of a new cluster; higher than any that the cluster has accepted for this replica, if
      *     it lost its USIG's directory: see {@link #renewOrInit}
-     * @throws UsigStateException if there is one already
+     * @throws UsigStateException if a USIG already exists
      */
     UsigIdentity init(UsigContext context, long epoch) throws IOException;
 
     /**
-     * Makes the USIGs of a new cluster, one for each context, in epoch 0. A provider whose USIGs share a secret makes
+     * Creates the USIGs of a new cluster, one for each context, in generation 0. A provider whose USIGs share a secret generates
      * it here; to add a replica later, such a provider documents which file to copy first.
      */
     default List<UsigIdentity> initAll(List<UsigContext> contexts) throws IOException {
@@ -40,16 +43,19 @@ public interface UsigProvider {
     }
 
     /**
-     * Throws away the counter, in whatever state it is, and begins {@code epoch} with a new identity. Identifiers
-     * issued earlier stay valid until the others have accepted that identity.
+     * Discards the counter, whatever its state, and begins {@code epoch} with a new identity. Identifiers issued earlier stay
+     * valid until the others have accepted that identity.
      *
      * @param epoch higher than any that the cluster has accepted for this replica
      * @throws IllegalArgumentException if the USIG has reached {@code epoch} already
-     * @throws UsigStateException with the reason {@code NOT_INITIALISED} if there is no USIG, unless this method makes one
+     * @throws UsigStateException with the reason {@code NOT_INITIALISED} if there is no USIG, unless this method creates one
      */
     UsigIdentity renew(UsigContext context, long epoch) throws IOException;
 
-    /** What a replica does to rejoin: {@link #renew}, or {@link #init} if the provider finds no USIG, as after a lost disk. */
+    /**
+     * Prepares the USIG for a rejoin by calling {@link #renew}, or {@link #init} if the provider finds no USIG, as after a lost
+     * disk.
+     */
     static UsigIdentity renewOrInit(UsigProvider provider, UsigContext context, long epoch) throws IOException {
         try {
             return provider.renew(context, epoch);
@@ -62,7 +68,7 @@ public interface UsigProvider {
     }
 
     /**
-     * Like {@link #renewOrInit}, for an operator's command that makes a USIG for a change of the cluster. A replica never calls this.
+     * Like {@link #renewOrInit}, for an operator's command that creates a USIG for a reconfiguration. A replica never calls this.
      * Override it if such a command may work on the directory while the USIG's process is not running.
      */
     default UsigIdentity renewForChange(UsigContext context, long epoch) throws IOException {
@@ -70,7 +76,7 @@ public interface UsigProvider {
     }
 
     /**
-     * Opens a USIG for the only caller that may use it.
+     * Opens a USIG for exclusive use by the caller.
      *
      * @param known what the replica's synced log knows; empty if it has never recorded a counter
      * @throws UsigStateException if the USIG cannot be trusted to resume where it stopped. It never starts over by
@@ -79,56 +85,60 @@ public interface UsigProvider {
     Usig open(UsigContext context, Optional<KnownCounter> known) throws IOException;
 
     /**
-     * A verifier for identifiers of {@code identity}, which may be that of any replica.
+     * Creates a verifier for identifiers of {@code identity}, which may be that of any replica.
      *
-     * @param context the verifying replica's own: a provider with shared secrets finds them there
-     * @throws IllegalArgumentException if the identity is not a valid one of this kind, or its attestation is not enough
+     * @param context the verifying replica's context, in which a provider finds any shared secrets
+     * @throws IllegalArgumentException if the identity is not a valid one of this kind, or its attestation is insufficient
      */
     UsigVerifier verifier(UsigContext context, UsigIdentity identity) throws IOException;
 
     /**
-     * Whether a replica that has lost its memory may continue as {@code now}, an identity that it presents itself. A
-     * provider that protects against compromised replicas has to make sure that this is a trusted counter, too, and not
-     * a key that the replica made.
+     * Returns whether a replica that has lost its store may continue as {@code now}, an identity that it presents itself. A
+     * provider that protects against compromised replicas has to make sure that this is a trusted counter, too, and not a key
+     * that the replica generated.
      *
-     * <p>All replicas have to decide alike: this depends on the identities and the settings alone. False, never an exception,
-     * for anything malformed.
+     * <p>All replicas must reach the same verdict, so it may depend only on the identities and the settings. Malformed input
+     * yields false, never an exception.
      *
-     * @param context the verifying replica's own
-     * @param before what the cluster's configuration has for that replica; any number of epochs may have begun since
-     * @param now of a later epoch
+     * @param context the verifying replica's context
+     * @param before that replica's identity in the cluster's configuration; any number of generations may have begun since
+     * @param now an identity of a later generation
      */
     default boolean mayFollow(UsigContext context, UsigIdentity before, UsigIdentity now) {
         return true;
     }
 
-    /** The settings that administrators may change in a running cluster. An open USIG gets them through {@link Usig#reconfigure}. */
+    /**
+     * Returns the settings that administrators may change in a running cluster. An open USIG gets them through
+     * {@link Usig#reconfigure}.
+     */
     default List<String> changeableSettings() {
         return List.of();
     }
 
     /**
-     * What a party has to know before it accepts these settings, such as how long the device lasts, as lines for people. It names the
-     * device if the directory has a USIG. The directory need not exist, and the device is not asked.
+     * Describes what a party should know before it accepts these settings, such as how long the device lasts, in human-readable
+     * lines. It names the device if the directory has a USIG. The directory need not exist, and the device is not contacted.
      *
-     * @throws IllegalArgumentException if {@link #open} would refuse the settings. Commands then make no change that would stop the replicas
+     * @throws IllegalArgumentException if {@link #open} would refuse the settings. Commands then reject a reconfiguration that
+     *     would stop the replicas
      */
     default List<String> describe(UsigContext context) throws IOException {
         return List.of();
     }
 
     /**
-     * Present if each USIG of this kind is in a device of its replica's machine, and can prove that to other parties. The
-     * operator's commands then make such a USIG only on that machine.
+     * Returns the enrolment procedure if each USIG of this kind is in a device of its replica's machine, and can prove that to
+     * other parties. The operator's commands then create such a USIG only on that machine.
      */
     default Optional<UsigEnrolment> enrolment() {
         return Optional.empty();
     }
 
     /**
-     * Deletes for good what a USIG keeps outside its directory, and the files that refer to it. The default deletes nothing.
+     * Permanently deletes what a USIG keeps outside its directory, and the files that refer to it. The default deletes nothing.
      *
-     * @return a line for people about each thing that was deleted; empty if the USIG keeps nothing outside its directory
+     * @return a human-readable line for each deleted item; empty if the USIG keeps nothing outside its directory
      * @throws UsigStateException if the USIG is open
      */
     default List<String> remove(UsigContext context) throws IOException {
@@ -136,10 +146,10 @@ public interface UsigProvider {
     }
 
     /**
-     * The provider of that name.
+     * Returns the provider with the given name.
      *
-     * @throws IllegalArgumentException that lists the known ones if there is none; also if there are two, or one on the
-     *     class path cannot be loaded
+     * @throws IllegalArgumentException if there is none, in which case the message lists the known providers; also if there are
+     *     two, or one on the class path cannot be loaded
      */
     static UsigProvider named(String name) {
         List<String> known = new ArrayList<>();

@@ -3,13 +3,13 @@ package dev.quorate.usig;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A USIG cannot be opened or created in its current state. The message says what to do about it. */
+/** Thrown when a USIG cannot be opened or created in its current state. The message says what to do about it. */
 public final class UsigStateException extends IOException {
     private static final long serialVersionUID = 1;
 
-    /** What is wrong, for callers that can do something about it. */
+    /** The cause of the failure, for callers that can handle it. */
     public enum Reason {
-        /** There is no USIG yet: {@link UsigProvider#init} makes one. */
+        /** There is no USIG yet: {@link UsigProvider#init} creates one. */
         NOT_INITIALISED,
         /** There is a USIG already, which {@link UsigProvider#init} does not overwrite. */
         ALREADY_INITIALISED,
@@ -17,13 +17,13 @@ public final class UsigStateException extends IOException {
         IN_USE,
         /** The device, or the process, that the USIG lives in does not answer. */
         UNREACHABLE,
-        /** The state is damaged: the counter is lost, and a new epoch is needed. */
+        /** The state is damaged: the counter is lost, and a new generation is needed. */
         CORRUPT,
-        /** The state is older than what the caller's log knows: a new epoch is needed. */
+        /** The state is older than what the caller's log knows: a new generation is needed. */
         ROLLED_BACK,
-        /** The counter was kept in the caller's log, and the log does not have it: a new epoch is needed. */
+        /** The counter was kept in the caller's log, and the log does not have it: a new generation is needed. */
         LOG_LOST,
-        /** The state is sound but does not fit the settings, or the keys beside it. */
+        /** The state is intact but does not match the settings, or the keys beside it. */
         MISMATCH,
         /** Users other than the owner can read a secret. */
         EXPOSED
@@ -36,7 +36,7 @@ public final class UsigStateException extends IOException {
         this.reason = reason;
     }
 
-    /** For {@link Usig#inspect}: a file or the directory of an open USIG is gone. */
+    /** Creates the exception that {@link Usig#inspect} throws when a file or the directory of an open USIG has disappeared. */
     public static UsigStateException vanished(Path path) {
         return new UsigStateException(
                 Reason.NOT_INITIALISED,
@@ -48,7 +48,10 @@ public final class UsigStateException extends IOException {
         return reason;
     }
 
-    /** Whether only a new epoch helps ({@link UsigProvider#renew}), which the other replicas have to be told of. */
+    /**
+     * Returns whether the only remedy is a new generation ({@link UsigProvider#renew}), which must be announced to the other
+     * replicas.
+     */
     public boolean needsNewEpoch() {
         return switch (reason) {
             case CORRUPT, ROLLED_BACK, LOG_LOST -> true;

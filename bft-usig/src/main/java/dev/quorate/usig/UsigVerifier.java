@@ -2,11 +2,11 @@ package dev.quorate.usig;
 
 import dev.quorate.crypto.Digest;
 
-/** Verifies the identifiers of one USIG in one epoch. Thread-safe. */
+/** Verifies the identifiers of one USIG in one generation. Thread-safe. */
 public interface UsigVerifier {
     /**
-     * Whether {@code ui} was given to {@code message}, in the epoch of this verifier's identity. False, never an
-     * exception, for any malformed input; neither argument is null.
+     * Returns whether {@code ui} was issued for {@code message}, in the generation of this verifier's identity. Malformed input
+     * yields false, never an exception. Neither argument may be null.
      *
      * @param message the digest that {@link Usig#createUi} was called with
      */

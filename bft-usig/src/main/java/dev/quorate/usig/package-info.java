@@ -6,6 +6,8 @@
  * subpackage {@code software} has two without hardware. The module {@code bft-usig-testkit} has the tests that every
  * implementation has to pass.
  *
+ * <p>Names in this API call a USIG's <em>generation</em> its {@code epoch}. It is unrelated to the cluster's epochs.
+ *
  * <p>API level: stable.
  */
 package dev.quorate.usig;

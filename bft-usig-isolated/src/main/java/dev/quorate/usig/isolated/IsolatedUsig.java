@@ -29,7 +29,7 @@ final class IsolatedUsig implements Usig {
     private long confirmed;
     private volatile boolean failed;
 
-    /** Who the USIG is, and how far it is. */
+    /** The USIG's identity and counters. */
     private record Greeting(long last, long confirmed, int maxUnconfirmed, UsigIdentity identity) {
         static Greeting decode(ByteBuffer in) throws IOException {
             try {
@@ -62,7 +62,7 @@ final class IsolatedUsig implements Usig {
     }
 
     /**
-     * Has the USIG begin a new epoch. After that this connection is of no use any more.
+     * Has the USIG begin a new generation. After that this connection is of no use any more.
      *
      * @throws IllegalArgumentException if it has begun that one already
      */
@@ -155,7 +155,7 @@ final class IsolatedUsig implements Usig {
         });
     }
 
-    /** Confirms nothing, which the process of every release answers without a write. A request that is under way shows as much. */
+    /** Confirms nothing, which the process of every release answers without a write. A request that is in flight shows as much. */
     @Override
     public void inspect() throws IOException {
         if (exchange.tryLock()) {
@@ -211,7 +211,7 @@ final class IsolatedUsig implements Usig {
         T take() throws E;
     }
 
-    /** Notices most of those who break the contract of one caller at a time. */
+    /** Detects most concurrent calls, which the contract forbids. */
     private <T, E extends Exception> T alone(Step<T, E> step) throws E {
         if (!busy.compareAndSet(false, true)) {
             throw new IllegalStateException(

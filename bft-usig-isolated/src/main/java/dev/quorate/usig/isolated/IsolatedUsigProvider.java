@@ -20,18 +20,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The USIG {@code isolated}: in a process of its own ({@link Main}), which has to run before it is opened. Inside that
- * process is the software USIG {@code ed25519} with its counter synced, whose first key vouches for later ones.
+ * The USIG {@code isolated}, which runs in a separate process ({@link Main}) that must be started before the USIG is opened.
+ * Inside that process is the software USIG {@code ed25519} with its counter synced, whose first key vouches for later ones.
  *
  * <p>The setting {@code socket} says where that process listens, relative to the replica's USIG directory; the default is
- * {@value #SOCKET_FILE}. A replica that has lost its memory has that process begin a new epoch.
+ * {@value #SOCKET_FILE}. A replica that has lost its store has that process begin a new generation.
  */
 public final class IsolatedUsigProvider implements UsigProvider {
     public static final String NAME = "isolated";
 
     static final String SOCKET_FILE = "usig.sock";
     private static final String SOCKET = "socket";
-    /** How long the process may take to notice that the client before is gone. */
+    /** How long the process may take to notice that the previous client is gone. */
     private static final int BUSY_ATTEMPTS = 100;
 
     private static final int BUSY_PAUSE_MILLIS = 20;
@@ -48,7 +48,7 @@ public final class IsolatedUsigProvider implements UsigProvider {
         return renamed(inner.init(inner(context), epoch), NAME);
     }
 
-    /** Only the USIG's process makes the new key. A key that the replica's process has seen would protect against nothing. */
+    /** Only the USIG's process generates the new key. A key that the replica's process has seen would protect against nothing. */
     @Override
     public UsigIdentity renew(UsigContext context, long epoch) throws IOException {
         inner(context);
@@ -71,7 +71,7 @@ public final class IsolatedUsigProvider implements UsigProvider {
         }
     }
 
-    /** Begins a new epoch of the USIG in the context's directory, which no process serves. */
+    /** Begins a new generation of the USIG in the context's directory, which no process serves. */
     UsigIdentity renewHere(UsigContext context, long epoch) throws IOException {
         return renamed(inner.renew(inner(context), epoch), NAME);
     }

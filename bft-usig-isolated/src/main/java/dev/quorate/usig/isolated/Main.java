@@ -35,7 +35,7 @@ public final class Main implements Runnable {
             usageHelp = true,
             scope = ScopeType.INHERIT,
             description = "Show this help and exit.")
-    private boolean unusedHelp; // By picocli alone.
+    private boolean unusedHelp; // Instantiated only by picocli.
 
     public static void main(String[] args) {
         System.exit(run(utf8(FileDescriptor.out), utf8(FileDescriptor.err), args));

@@ -6,7 +6,10 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The USIG of this process, which begins a new epoch when its replica has lost its memory. For one thread at a time, except {@link #inspect}. */
+/**
+ * The USIG of this process, which begins a new generation when its replica has lost its store. For one thread at a time, except
+ * {@link #inspect}.
+ */
 final class ServedUsig implements Closeable {
     private final IsolatedUsigProvider provider = new IsolatedUsigProvider();
     private final Path directory;
@@ -26,7 +29,7 @@ final class ServedUsig implements Closeable {
      * gains nothing by that: the others believe the new key when they have executed its REJOIN, and the old one gives out no
      * more identifiers.
      *
-     * @throws IllegalArgumentException if that epoch has begun already
+     * @throws IllegalArgumentException if that generation has begun already
      */
     synchronized void renew(long epoch) throws IOException {
         long current = usig.identity().epoch();

@@ -7,7 +7,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Which USIG: for all commands. */
+/** The parameter that selects the USIG, shared by all commands. */
 final class UsigChoice {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
@@ -23,7 +23,7 @@ final class UsigChoice {
         return new UsigContext(directory);
     }
 
-    /** Prints who it is from now on. */
+    /** Prints the USIG's new identity. */
     void print(UsigIdentity identity) {
         command.commandLine().getOut().println(identity.encode().toHex());
     }

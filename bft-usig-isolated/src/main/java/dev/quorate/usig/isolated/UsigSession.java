@@ -29,7 +29,7 @@ final class UsigSession {
 
     private final ServedUsig served;
     private final SocketChannel channel;
-    /** What can be had again. As many as the USIG lets be unconfirmed. */
+    /** The identifiers that can be reissued: at most as many as may be unconfirmed. */
     private final NavigableMap<Long, IssuedUi> kept = new TreeMap<>();
 
     UsigSession(ServedUsig served, SocketChannel channel) throws IOException {
@@ -56,7 +56,7 @@ final class UsigSession {
         return greeting.array();
     }
 
-    /** Answers one request; false when the client has ended the connection in good order. */
+    /** Answers one request; false when the client has closed the connection cleanly. */
     boolean serveNext() throws IOException {
         Wire.Request request = Wire.receiveRequest(channel);
         if (request == null) {

@@ -25,7 +25,10 @@ final class Wire {
     static final long MAGIC = 0x7175736967000002L;
 
     static final int KEY_BYTES = 32;
-    /** A greeting: magic (8), last counter (8), last confirmed (8), most unconfirmed (4), epoch (8), key; the attestation follows. */
+    /**
+     * A greeting: magic (8), last counter (8), last confirmed (8), most unconfirmed (4), generation (8), key; the attestation
+     * follows.
+     */
     static final int GREETING_BYTES = 8 + 8 + 8 + 4 + 8 + KEY_BYTES;
 
     // Operations.
@@ -37,7 +40,7 @@ final class Wire {
     /** Confirms all up to the number; answered with nothing. */
     static final byte CONFIRM = 3;
 
-    /** Begins the epoch that is the number; answered with a greeting. */
+    /** Begins the generation that is the number; answered with a greeting. */
     static final byte RENEW = 4;
 
     // Statuses.

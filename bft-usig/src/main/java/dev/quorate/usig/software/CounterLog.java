@@ -8,6 +8,6 @@ interface CounterLog {
     /** Called before the identifier with {@code counter} exists. */
     void creating(long counter, long confirmed, Digest message) throws IOException;
 
-    /** Called once, before the state is given up in good order. */
+    /** Called once, before the state is closed cleanly. */
     void closing(long confirmed) throws IOException;
 }

@@ -3,7 +3,7 @@ package dev.quorate.usig.software;
 import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigDurability;
 
-/** The setting {@code counter}: where a software USIG keeps its counter. Bound to an epoch, so it changes with one. */
+/** The setting {@code counter}: where a software USIG keeps its counter. Bound to a generation, so it changes with one. */
 enum CounterMode {
     /** In a file, synced before an identifier is given out. The default, because it asks nothing of the caller. */
     SYNCED(1, "synced", UsigDurability.DURABLE, 1024),
@@ -51,7 +51,7 @@ enum CounterMode {
         return durability;
     }
 
-    /** How many records the state file of a new epoch has room for. */
+    /** How many records the state file of a new generation has room for. */
     int slots() {
         return slots;
     }

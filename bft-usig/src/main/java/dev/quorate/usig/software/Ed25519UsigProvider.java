@@ -22,8 +22,8 @@ import java.security.SecureRandom;
 import java.util.List;
 
 /**
- * The USIG {@code ed25519}: certificates are signatures by {@link SignatureScheme#DEFAULT} with a key of its own for
- * each epoch. Nothing is shared: the secrets of one replica are useless against another.
+ * The USIG {@code ed25519}: certificates are signatures by {@link SignatureScheme#DEFAULT} with a key of its own for each
+ * generation. Nothing is shared: the secrets of one replica are useless against another.
  *
  * <p>The key is in {@code usig-EPOCH.key} in the directory. See the package for what it does not protect against.
  */

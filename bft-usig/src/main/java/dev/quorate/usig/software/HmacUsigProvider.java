@@ -37,7 +37,7 @@ public final class HmacUsigProvider extends SoftwareUsigProvider {
     private static final String SECRET_FILE = "usig.secret";
     private static final int SECRET_BYTES = 32;
     private static final int MAC_BYTES = 32;
-    /** An identity's key: which secret, and which USIG and epoch, by a random number drawn for it. */
+    /** An identity's key: which secret, and which USIG and generation, by a random number drawn for it. */
     private static final int SECRET_NAME_BYTES = 16;
 
     private static final int INSTANCE_BYTES = 16;
@@ -116,7 +116,7 @@ public final class HmacUsigProvider extends SoftwareUsigProvider {
 
     @Override
     void forgetAllBut(Path directory, List<Long> epochs) {
-        // The secret outlives epochs; what was drawn for the epoch was in its state.
+        // The secret outlives generations; what was drawn for the generation was in its state.
     }
 
     private static byte[] instance(UsigIdentity identity) {

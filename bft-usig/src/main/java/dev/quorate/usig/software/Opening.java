@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where a USIG goes on after a restart, from its own state and from what the replica's log knows.
+ * Where a USIG resumes after a restart, from its own state and from what the replica's log knows.
  *
  * @param confirmed what is not handed out again
  * @param unconfirmed the messages of the counters above that, in order
@@ -28,7 +28,7 @@ record Opening(long confirmed, List<Digest> unconfirmed, CounterLog log) {
         List<RecordRing.Entry> entries = file.recovered();
         long confirmed = 0;
         for (RecordRing.Entry entry : entries) {
-            // A record that is gone made room for one that a crash cut off, and so had been confirmed.
+            // A missing record was overwritten by a torn write, so it had been confirmed.
             confirmed =
                     Math.max(confirmed, Math.max(entry.mark(), entries.get(0).number() - 1));
         }
@@ -70,7 +70,7 @@ record Opening(long confirmed, List<Digest> unconfirmed, CounterLog log) {
     }
 
     /**
-     * {@link CounterMode#LOG}: the records say how much the log has to know; there is none before the epoch's first
+     * {@link CounterMode#LOG}: the records say how much the log has to know; there is none before the generation's first
      * identifier. So a log that lost its tail is noticed here, as far as it was confirmed when this was last closed.
      */
     static Opening fromLog(StateFile file, Optional<KnownCounter> known) throws UsigStateException {
@@ -90,7 +90,7 @@ record Opening(long confirmed, List<Digest> unconfirmed, CounterLog log) {
         return new Opening(here.map(KnownCounter::counter).orElse(0L), List.of(), new Marks(file, number, used, mark));
     }
 
-    /** {@link CounterMode#VOLATILE}: a new epoch, nothing to go on from. */
+    /** {@link CounterMode#VOLATILE}: a new generation, nothing to resume from. */
     static Opening fresh() {
         return new Opening(0, List.of(), new CounterLog() {
             @Override
@@ -105,7 +105,7 @@ record Opening(long confirmed, List<Digest> unconfirmed, CounterLog log) {
         });
     }
 
-    /** What is known of this epoch; throws if it is of a later one. */
+    /** What is known of this generation; throws if it is of a later one. */
     static Optional<KnownCounter> knownIn(long epoch, Optional<KnownCounter> known) throws UsigStateException {
         if (known.isPresent() && known.get().epoch() > epoch) {
             throw new UsigStateException(

@@ -48,12 +48,12 @@ final class RecordRing {
         this.salt = salt;
     }
 
-    /** The room that both copies take, in bytes. */
+    /** The size of both copies, in bytes. */
     static int bytes(int slots, RecordPlaces places) {
         return COPIES * places.copyBytes(slots);
     }
 
-    /** Writes the record whose turn it is, and returns when it survives a loss of power. */
+    /** Writes the record whose turn it is, and returns when it survives a power failure. */
     void append(Entry entry) throws IOException {
         int slot = Math.floorMod(entry.number, slots);
         for (int copy = 0; copy < COPIES; copy++) {

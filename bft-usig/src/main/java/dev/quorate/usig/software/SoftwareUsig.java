@@ -177,7 +177,7 @@ final class SoftwareUsig implements Usig {
         return new UniqueIdentifier(epoch, counter, certifier.certify(CertifiedBytes.of(epoch, counter, message)));
     }
 
-    /** Notices most of those who break the contract, at the price of one atomic instruction. */
+    /** Detects most concurrent calls, at the cost of one atomic instruction. */
     private void enter() {
         if (!busy.compareAndSet(false, true)) {
             throw new IllegalStateException(

@@ -29,13 +29,13 @@ abstract class SoftwareUsigProvider implements UsigProvider {
     /** Called when a USIG is made for the first time: makes what its kind shares, unless it is there. */
     abstract void prepare(Path directory) throws IOException;
 
-    /** A new secret for {@code epoch}; with {@code keep}, one that {@link #load} will find after a loss of power. */
+    /** A new secret for {@code epoch}; with {@code keep}, one that {@link #load} will find after a power failure. */
     abstract Certifier create(Path directory, long epoch, boolean keep) throws IOException;
 
     /** The secret that was kept for {@code identity}; throws {@link UsigStateException} if it is another one. */
     abstract Certifier load(Path directory, UsigIdentity identity) throws IOException;
 
-    /** Removes the secrets of all other epochs. */
+    /** Removes the secrets of all other generations. */
     abstract void forgetAllBut(Path directory, List<Long> epochs) throws IOException;
 
     /** The identity whose secret vouches for this one, and is kept for those to come: itself, for a kind that needs none. */
@@ -146,7 +146,7 @@ abstract class SoftwareUsigProvider implements UsigProvider {
         }
     }
 
-    /** The epoch that {@link #init} began can be opened once; each later opening begins one with a key in memory only. */
+    /** The generation that {@link #init} began can be opened once; each later opening begins one with a key in memory only. */
     private Usig openVolatile(Path directory, StateHeader header, Optional<KnownCounter> known, DirectoryLock lock)
             throws IOException {
         long epoch = header.identity().epoch();
@@ -207,7 +207,7 @@ abstract class SoftwareUsigProvider implements UsigProvider {
         }
     }
 
-    /** Who the USIG in the directory is; empty if there is none, or it cannot be read. */
+    /** The identity of the USIG in the directory; empty if there is none, or it cannot be read. */
     private static Optional<UsigIdentity> identityIn(Path directory) throws IOException {
         try {
             return Optional.of(StateFile.readHeader(directory).identity());

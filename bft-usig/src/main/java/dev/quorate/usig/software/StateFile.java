@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
-/** The file that holds a software USIG's epoch and counter: a header, then a {@link RecordRing}. */
+/** The file that holds a software USIG's generation and counter: a header, then a {@link RecordRing}. */
 final class StateFile implements Closeable {
     static final String NAME = "usig.state";
     static final String ADVICE =
@@ -32,7 +32,7 @@ final class StateFile implements Closeable {
         return PrivateFiles.exists(directory.resolve(NAME));
     }
 
-    /** Begins an epoch, in the place of any before. */
+    /** Begins a generation, in the place of any before. */
     static void create(Path directory, StateHeader header) throws IOException {
         create(directory, header, List.of());
     }

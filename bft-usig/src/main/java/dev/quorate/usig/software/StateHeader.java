@@ -10,14 +10,14 @@ import java.security.SecureRandom;
 import java.util.zip.CRC32C;
 
 /**
- * The first block of a state file. Never changed in place: a new epoch gets a new file.
+ * The first block of a state file. Never changed in place: a new generation gets a new file.
  *
- * @param mode the setting that the epoch began with
- * @param opened for {@link CounterMode#VOLATILE}: whether the epoch was opened, and so may not be again
+ * @param mode the setting that the generation began with
+ * @param opened for {@link CounterMode#VOLATILE}: whether the generation was opened, and so may not be again
  * @param places where the records are; an older arrangement is replaced when the file is opened
  * @param slots the number of records that follow, as its mode has them in this version of the format
  * @param salt random, part of every record's checksum: a record of another file is not one of this
- * @param identity of the epoch
+ * @param identity of the generation
  */
 record StateHeader(
         CounterMode mode, boolean opened, RecordPlaces places, int slots, Bytes salt, UsigIdentity identity) {

@@ -13,6 +13,6 @@ interface Storage extends Closeable {
 
     void write(long position, byte[] bytes) throws IOException;
 
-    /** Returns when all that was written survives a loss of power. */
+    /** Returns when all that was written survives a power failure. */
     void force() throws IOException;
 }

@@ -14,11 +14,12 @@ import java.nio.file.Path;
 import org.slf4j.LoggerFactory;
 
 /**
- * The USIG {@code ed25519} for a process that its replica cannot read: its first key vouches for those of all later
- * epochs. This lets other replicas distinguish a new identity from a key that a replica has made itself.
+ * The USIG {@code ed25519} for a process that its replica cannot read: its first key vouches for those of all later generations.
+ * This lets other replicas distinguish a new identity from a key that a replica has made itself.
  *
- * <p>The first key is kept as long as the directory. Thus one signature is enough, whichever epoch the others know, and however
- * many have begun since. The attestation of a later identity is epoch (8 bytes) and key of the first one, and the signature.
+ * <p>The first key is kept as long as the directory. Thus one signature is enough, whichever generation the others know, and
+ * however many have begun since. The attestation of a later identity is generation (8 bytes) and key of the first one, and the
+ * signature.
  */
 public final class VouchingUsigProvider extends Ed25519UsigProvider {
     /** A replica may have its USIG certify any digest, but nothing that begins like this. */
@@ -53,7 +54,7 @@ public final class VouchingUsigProvider extends Ed25519UsigProvider {
     private boolean hasVoucher(UsigIdentity identity) {
         Bytes attestation = identity.attestation();
         return attestation.length() == Long.BYTES + identity.key().length() + scheme.signatureLength()
-                && attestation.at(0) >= 0; // No epoch is negative.
+                && attestation.at(0) >= 0; // No generation is negative.
     }
 
     private boolean isVouchedFor(UsigIdentity identity) {

@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** The call under way, for the objects of one service. */
+/** The current call, for the objects of one service. */
 final class CurrentCall implements Agreed {
     private Operation operation;
     private boolean isOrdered;

@@ -168,7 +168,7 @@ final class HostedObject {
     }
 
     /**
-     * Gives the plain fields the types of the service version in force, or of the object's first version if that is later.
+     * Gives the plain fields the types of the service version in effect, or of the object's first version if that is later.
      *
      * @param changesTables whether a stored collection gets another type
      */

@@ -42,7 +42,7 @@ final class JournalRecorder {
 
     private UnaryOperator<byte[]> presentReply;
 
-    /** Whether the running call has found no room, and counts only if it {@linkplain Releasing releases} something. */
+    /** Whether the running call has found no space, and counts only if it {@linkplain Releasing releases} something. */
     private boolean mustRelease;
 
     /** Below level 5, the earliest deadline that the running handler may set. */
@@ -155,7 +155,7 @@ final class JournalRecorder {
         }
     }
 
-    /** Runs the body of an operation's transaction. Undoes a call without room, unless it has released something. */
+    /** Runs the body of an operation's transaction. Undoes a call without space, unless it has released something. */
     byte[] transact(Callable<byte[]> body) throws Exception {
         if (!mustRelease) {
             return body.call();
@@ -196,7 +196,9 @@ final class JournalRecorder {
                 .array());
     }
 
-    /** Records what a decision has refused, even for a client without room: the log bounds that. Runs none of the service's code. */
+    /**
+     * Records what a decision has refused, even for a client without space: the log bounds that. Runs none of the service's code.
+     */
     void onRefused(Operation operation, ServiceMap map, OperationRefusedException refusal) throws Exception {
         subject = subjectOf(operation).orElse(null);
         if (subject != null) {
@@ -223,7 +225,10 @@ final class JournalRecorder {
         }
     }
 
-    /** Empty if the operation is not recorded. Only the methods of the version in force count, because other replicas may know no others. */
+    /**
+     * Empty if the operation is not recorded. Only the methods of the version in effect count, because other replicas may know no
+     * others.
+     */
     private Optional<Subject> subjectOf(Operation operation) {
         if (rules.of(operation).isEmpty()) {
             return Optional.empty();
@@ -269,8 +274,8 @@ final class JournalRecorder {
     }
 
     /**
-     * The deadline of a timer that is being set. Below level 5, if a handler has found no room, its timers wait until its client's entries have expired.
-     * A refusal would undo the handler, and nobody could repeat it.
+     * The deadline of a timer that is being set. Below level 5, if a handler has found no space, its timers wait until its
+     * client's entries have expired. A refusal would undo the handler, and nobody could retry it.
      */
     Instant deadlineWithRoom(Instant wanted, ClientId client) {
         if (!wanted.isBefore(pausedUntil)) {

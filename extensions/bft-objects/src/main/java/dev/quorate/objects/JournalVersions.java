@@ -44,7 +44,7 @@ final class JournalVersions {
         return Optional.ofNullable(inherited.floorEntry(version)).map(Map.Entry::getValue);
     }
 
-    /** The rules in force for an operation, with the cluster's level and limits. */
+    /** The rules in effect for an operation, with the cluster's level and limits. */
     Optional<JournalRules> of(Operation operation) {
         Optional<JournalRules> found = in(operation.serviceVersion());
         if (!operation.rules().has(Versions.Feature.SAFE_JOURNAL_BOUNDS)) {

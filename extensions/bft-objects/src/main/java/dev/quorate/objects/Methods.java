@@ -49,7 +49,7 @@ final class Methods {
 
     /** By the descriptions whose arguments a method gets exactly as they are written. */
     private final SortedMap<String, Form> forms = new TreeMap<>();
-    /** The methods that exist in each version that was in force so far. */
+    /** The methods that exist in each version that was in effect so far. */
     private final Map<Integer, Methods> byVersion = new ConcurrentSkipListMap<>();
 
     private int maxDescription;

@@ -38,9 +38,9 @@ import java.util.stream.Stream;
 /**
  * A method of a replicated interface: its types, and the client's side of a {@link Call}.
  *
- * <p>A method has one <i>form</i> for each service version that adds to its types. A client sends the oldest form of the parameters that holds
- * its arguments, and describes the oldest form of the result. So it need not know the version in force, and a call has the same bytes from old
- * and new clients, which a repetition with a key relies on.
+ * <p>A method has one <i>form</i> for each service version that adds to its types. A client sends the oldest form of the
+ * parameters that holds its arguments, and describes the oldest form of the result. So it need not know the version in effect,
+ * and a call has the same bytes from old and new clients, which a retry with an idempotency key relies on.
  */
 final class Signature {
     private static final ClassValue<List<Signature>> BY_INTERFACE = new ClassValue<>() {

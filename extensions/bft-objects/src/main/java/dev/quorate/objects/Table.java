@@ -28,7 +28,7 @@ final class Table<K, V> {
     /** For the values of other versions, by version. Looked up only. */
     private final Map<Bytes, Decoder<Object>> decoders = new HashMap<>();
 
-    /** That of the service version in force. */
+    /** That of the service version in effect. */
     private volatile Layout<K, V> layout;
 
     private WatchRule<K> rule = WatchRule.nobody();

@@ -56,7 +56,7 @@ final class Clients {
                 Proxy.newProxyInstance(BftClient.class.getClassLoader(), new Class<?>[] {BftClient.class}, handler);
     }
 
-    /** Signs a change with the keys in the folder, and submits it as the first client. */
+    /** Signs a reconfiguration with the keys in the directory, and submits it as the first client. */
     ClusterConfig change(UnaryOperator<ClusterChange> edit) {
         ClusterConfig inForce = clusterFiles.config();
         ClusterConfig next = edit.apply(ClusterChange.of(inForce)).next();

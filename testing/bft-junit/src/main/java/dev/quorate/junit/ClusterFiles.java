@@ -15,7 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The folder and the ports of an open cluster. */
+/** The directory and the ports of an open cluster. */
 final class ClusterFiles {
     private final ClusterFolder folder;
     private final boolean isTemporary;
@@ -26,7 +26,7 @@ final class ClusterFiles {
         this.isTemporary = isTemporary;
     }
 
-    /** Creates a cluster, or gives the one in the plan's folder ports that are free now. */
+    /** Creates a cluster, or gives the one in the plan's directory ports that are free now. */
     static ClusterFiles open(Plan plan) {
         Path path = plan.folder().orElseGet(() -> unchecked(() -> Files.createTempDirectory("quorate-test-")));
         ClusterFiles clusterFiles =
@@ -45,7 +45,7 @@ final class ClusterFiles {
                 .limit(plan.replicas())
                 .toList();
         ClusterFolder.create(folder.path(), plan.choices().withLimits(Limits.defaults()), addresses, plan.clients());
-        // Some limits exist only at later levels than that of a new folder.
+        // Some limits exist only at later levels than that of a new directory.
         ClusterConfig config = folder.config()
                 .withVersions(Versions.newest())
                 .withLimits(plan.choices().limits());
@@ -97,7 +97,7 @@ final class ClusterFiles {
         return isTemporary;
     }
 
-    /** Gives the ports back, and deletes a temporary folder. No replica may run any more. */
+    /** Gives the ports back, and deletes a temporary directory. No replica may run any more. */
     void close() {
         Ports.release(ports);
         if (!isTemporary) {

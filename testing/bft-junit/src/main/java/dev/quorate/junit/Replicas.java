@@ -190,7 +190,7 @@ final class Replicas {
         run.replica.kill();
     }
 
-    /** Step 2 of an upgrade in the operating guide: repeats the stop until no replica has anything to replay. */
+    /** As in an offline upgrade, repeats the stop until no replica has anything to replay. */
     void stopAll() {
         for (int attempt = 1; ; attempt++) {
             running().forEach(run -> setIsolated(run, false));

@@ -10,7 +10,9 @@ public final class DefaultsBudget {
     private final int version;
     private int spent;
 
-    /** @param version the service version in force. Later components are free, because replicas with earlier code accept the call */
+    /**
+     * @param version the service version in effect. Later components are free, because replicas with earlier code accept the call
+     */
     public DefaultsBudget(int version) {
         this.version = version;
     }

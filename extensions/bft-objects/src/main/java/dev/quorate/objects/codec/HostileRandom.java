@@ -3,7 +3,7 @@ package dev.quorate.objects.codec;
 import java.util.Random;
 import java.util.random.RandomGenerator;
 
-/** Makes {@link Codec#sample} mix in what a hostile client may send: nulls, extremes, empty and long texts, and duplicates. */
+/** Makes {@link Codec#sample} mix in what a hostile client may send: nulls, extremes, empty and long strings, and duplicates. */
 public final class HostileRandom extends Random {
     public HostileRandom(long seed) {
         super(seed);

@@ -27,7 +27,7 @@ import java.util.function.ToLongFunction;
  * stored names, {@code byte[]} as unsigned bytes, records component by component, and all else in its natural order.
  */
 public final class KeyCodec {
-    /** Ends a text or an array. Their units are written plus one. */
+    /** Ends a string or an array. Their units are written plus one. */
     private static final int END = 0;
 
     private static final int TWO_BYTES = 0x80;
@@ -213,7 +213,7 @@ public final class KeyCodec {
                         });
     }
 
-    // --- texts and arrays
+    // --- strings and arrays
 
     /** By UTF-16 units, as {@link String#compareTo} orders. */
     private static KeyCodec text() {

@@ -18,9 +18,10 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 
 /**
- * Finds the constructors that a client's call may use for defaults. The client chooses the components that it leaves out, and so the
- * constructor. That may be one for clients, which draws an id or reads the clock, and would split the replicas. So it has to be marked
- * with {@link Defaults}, or be <i>plain</i>: its code, and all that this calls, uses only constants and the JDK's value classes.
+ * Finds the constructors that a client's call may use for defaults. The client chooses the components that it leaves out, and so
+ * the constructor. That may be one for clients, which draws an id or reads the clock, and would make the replicas diverge. So it
+ * has to be marked with {@link Defaults}, or be <i>plain</i>: its code, and all that this calls, uses only constants and the
+ * JDK's value classes.
  */
 final class PlainConstructors {
     private static final Pattern VALUE_CLASS = Pattern.compile(

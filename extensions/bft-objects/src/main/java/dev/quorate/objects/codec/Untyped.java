@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Reads values by their {@link Shape} alone, into the form that JSON has for them: maps with texts as keys, lists, texts, numbers, booleans
- * and null. Bytes that do not fit give an {@link IOException} or a {@link RuntimeException}.
+ * Reads values by their {@link Shape} alone, into the form that JSON has for them: maps with strings as keys, lists, strings,
+ * numbers, booleans and null. Bytes that do not fit give an {@link IOException} or a {@link RuntimeException}.
  */
 public final class Untyped {
     /** A name is repeated for each element, so a hostile one could blow up the output. */

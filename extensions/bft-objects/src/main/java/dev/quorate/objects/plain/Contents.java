@@ -226,7 +226,7 @@ final class Contents {
         copy(index, trip.bytes);
     }
 
-    /** These contents, in which the elements that have changed in place are read anew. */
+    /** These contents, in which the elements that have changed in place are read again. */
     Contents repaired() {
         if (copies == null) {
             return this;

@@ -234,7 +234,7 @@ public final class PlainState {
                 out.writeString(field.name());
                 out.writeString(field.shape());
                 Contents contents = frozen[i].contents();
-                // Until its first call, an object does not know the version in force.
+                // Until its first call, an object does not know the version in effect.
                 field.write(
                         field.equals(fields.get(i)) ? contents : field.none().with(contents.detached()), out);
             }

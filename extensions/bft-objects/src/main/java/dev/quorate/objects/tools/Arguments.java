@@ -116,7 +116,7 @@ final class Arguments {
         }
     }
 
-    /** An upper bound on the length of a text, both in a stored key and in a value. */
+    /** An upper bound on the length of a string, both in a stored key and in a value. */
     static int bytes(String text) {
         return text.chars().map(Arguments::bytes).sum();
     }

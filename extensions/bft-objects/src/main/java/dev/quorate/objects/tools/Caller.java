@@ -97,7 +97,7 @@ final class Caller {
                         : CompletableFuture.failedFuture(failure));
     }
 
-    /** Sends a call that is harmless to repeat. It is sent again if the cluster answers, but has forgotten its session or its result. */
+    /** Sends a call that is safe to retry. It is sent again if the cluster answers, but has forgotten its session or its result. */
     <T> CompletableFuture<T> sendIdempotent(Function<Later, CompletableFuture<T>> call) {
         return sendIdempotent(call, ATTEMPTS);
     }
@@ -171,7 +171,7 @@ final class Caller {
                 && !e.reason().isExecuted();
     }
 
-    /** Makes a call that is harmless to repeat, until it has an answer. Throws if one fails after {@code deadline}. */
+    /** Makes a call that is safe to retry, until it has an answer. Throws if one fails after {@code deadline}. */
     <T> T untilKnown(Function<Later, CompletableFuture<T>> call, long deadline) throws InterruptedException {
         while (true) {
             CompletableFuture<T> answer = sendIdempotent(call);

@@ -61,7 +61,7 @@ final class Feed<K, V> implements AutoCloseable {
         hasBegun = true;
     }
 
-    /** Asks the replicas, unless that is under way. When the future has ended, call {@link #take}. */
+    /** Asks the replicas, unless that is in flight. When the future has ended, call {@link #take}. */
     CompletableFuture<?> ask() {
         isAsking = true;
         if (pause != null) {

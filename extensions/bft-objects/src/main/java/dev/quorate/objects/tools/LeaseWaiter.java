@@ -14,15 +14,16 @@ import java.util.function.Predicate;
 /**
  * Waits until a call about an object with leases is worth making. For one thread.
  *
- * <p>There are two reasons for one. The keys that concern this client have changed: a handover wakes only the next in line. Or a
- * lease has run out, which the replicas notice only in a call. For that, every waiter follows the object's {@link LineState#due},
- * at leisure. The first in line calls when it has passed, and the others only if that changes nothing.
+ * <p>There are two reasons for one. The keys that concern this client have changed: a handover wakes only the next in the wait
+ * queue. Or a lease has expired, which the replicas notice only in a call. For that, every waiter follows the object's
+ * {@link LineState#due}, at leisure. The first in the wait queue calls when it has passed, and the others only if that changes
+ * nothing.
  */
 final class LeaseWaiter<K, V> implements AutoCloseable {
     private static final Entries<ObjectId, LineState> LINES =
             Entries.ofMap(ToolboxCalls.class, "lines", ObjectId.class, LineState.class);
 
-    /** The pause between two answers about the line. No new end is nearer than an offer's. */
+    /** The pause between two answers about the wait queue. No new end is nearer than an offer's. */
     private static final long LEISURE = LineTable.OFFER.toNanos();
 
     private static final long FIRST_DELAY = Duration.ofMillis(200).toNanos();
@@ -47,7 +48,7 @@ final class LeaseWaiter<K, V> implements AutoCloseable {
      *
      * @param known from the answer that has just arrived
      * @param agreed the time of that answer
-     * @param place this client's number in line; 0 if it has none
+     * @param place this client's number in the wait queue; 0 if it has none
      */
     void await(LineState known, Instant agreed, long place, long end) throws InterruptedException {
         long answered = waiter.now();

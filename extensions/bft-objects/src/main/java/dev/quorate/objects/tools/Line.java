@@ -17,12 +17,15 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/** One request for a lease, at its client: joins the line, watches its ticket, and takes the lease or leaves. For one thread. */
+/**
+ * One request for a lease, at its client: joins the wait queue, watches its ticket, and takes the lease or leaves. For one
+ * thread.
+ */
 final class Line {
     private static final Entries<TicketKey, Ticket> TICKETS =
             Entries.ofMap(ToolboxCalls.class, "tickets", TicketKey.class, Ticket.class);
 
-    /** How often a place in line is renewed. It lasts twice as long. */
+    /** How often a place in the wait queue is renewed. It lasts twice as long. */
     private static final Duration RENEWAL = Duration.ofMinutes(3);
     /** Shorter, because a party that is gone counts for as long as it has its place. */
     private static final Duration BARRIER_RENEWAL = Duration.ofSeconds(30);
@@ -121,14 +124,14 @@ final class Line {
         }
     }
 
-    /** Takes a new ticket, because the rejection of the old one's item may be repeated. */
+    /** Takes a new ticket, because the rejection of the old one's item may be retried. */
     private void startOver() {
         stopWatching();
         ticket = waiter.newTicket();
         asking = null;
     }
 
-    /** Leases that have run out may be what is in the way, and a refused call cannot end them. */
+    /** Leases that have expired may be what is in the way, and a refused call cannot end them. */
     private CompletableFuture<Turn> ask(Wish wish, int sweeps) {
         CompletableFuture<Turn> answer =
                 typed.map(type -> type.send(checked -> ask(checked, wish))).orElseGet(() -> ask(use, wish));

@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param free the items that nobody holds
  * @param rejected the items that were set aside
- * @param firstPlace the number of the first one in line, if there is one
+ * @param firstPlace the number of the first one in the wait queue, if there is one
  * @param lastPlace the number that the latest request got
  * @param due when a call is needed to end a lease, a place or an offer
  */
@@ -21,7 +21,7 @@ record LineState(
         return Math.max(0, Math.min(place - firstPlace, waiting - 1));
     }
 
-    /** Whether a place was given out, and the front of the line is beyond it. */
+    /** Whether a place was given out, and the front of the wait queue is beyond it. */
     boolean hasPassed(long place) {
         return waiting == 0 ? place <= lastPlace : place < firstPlace;
     }

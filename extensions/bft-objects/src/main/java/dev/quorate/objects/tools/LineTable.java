@@ -25,8 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The leases, the line and the items of one object, at a replica and during one call. The caller has checked arguments and
- * permissions, and ends with {@link #save}. No method reads the whole line. Work that is left over makes the object due at once.
+ * The leases, the wait queue and the items of one object, at a replica and during one call. The caller has checked arguments and
+ * permissions, and ends with {@link #save}. No method reads the whole queue. Work that is left over makes the object due at once.
  */
 final class LineTable {
     /** How long a client has to take a lease when its turn has come. After that, it counts as gone. */
@@ -100,7 +100,7 @@ final class LineTable {
         return found.isPresent();
     }
 
-    /** Deletes some items that nobody holds. Returns whether all of them are gone, and all tickets that have run out. */
+    /** Deletes some items that nobody holds. Returns whether all of them are gone, and all tickets that have expired. */
     boolean clear() {
         return items.clear() && firstExpired().isEmpty();
     }
@@ -132,7 +132,7 @@ final class LineTable {
 
     // --- the end of a call
 
-    /** Ends some tickets that have run out. */
+    /** Ends some tickets that have expired. */
     LineTable expire() {
         Optional<TicketKey> first = firstExpired();
         for (int step = 0; step < STEP && first.isPresent(); step++) {
@@ -170,7 +170,7 @@ final class LineTable {
 
     // --- tickets
 
-    /** The ticket, unless it has run out: then this ends it. */
+    /** The ticket, unless it has expired: then this ends it. */
     private Optional<Ticket> live(TicketKey key) {
         Optional<Ticket> found = state.tickets.get(key);
         if (found.isPresent() && !found.get().until().isAfter(now)) {
@@ -201,7 +201,7 @@ final class LineTable {
         };
     }
 
-    /** Offers leases to the first ones in line. A barrier opens only when a party asks, because that takes longer. */
+    /** Offers leases to the first ones in the wait queue. A barrier opens only when a party asks, because that takes longer. */
     private void serve(Header header) {
         for (int step = 0; step < STEP && id.kind() != Kind.BARRIER && canServe(header); step++) {
             TicketKey key = firstWaiter().orElseThrow().getValue();
@@ -214,7 +214,7 @@ final class LineTable {
         }
     }
 
-    /** Lets the first ones in line pass. If some of them have lost their permission, it ends their places instead. */
+    /** Lets the first ones in the wait queue pass. If some of them have lost their permission, it ends their places instead. */
     private void openBarrier(Header header) {
         List<TicketKey> parties =
                 state.waiters.values(Slot.after(id, 0)).limit(header.count()).toList();

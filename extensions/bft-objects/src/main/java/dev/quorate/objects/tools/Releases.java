@@ -11,9 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Gives up the leases and places of one {@link Toolbox}. A release that fails is repeated until it arrives or the client closes: even
- * after a long outage, a delayed request may still get or renew its lease. Only a few are repeated at a time, so that they do not
- * overload the client. Thread-safe.
+ * Gives up the leases and places of one {@link Toolbox}. A release that fails is retried until it arrives or the client closes:
+ * even after a long outage, a delayed request may still get or renew its lease. Only a few are retried at a time, so that they do
+ * not overload the client. Thread-safe.
  */
 final class Releases {
     private static final int AT_A_TIME = 32;

@@ -48,7 +48,7 @@ final class ToolboxBook extends ToolboxState implements ToolboxCalls {
         Arguments.use(use);
         Arguments.wish(wish);
         TicketKey key = ticketKey(use.id(), ticket);
-        // An object whose leases have all run out ends first, and so may get another count.
+        // An object whose leases have all expired ends first, and so may get another count.
         lineOf(use.id()).settle();
         sweep(1);
         Header header = catalog.open(key.client(), use, Permission.ACQUIRE);

@@ -15,11 +15,12 @@ import java.util.concurrent.CompletableFuture;
  * What a {@link Toolbox} asks of the replicas. A client names each request for a lease by a random ticket, so it may ask again after
  * an unknown outcome. Tickets of different clients are unrelated.
  *
- * <p>A request that is executed late may get a second lease for its ticket. So a holder also passes the fencing number of its lease.
+ * <p>A request that is executed late may get a second lease for its ticket. So a holder also passes the fencing token of its
+ * lease.
  */
 @SuppressWarnings("ArrayRecordComponent") // These records are carried, and never compared.
 interface ToolboxCalls {
-    /** In place of a fencing number: whatever the ticket has. */
+    /** In place of a fencing token: whatever the ticket has. */
     long ANY = 0;
 
     /**
@@ -43,7 +44,7 @@ interface ToolboxCalls {
      * What a client asks for.
      *
      * @param holder the name that the client gives itself
-     * @param place how long to keep a place in line; zero to leave the line unless the lease is there now
+     * @param place how long to keep a place in the wait queue; zero to leave the queue unless the lease is there now
      * @param margin is added to the lease and to the place, for clock skew
      */
     record Wish(String holder, Duration lease, Duration place, Duration margin) {}
@@ -53,12 +54,12 @@ interface ToolboxCalls {
      *
      * @param fencing above 0 if the lease is held
      * @param client the caller, which does not know its number otherwise
-     * @param place the request's number in its line
+     * @param place the request's number in its wait queue
      * @param now the agreed time
      */
     record Turn(long fencing, Optional<Value> item, int client, long place, LineState line, Instant now) {}
 
-    /** A page of holders. The next one begins after the fencing number {@code next}, which is 0 on the last page. */
+    /** A page of holders. The next one begins after the fencing token {@code next}, which is 0 on the last page. */
     record Holders(List<Permits.Holder> holders, long next, LineState line, Instant now) {}
 
     record Keys(List<String> keys, boolean hasMore) {}
@@ -79,17 +80,17 @@ interface ToolboxCalls {
     @KeptIfTooLarge
     Turn ask(Use use, UUID ticket, Wish wish) throws Refusal;
 
-    /** Returns false if the lease has run out. */
+    /** Returns false if the lease has expired. */
     boolean renew(ObjectId id, UUID ticket, long fencing, Duration lease, Duration margin) throws Refusal;
 
-    /** Gives up a lease or a place in line; false if there was neither. Needs no permission. */
+    /** Gives up a lease or a place in the wait queue; false if there was neither. Needs no permission. */
     @Releasing
     boolean release(ObjectId id, UUID ticket, long fencing, Fate fate) throws Refusal;
 
     /** Ordered, because leases end by the agreed time. */
     Holders holders(ObjectId id, long after) throws Refusal;
 
-    /** Ends some leases that have run out, of any objects. Returns whether there are more. */
+    /** Ends some leases that have expired, of any objects. Returns whether there are more. */
     boolean sweep() throws Refusal;
 
     // --- queues

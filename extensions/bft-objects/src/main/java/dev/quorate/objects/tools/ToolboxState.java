@@ -53,7 +53,7 @@ abstract class ToolboxState {
 
     record Count(long value, Charge charge) {}
 
-    /** An item, a place in line or a holder of an object. */
+    /** An item, a place in the wait queue or a holder of an object. */
     record Slot(ObjectId id, long number) {
         static Span<Slot> after(ObjectId id, long number) {
             return Span.between(new Slot(id, number + 1), new Slot(id, Long.MAX_VALUE));
@@ -63,7 +63,7 @@ abstract class ToolboxState {
     record TicketKey(ObjectId id, int client, UUID ticket) {}
 
     /**
-     * A request for a lease. It waits in line until it gets a fencing number.
+     * A request for a lease. It stays in the wait queue until it gets a fencing token.
      *
      * @param item the number of the item that it holds, or 0
      */
@@ -83,7 +83,7 @@ abstract class ToolboxState {
 
     final StoredMap<ObjectId, Header> headers = new StoredMap<>();
     final StoredMap<Account, Usage> usages = new StoredMap<>();
-    /** The source of all versions, item numbers and fencing numbers. */
+    /** The source of all versions, item numbers and fencing tokens. */
     final StoredValue<Long> lastNumber = new StoredValue<>();
     /** The earlier interfaces that have begun to move, and whether each has finished. */
     final StoredMap<String, Boolean> moved = new StoredMap<>();
@@ -100,7 +100,7 @@ abstract class ToolboxState {
     final StoredMap<TicketKey, Ticket> tickets = new StoredMap<>(ToolboxState::mayWatchTicket);
     /** By place. */
     final StoredMap<Slot, TicketKey> waiters = new StoredMap<>();
-    /** By fencing number. */
+    /** By fencing token. */
     final StoredMap<Slot, TicketKey> holders = new StoredMap<>(this::mayWatchHolders);
     /** The tickets of each object by their ends. */
     final StoredMap<Expiry, TicketKey> expiries = new StoredMap<>();

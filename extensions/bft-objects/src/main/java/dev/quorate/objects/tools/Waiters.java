@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <ul>
  *   <li>Threads that watch the same keys share one watch.
- *   <li>Of the threads in one line, only the first watches: the replicas serve none of the others before it.
+ *   <li>Of the threads in one wait queue, only the first watches: the replicas serve none of the others before it.
  *   <li>Threads that get no watch ask less often the more they are.
  * </ul>
  */
@@ -35,7 +35,7 @@ final class Waiters {
     /** Short enough to take an offer. */
     private static final Duration LONGEST_PAUSE = LineTable.OFFER.minusSeconds(1);
 
-    /** Why a thread in a line stops waiting for those before it. */
+    /** Why a thread in a wait queue stops waiting for those before it. */
     enum Wake {
         /** No thread of this client is before it. */
         FIRST,
@@ -81,7 +81,7 @@ final class Waiters {
         return pause;
     }
 
-    /** One thread's place among those of this client in a line. */
+    /** One thread's place among those of this client in a wait queue. */
     final class Place {
         private static final Comparator<Place> ORDER =
                 Comparator.<Place>comparingLong(place -> place.number).thenComparingLong(place -> place.arrival);
@@ -97,7 +97,7 @@ final class Waiters {
             this.id = id;
         }
 
-        /** The replicas have given it this number in their line. */
+        /** The replicas have given it this number in their wait queue. */
         CompletableFuture<Wake> take(long place) {
             synchronized (Waiters.this) {
                 NavigableSet<Place> line = lines.computeIfAbsent(id, any -> new TreeSet<>(ORDER));

@@ -69,7 +69,7 @@ record Budget(Settings settings, double left, long atMillis) {
                     .orElse((double) settings.burst());
             return new Budget(settings, left, atMillis);
         } catch (UsigStateException e) {
-            // The counter is intact, so this must not ask for a new epoch.
+            // The counter is intact, so this must not ask for a new generation.
             throw new UsigStateException(UsigStateException.Reason.MISMATCH, e.getMessage());
         }
     }

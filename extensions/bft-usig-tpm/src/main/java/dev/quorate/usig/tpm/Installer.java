@@ -25,7 +25,7 @@ final class Installer {
         this.directory = directory;
     }
 
-    /** Begins an epoch. Keeps the key if the TPM still has it and the mode is the same, so that the others accept it. */
+    /** Begins a generation. Keeps the key if the TPM still has it and the mode is the same, so that the others accept it. */
     State begin(Optional<State> before, Mode mode, long epoch) throws IOException {
         if (before.isPresent() && before.get().layout().mode() == mode && hasKey(before.get())) {
             return hasIndices(before.get().layout()) ? start(before.get(), epoch) : replaceIndices(before.get(), epoch);
@@ -77,7 +77,7 @@ final class Installer {
         }
     }
 
-    /** A new counter can be read only after an increment. For an old one, the increment gives the epoch a base of its own. */
+    /** A new counter can be read only after an increment. For an old one, the increment gives the generation a base of its own. */
     private State start(State state, long epoch) throws IOException {
         Layout layout = state.layout();
         new Certifier(state.identity(), state.keyHandle()).rehearse(tpm);

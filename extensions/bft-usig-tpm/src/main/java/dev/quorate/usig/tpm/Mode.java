@@ -23,12 +23,12 @@ enum Mode {
         return code;
     }
 
-    /** How often so many identifiers write to non-volatile memory. */
+    /** How often this many identifiers write to non-volatile memory. */
     long writes(long identifiers) {
         return this == DURABLE ? 2 * identifiers : identifiers / INCREMENTS_FOR_A_WRITE;
     }
 
-    /** How many identifiers cause so many writes to the place that is written most, which is the counter. */
+    /** How many identifiers cause this many writes to the place that is written most, which is the counter. */
     long identifiers(long writes) {
         return this == DURABLE ? writes : writes * INCREMENTS_FOR_A_WRITE;
     }

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * @param burst how many identifiers a full budget holds
  */
 record Settings(Mode mode, Duration interval, long endurance, long years, long burst) {
-    /** Identifiers beyond the budget, for votes, view changes and signed changes. */
+    /** Identifiers beyond the budget, for votes, view changes and reconfigurations. */
     static final long RESERVE = 1000;
 
     private static final String COUNTER = "counter";

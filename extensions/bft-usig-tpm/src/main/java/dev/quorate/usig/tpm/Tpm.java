@@ -70,7 +70,7 @@ final class Tpm implements Closeable {
     }
 
     /**
-     * Runs a command. Repeats it only while the TPM answers that it has not executed it, never after an I/O error.
+     * Runs a command. Retries it only while the TPM answers that it has not executed it, never after an I/O error.
      *
      * @throws TpmException if the TPM refuses it
      */

@@ -62,7 +62,7 @@ final class TpmException extends IOException {
         };
     }
 
-    /** Whether the TPM has no room for another session or transient object. */
+    /** Whether the TPM has no space for another session or transient object. */
     boolean lacksRoom() {
         return code >= TPM_RC_OBJECT_MEMORY && code <= TPM_RC_SESSION_HANDLES;
     }

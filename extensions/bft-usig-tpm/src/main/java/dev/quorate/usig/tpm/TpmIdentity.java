@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  * What a {@link UsigIdentity} of this provider says. Its key holds the version (1 byte), the mode (1), the public key (64), the
  * counter's handle (4) and the base (8). Its attestation is empty.
  *
- * @param base the value of the TPM's counter when the epoch began. Any base is safe: the sum may wrap, but never repeats
+ * @param base the value of the TPM's counter when the generation began. Any base is safe: the sum may wrap, but never repeats
  */
 record TpmIdentity(long epoch, Layout layout, long base) {
     private static final int VERSION = 1;

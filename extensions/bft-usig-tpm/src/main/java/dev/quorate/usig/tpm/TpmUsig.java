@@ -91,7 +91,7 @@ final class TpmUsig implements Usig {
     private void requireObjects(Tpm tpm) throws IOException {
         Installer installer = new Installer(tpm, directory);
         if (!installer.hasKey(state)) {
-            // A new epoch would not help: the other replicas accept no new key from this one.
+            // A new generation would not help: the other replicas accept no new key from this one.
             throw new UsigStateException(
                     Reason.MISMATCH,
                     "the TPM at " + device + " does not have the key of the USIG in " + directory + ". If this is the"
@@ -260,7 +260,7 @@ final class TpmUsig implements Usig {
         }
     }
 
-    /** An estimate from how far the counter has moved since it was defined, over all epochs. */
+    /** An estimate from how far the counter has moved since it was defined, over all generations. */
     @Override
     public OptionalLong writes() {
         return OptionalLong.of(state.layout()

@@ -21,7 +21,7 @@ import java.util.Optional;
  * The USIG {@code tpm}. The file {@code device} in a USIG's directory names its TPM. If that file is missing, {@link #init} and
  * {@link #renew} write it from the environment variable {@code QUORATE_TPM}, or else name {@code /dev/tpmrm0}.
  *
- * <p>docs/reference/configuration.md lists the settings: the kind of counter, and the budget that limits wear.
+ * <p>docs/reference/configuration.md lists the settings: the kind of counter, and the write budget that limits wear.
  */
 public final class TpmUsigProvider implements UsigProvider {
     static final String NAME = "tpm";
@@ -58,7 +58,7 @@ public final class TpmUsigProvider implements UsigProvider {
     @Override
     public UsigIdentity renew(UsigContext context, long epoch) throws IOException {
         return begin(context, epoch, directory -> {
-            // Damage is not passed over: a new state would lose the key that the other replicas know.
+            // Damage is not ignored: a new state would lose the key that the other replicas know.
             Optional<State> before = State.read(directory);
             if (before.filter(state -> state.isReady() && state.identity().epoch() >= epoch)
                     .isPresent()) {
@@ -69,7 +69,7 @@ public final class TpmUsigProvider implements UsigProvider {
         });
     }
 
-    /** Reads a directory's state, and throws if no epoch may begin there. */
+    /** Reads a directory's state, and throws if no generation may begin there. */
     private interface Precondition {
         Optional<State> check(Path directory) throws IOException;
     }

@@ -106,7 +106,7 @@ final class Trial {
         }
     }
 
-    /** Whether the failure asks for a new epoch, which only a declared loss of the counter may do. */
+    /** Whether the failure asks for a new generation, which only a declared loss of the counter may do. */
     boolean isFinal(IOException failure) {
         boolean needsNewEpoch = Expectations.needsNewEpoch(failure);
         assertThat(needsNewEpoch && !mayNeedNewEpoch)

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A {@link JournalEntry} in two parts. Numbers are varints, and texts and bytes begin with their length.
+ * A {@link JournalEntry} in two parts. Numbers are varints, and strings and bytes begin with their length.
  *
  * @param shared what all calls of a method have in common: its name, and the beginning of the operation
  * @param own time in ms, client, position, client's name, service version, whether it is a timer, the rest of the operation,

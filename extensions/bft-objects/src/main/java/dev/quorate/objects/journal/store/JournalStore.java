@@ -75,8 +75,8 @@ public final class JournalStore {
     }
 
     /**
-     * Whether an operation without room may go on after {@link #expire}, because its client's expired entries may wait behind those of
-     * others. A call may use the second share for that. A timer removes more than it adds.
+     * Whether an operation without space may go on after {@link #expire}, because its client's expired entries may wait behind
+     * those of others. A call may use the second share for that. A timer removes more than it adds.
      */
     public boolean mayOverdraw(Operation operation, JournalRules rules) {
         long needed = used(map, operation.client()) + operation.bytes().length();
@@ -99,7 +99,7 @@ public final class JournalStore {
         map.put(key(USE, client.value()), longs(used(map, client) + bytes));
     }
 
-    /** Adds an entry, whether or not there is room. */
+    /** Adds an entry, whether or not there is space. */
     public void append(
             Operation operation, Subject subject, CallKey.Outcome.Kind outcome, byte[] value, JournalRules rules) {
         removeExpired(operation, rules);
@@ -110,7 +110,7 @@ public final class JournalStore {
         putTotals();
     }
 
-    /** Removes some of the expired entries, the oldest first, for a call that finds no room. */
+    /** Removes some of the expired entries, the oldest first, for a call that finds no space. */
     public void expire(Operation now, JournalRules rules) {
         removeExpired(now, rules);
         putTotals();

@@ -64,7 +64,7 @@ public interface Waiter {
         NOT_RELEASED
     }
 
-    /** Nanoseconds since this clock began. Never goes back. */
+    /** Returns the nanoseconds since this clock started. The value never decreases. */
     long now();
 
     /** Waits until a future completes, normally or not, or until {@code deadline}. Returns whether it has completed. */
@@ -89,7 +89,7 @@ public interface Waiter {
         System.getLogger("dev.quorate.objects.tools.Toolbox").log(System.Logger.Level.WARNING, LogText.of(message));
     }
 
-    /** Reports such a failure of the lease with this fencing token. */
+    /** Reports that the lease with this fencing token was lost or could not be released. */
     default void warn(LeaseFailure failure, long fencing, String message) {
         warn(message);
     }

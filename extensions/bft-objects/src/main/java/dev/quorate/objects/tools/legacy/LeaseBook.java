@@ -50,7 +50,7 @@ public final class LeaseBook implements Leases {
     record Held(Request request, Instant until, Optional<Item> item) implements Asked {}
 
     private final SortedMap<Key, Waiting> line = new TreeMap<>();
-    /** By their fencing numbers. */
+    /** By their fencing tokens. */
     private final SortedMap<Key, Held> leases = new TreeMap<>();
     /** Items that nobody holds, in the order in which they were put. */
     private final SortedMap<Key, Item> items = new TreeMap<>();
@@ -102,7 +102,7 @@ public final class LeaseBook implements Leases {
                 "a lease lasts up to " + LONGEST.toHours() + " hours, not " + lease);
     }
 
-    /** The next in line asks when a lease may have run out, because a holder that is gone does not give it back. */
+    /** The next in the wait queue asks when a lease may have expired, because a holder that is gone does not give it back. */
     private Duration untilNextEnd(String pool) {
         Duration earliest = ASK_AGAIN;
         for (Held each : of(leases, pool).values()) {
@@ -175,7 +175,7 @@ public final class LeaseBook implements Leases {
                 .toList();
     }
 
-    /** Places in line do not move: the clients that wait in them are refused from now on. */
+    /** Places in the wait queue do not move: the clients that wait in them are refused from now on. */
     @Override
     public boolean move() {
         Step step = successor.begin(last);
@@ -221,7 +221,7 @@ public final class LeaseBook implements Leases {
         update(pool);
     }
 
-    /** Ends what has run out, and gives leases to those whose turn it is. */
+    /** Ends what has expired, and gives leases to those whose turn it is. */
     private void update(String pool) {
         Instant now = agreed.time();
         List<Key> over = of(leases, pool).entrySet().stream()
@@ -242,7 +242,7 @@ public final class LeaseBook implements Leases {
         }
     }
 
-    /** How many of those in line get a lease together now: the first one decides. */
+    /** How many of those in the wait queue get a lease together now: the first one decides. */
     private int turns(String pool, Wish first) {
         return switch (first.rule()) {
             case PERMITS -> of(leases, pool).size() < first.count() ? 1 : 0;

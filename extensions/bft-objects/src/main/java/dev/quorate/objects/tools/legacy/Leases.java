@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Leases, for which clients wait in line: what locks, semaphores, elections, groups, queues and barriers are made of.
+ * Leases, for which clients queue: what locks, semaphores, elections, groups, queues and barriers are made of.
  *
  * <p>A client names each request by a ticket that it draws at random, so it may ask again after an unknown outcome. While it
  * waits it only reads its {@link #place}, and asks again when that says so, or after {@link Turn#again}.
  */
 public interface Leases {
-    /** When those who wait in line get a lease. */
+    /** When waiting clients get a lease. */
     enum Rule {
         /** While fewer than {@code count} leases are held. */
         PERMITS,
@@ -59,12 +59,12 @@ public interface Leases {
     @ReadOnly
     int place(String pool, UUID ticket);
 
-    /** Holds a lease for another while from now on; false if it has run out. */
+    /** Holds a lease for another while from now on; false if it has expired. */
     @NotRolledBack
     boolean renew(String pool, UUID ticket, Duration lease) throws IllegalArgumentException;
 
     /**
-     * Gives a lease back, or the place in line; false if there was neither.
+     * Gives a lease back, or the place in the wait queue; false if there was neither.
      *
      * @param isDone whether an item is removed for good; otherwise it is the next one that somebody gets
      */

@@ -20,7 +20,7 @@ public interface Successor {
     /**
      * Closes the earlier interfaces for good, and begins a step of the move.
      *
-     * @param lastNumber new versions and fencing numbers will be higher
+     * @param lastNumber new versions and fencing tokens will be higher
      */
     Step begin(long lastNumber);
 
