@@ -81,7 +81,7 @@ public final class PrivateFiles {
             throw new IOException(
                     "syncing the directory " + directory + " failed (" + e.getMessage()
                             + "). If that happens every time,"
-                            + " its file system cannot do it, and is unfit: use one like ext4 or XFS",
+                            + " its file system does not support it, and is unsuitable: use one like ext4 or XFS",
                     e);
         }
     }
@@ -163,10 +163,10 @@ public final class PrivateFiles {
     public static String explain(IOException e) {
         if (e instanceof AccessDeniedException denied) {
             return "access to " + denied.getFile() + " was denied to user " + System.getProperty("user.name")
-                    + ": check its owner and permissions, and those of the folders above it";
+                    + ": check its owner and permissions, and those of its parent directories";
         }
         if (e instanceof NoSuchFileException missing && missing.getReason() == null) {
-            return missing.getFile() + ": no such file or folder";
+            return missing.getFile() + ": no such file or directory";
         }
         if (e instanceof FileSystemException file && file.getReason() == null) {
             return e.getClass().getSimpleName().replace("Exception", "") + ": " + file.getFile();

@@ -64,7 +64,7 @@ class PrivateFilesTest {
 
         assertThatThrownBy(() -> PrivateFiles.syncDirectory(unfit))
                 .isInstanceOf(IOException.class)
-                .hasMessageContainingAll("/proc", "unfit", "ext4");
+                .hasMessageContainingAll("/proc", "unsuitable", "ext4");
     }
 
     @Test
@@ -72,7 +72,7 @@ class PrivateFilesTest {
         assertThat(PrivateFiles.explain(new AccessDeniedException("/x/lock")))
                 .contains("/x/lock", "denied", System.getProperty("user.name"), "owner");
         assertThat(PrivateFiles.explain(new NoSuchFileException("/x/lock")))
-                .isEqualTo("/x/lock: no such file or folder");
+                .isEqualTo("/x/lock: no such file or directory");
         assertThat(PrivateFiles.explain(new FileSystemException("/x/lock", null, "No space left on device")))
                 .isEqualTo("/x/lock: No space left on device");
         assertThat(PrivateFiles.explain(new IOException("Input/output error"))).isEqualTo("Input/output error");

@@ -7,7 +7,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code usig-isolated init}. */
-@Command(name = "init", description = "Make a USIG in DIR, and print its identity in hexadecimal.")
+@Command(name = "init", description = "Create a USIG in DIR, and print its identity in hexadecimal.")
 final class InitCommand implements Callable<Integer> {
     @Mixin
     private UsigChoice usig;
@@ -16,8 +16,9 @@ final class InitCommand implements Callable<Integer> {
             names = {"--generation", "--epoch"},
             paramLabel = "N",
             defaultValue = "0",
-            description = "Higher than any before, if the replica had a USIG that is lost (default: ${DEFAULT-VALUE})."
-                    + " An administrator then names the new identity with 'members usig'.")
+            description =
+                    "The first generation. To replace a lost USIG, it must be higher than all earlier ones (default: ${DEFAULT-VALUE})."
+                            + " An administrator then names the new identity with 'members usig'.")
     private long generation;
 
     @Override

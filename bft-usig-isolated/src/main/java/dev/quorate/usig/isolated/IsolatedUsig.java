@@ -34,7 +34,7 @@ final class IsolatedUsig implements Usig {
         static Greeting decode(ByteBuffer in) throws IOException {
             try {
                 if (in.getLong() != Wire.MAGIC) {
-                    throw new IOException("what listens on the USIG's socket is not a USIG of this version");
+                    throw new IOException("the process listening on the USIG's socket is not a USIG of this version");
                 }
                 long last = in.getLong();
                 long confirmed = in.getLong();
@@ -48,7 +48,7 @@ final class IsolatedUsig implements Usig {
                         new UsigIdentity(IsolatedUsigProvider.NAME, epoch, Bytes.wrap(key), Bytes.wrap(attestation));
                 return new Greeting(last, confirmed, maxUnconfirmed, identity);
             } catch (BufferUnderflowException | IllegalArgumentException e) {
-                throw new IOException("the USIG's greeting makes no sense: " + e.getMessage(), e);
+                throw new IOException("the USIG's greeting is malformed: " + e.getMessage(), e);
             }
         }
     }
@@ -62,7 +62,7 @@ final class IsolatedUsig implements Usig {
     }
 
     /**
-     * Has the USIG begin a new generation. After that this connection is of no use any more.
+     * Has the USIG begin a new generation. This connection is unusable afterwards.
      *
      * @throws IllegalArgumentException if it has begun that one already
      */
@@ -124,15 +124,15 @@ final class IsolatedUsig implements Usig {
     public List<IssuedUi> certificatesAfter(long counter) throws IOException {
         return alone(() -> {
             if (counter < confirmed || counter > last) {
-                throw new IllegalArgumentException("the USIG can give out again what is after counter " + confirmed
-                        + " and up to " + last + "; asked for what is after " + counter);
+                throw new IllegalArgumentException("the USIG can reissue identifiers after counter " + confirmed
+                        + " and up to " + last + "; asked for those after " + counter);
             }
             List<IssuedUi> issued = new ArrayList<>();
             for (long again = counter + 1; again <= last; again++) {
                 ByteBuffer answer = ask(Wire.request(Wire.GET_AGAIN, again));
                 byte[] digest = new byte[Digest.LENGTH];
                 if (answer.remaining() < digest.length) {
-                    throw broken(new IOException("the USIG's answer is cut off"));
+                    throw broken(new IOException("the USIG's answer is truncated"));
                 }
                 answer.get(digest);
                 issued.add(new IssuedUi(Digest.of(digest), identifier(again, answer)));
@@ -174,7 +174,7 @@ final class IsolatedUsig implements Usig {
 
     private UniqueIdentifier identifier(long counter, ByteBuffer certificate) throws IOException {
         if (!UniqueIdentifier.isWellFormed(identity().epoch(), counter, certificate.remaining())) {
-            throw broken(new IOException("the USIG's answer makes no sense"));
+            throw broken(new IOException("the USIG's answer is malformed"));
         }
         byte[] bytes = new byte[certificate.remaining()];
         certificate.get(bytes);
@@ -183,8 +183,8 @@ final class IsolatedUsig implements Usig {
 
     private ByteBuffer ask(Wire.Request request) throws IOException {
         if (failed || !channel.isOpen()) {
-            throw new IOException("the connection to the USIG has ended: it has to be opened again, to see how far its"
-                    + " counter got");
+            throw new IOException(
+                    "the connection to the USIG has ended: reopen it to find out whether its counter moved");
         }
         Wire.Answer answer;
         exchange.lock();

@@ -20,11 +20,11 @@ import picocli.CommandLine.Spec;
         name = "usig-isolated",
         subcommands = {InitCommand.class, RenewCommand.class, ServeCommand.class},
         description = {
-            "A USIG (trusted counter) in a process of its own, for one replica.",
+            "A USIG (trusted counter) for one replica, running in a separate process.",
             "",
-            "Make it once with 'init', put the identity that this prints into the cluster's",
-            "configuration, and keep 'serve' running. To protect it from a replica that is",
-            "taken over, run it as another user, and let the replica's user share a group."
+            "Create it once with 'init', put the printed identity into the cluster's",
+            "configuration, and keep 'serve' running. To protect it from a compromised",
+            "replica, run it as another user who shares a group with the replica's user."
         })
 public final class Main implements Runnable {
     @Spec

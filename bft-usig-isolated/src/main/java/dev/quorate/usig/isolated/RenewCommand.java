@@ -13,8 +13,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "renew",
         description = {
-            "Throw away key and counter of the USIG in DIR, begin a new generation, and print the new identity.",
-            "The replica then has to rejoin. For a state that is damaged, or older than what the replica's log knows."
+            "Discard the key and counter of the USIG in DIR, begin a new generation, and print the new identity.",
+            "The replica then has to rejoin. Use this if the USIG's state is damaged or older than the replica's log."
         })
 final class RenewCommand implements Callable<Integer> {
     @Spec
@@ -38,7 +38,7 @@ final class RenewCommand implements Callable<Integer> {
             spec.commandLine()
                     .getErr()
                     .println("The old key is lost, so the replica cannot rejoin by itself: an administrator has to name"
-                            + " this identity in a change of the configuration.");
+                            + " this identity in a reconfiguration.");
         }
         return 0;
     }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
         name = "serve",
         description = {
             "Serve the USIG in DIR in the foreground, until Ctrl-C or SIGTERM.",
-            "One client at a time; killed and started again at any instant, it goes on where it was."
+            "Serves one client at a time. It is safe to kill at any time, and resumes where it stopped."
         })
 final class ServeCommand implements Callable<Integer> {
     private static final long INSPECTION_MILLIS = 1000;
@@ -31,8 +31,8 @@ final class ServeCommand implements Callable<Integer> {
     @Option(
             names = "--socket",
             paramLabel = "FILE",
-            description = "Where to listen (default: " + IsolatedUsigProvider.SOCKET_FILE
-                    + " in DIR). Its directory has to" + " exist; about 80 characters at most.")
+            description = "The socket to listen on (default: " + IsolatedUsigProvider.SOCKET_FILE
+                    + " in DIR). Its directory must exist," + " and the path is limited to about 80 characters.")
     private Path socket;
 
     @Option(names = "--group", description = "Let the socket's group connect as well, not only this user.")

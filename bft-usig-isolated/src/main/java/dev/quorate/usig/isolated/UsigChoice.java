@@ -12,7 +12,7 @@ final class UsigChoice {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
 
-    @Parameters(index = "0", paramLabel = "DIR", description = "Where its key and counter are kept.")
+    @Parameters(index = "0", paramLabel = "DIR", description = "The directory that holds the USIG's key and counter.")
     private Path directory;
 
     Path directory() {

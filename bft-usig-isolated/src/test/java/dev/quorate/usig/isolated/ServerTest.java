@@ -282,7 +282,8 @@ class ServerTest {
         assertThat(run("renew", context.directory().toString(), "--epoch", "0")).contains("has to be higher");
         assertThat(run("renew", context.directory().toString(), "--epoch", "2")).matches("08[0-9a-f]+\\s");
         Files.write(context.directory().resolve("usig.state"), new byte[10]);
-        assertThat(run("serve", context.directory().toString())).contains("has 10 bytes, which is not its size");
+        assertThat(run("serve", context.directory().toString()))
+                .contains("has 10 bytes, which is not the expected size");
         assertThat(run("renew", context.directory().toString(), "--epoch", "3"))
                 .contains("an administrator has to name this identity");
     }

@@ -190,8 +190,7 @@ final class SoftwareUsig implements Usig {
             throw new IOException("the USIG is closed");
         }
         if (failed) {
-            throw new IOException(
-                    "the USIG has failed before: it has to be opened again, to see how far its counter got");
+            throw new IOException("the USIG failed earlier: reopen it to find out whether its counter moved");
         }
     }
 

@@ -193,8 +193,8 @@ abstract class SoftwareUsigProvider implements UsigProvider {
         if (!header.identity().provider().equals(name)) {
             throw new UsigStateException(
                     Reason.MISMATCH,
-                    "the USIG in " + directory + " is one of '"
-                            + header.identity().provider() + "', not of '" + name
+                    "the USIG in " + directory + " is of type '"
+                            + header.identity().provider() + "', not '" + name
                             + "': correct the configuration, or begin a new generation");
         }
         if (header.mode() != mode) {

@@ -106,7 +106,7 @@ final class StateFile implements Closeable {
 
     private static UsigStateException wrongSize(Path file, long size) {
         return new UsigStateException(
-                Reason.CORRUPT, file + " has " + size + " bytes, which is not its size. " + ADVICE);
+                Reason.CORRUPT, file + " has " + size + " bytes, which is not the expected size. " + ADVICE);
     }
 
     StateHeader header() {

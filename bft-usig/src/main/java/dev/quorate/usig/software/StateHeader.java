@@ -65,7 +65,7 @@ record StateHeader(
             return new StateHeader(mode, opened, places, slots, Bytes.wrap(salt), UsigIdentity.decode(Bytes.wrap(who)));
         } catch (IllegalArgumentException | BufferUnderflowException e) {
             throw new UsigStateException(
-                    Reason.CORRUPT, where + " makes no sense (" + e.getMessage() + "). " + StateFile.ADVICE);
+                    Reason.CORRUPT, where + " is malformed (" + e.getMessage() + "). " + StateFile.ADVICE);
         }
     }
 

@@ -81,7 +81,7 @@ public final class VouchingUsigProvider extends Ed25519UsigProvider {
         } catch (UsigStateException e) {
             LoggerFactory.getLogger(VouchingUsigProvider.class)
                     .warn(
-                            "The USIG's old key cannot vouch for its new one, so an administrator has to: {}",
+                            "The USIG's old key cannot vouch for its new one, so an administrator must approve the new identity: {}",
                             e.getMessage());
             return now;
         }

@@ -87,7 +87,7 @@ class CrashPropertyTest {
             disk.failForces();
             Digest lost = message(message++);
             assertThatThrownBy(() -> usig.createUi(lost)).isInstanceOf(IOException.class);
-            assertThatThrownBy(() -> usig.createUi(lost)).hasMessageContaining("has to be opened again");
+            assertThatThrownBy(() -> usig.createUi(lost)).hasMessageContaining("reopen it");
             disk = random.nextBoolean() ? disk.afterKill() : disk.afterPowerLoss(tear(random));
         }
     }

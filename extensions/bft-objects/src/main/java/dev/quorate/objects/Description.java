@@ -87,8 +87,8 @@ final class Description {
             }
         }
         if (!mistakes.isEmpty()) {
-            throw new UnfitException("the two cannot run side by side in service version " + version
-                    + ". Mend these, or upgrade with a stop:\n" + String.join("\n", mistakes));
+            throw new UnfitException("the two versions cannot run side by side in service version " + version
+                    + ". Fix these problems, or use an offline upgrade:\n" + String.join("\n", mistakes));
         }
     }
 
@@ -131,8 +131,9 @@ final class Description {
                 .filter(line -> !line.isEmpty())
                 .toList();
         if (lines.isEmpty() || !lines.get(0).startsWith("object ")) {
-            throw new UnfitException("this text is no description: pass what description() of the earlier version gave,"
-                    + " saved as UTF-8");
+            throw new UnfitException(
+                    "this text is not a description: pass the output of the earlier version's description(),"
+                            + " saved as UTF-8");
         }
         return lines;
     }
@@ -173,7 +174,7 @@ final class Description {
         } else if (kind.equals("field") && parts.length == 3) {
             object(parts[0]).fields().requireReadable(parts[1], Shape.parse(parts[2]));
         } else {
-            throw new UnfitException("this line is no part of a description: use the text unchanged");
+            throw new UnfitException("this line is not part of a description: use the text unchanged");
         }
     }
 

@@ -273,7 +273,8 @@ final class HostedObjects {
 
     void serviceVersions(int oldest, int newest) {
         if (oldest < 0 || newest < oldest) {
-            throw new IllegalArgumentException("the versions " + oldest + " to " + newest + " are no range from 0 on");
+            throw new IllegalArgumentException(
+                    "the versions " + oldest + " to " + newest + " do not form a range of non-negative numbers");
         }
         oldestVersion = oldest;
         newestVersion = newest;

@@ -68,9 +68,10 @@ final class JournalVersions {
     List<String> shrinkingAfter(int version) {
         return written.tailMap(version, false).values().stream()
                 .filter(rules -> !bounds(rules).equals(bounds(inherited.get(rules.since()))))
-                .map(rules -> "Below level 5, the journal's bounds shrink to their defaults in service version "
-                        + rules.since()
-                        + ", also for old entries. Name keptFor and bytesPerClient in rules that are not in force yet")
+                .map(
+                        rules -> "Below level 5, the journal's bounds shrink to their defaults in service version "
+                                + rules.since()
+                                + ", even for existing entries. Set keptFor and bytesPerClient in rules that are not yet in effect")
                 .toList();
     }
 

@@ -102,7 +102,7 @@ public final class ObjectClient {
                 .toList();
         if (named.size() != 1) {
             throw new UnfitException(type.getSimpleName() + " has " + named.size() + " methods for " + outcome.method()
-                    + ": repeat the call to get its result");
+                    + ": retry the call to get its result");
         }
         return named.get(0).answer(result);
     }

@@ -191,7 +191,8 @@ public final class ObjectSimulation {
         if (service instanceof ObjectService objects) {
             return objects;
         }
-        throw new IllegalArgumentException("this simulates what ObjectService makes; Simulation takes other services");
+        throw new IllegalArgumentException(
+                "ObjectSimulation needs a service created by ObjectService; use Simulation for other services");
     }
 
     /** Reports calls as they are written. */

@@ -158,7 +158,7 @@ record PageRead(KeyRange range, Bytes cursor, int limit) {
         return CompletableFuture.failedFuture(
                 isUnknown
                         ? InvocationException.refused(
-                                "Reading entries needs level 4, and the limit maxPageEntries: have the administrators set both"
+                                "Reading entries needs feature level 4 and the limit maxPageEntries: have the administrators set both"
                                         .getBytes(UTF_8))
                         : failure);
     }

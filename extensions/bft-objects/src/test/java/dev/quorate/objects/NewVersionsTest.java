@@ -228,6 +228,6 @@ class NewVersionsTest {
     void aDescriptionMayBeSavedInAnyEditor() {
         second.requireCompatibleWith("\ufeff" + first.description().replace("\n", " \r\n\r\n"));
 
-        assertThatThrownBy(() -> second.requireCompatibleWith("")).hasMessageContaining("no description");
+        assertThatThrownBy(() -> second.requireCompatibleWith("")).hasMessageContaining("not a description");
     }
 }

@@ -109,7 +109,7 @@ class SideBySideTest {
 
         assertThatThrownBy(() -> next.requireSideBySideWith(first.description(), 0))
                 .isInstanceOf(UnfitException.class)
-                .hasMessageContainingAll("stored Accounts.accounts", "upgrade with a stop");
+                .hasMessageContainingAll("stored Accounts.accounts", "offline upgrade");
         assertThat(stateAfterACall(next)).isNotEqualTo(stateAfterACall(first));
     }
 

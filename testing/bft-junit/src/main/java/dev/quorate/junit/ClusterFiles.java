@@ -108,7 +108,7 @@ final class ClusterFiles {
                 Files.delete(file);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot delete the cluster's folder " + folder.path(), e);
+            throw new UncheckedIOException("Cannot delete the cluster directory " + folder.path(), e);
         }
     }
 

@@ -69,7 +69,7 @@ final class Halts {
     /** The test has had its chance to repair a split. */
     synchronized void failIfSplit() {
         split.filter(any -> !areSplitsAllowed)
-                .ifPresent(left -> fail(() -> new AssertionError("The replicas have split: " + left.description()
+                .ifPresent(left -> fail(() -> new AssertionError("The replicas have diverged: " + left.description()
                         + "\nMake the service deterministic. If the test expects this, call allowSplits() first")));
     }
 

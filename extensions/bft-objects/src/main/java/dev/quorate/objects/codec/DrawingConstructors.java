@@ -45,7 +45,7 @@ final class DrawingConstructors {
                             System.Logger.Level.WARNING,
                             "The class loader has no class file of " + record.getName()
                                     + ", so its constructors cannot be checked for clocks and"
-                                    + " randomness. Load it from a jar or a folder at every replica");
+                                    + " randomness. Load it from a jar or a directory at every replica");
         }
         return !CallSearch.find(
                         record.getClassLoader(),

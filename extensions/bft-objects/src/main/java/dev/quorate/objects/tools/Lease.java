@@ -172,7 +172,7 @@ public final class Lease implements AutoCloseable {
             caller.warn(
                     LeaseFailure.LOST,
                     fencing(),
-                    "Lost the lease of the " + id + " with fencing number " + fencing() + ": " + obstacle);
+                    "Lost the lease of the " + id + " with fencing token " + fencing() + ": " + obstacle);
         }
     }
 
@@ -191,8 +191,8 @@ public final class Lease implements AutoCloseable {
                     caller.warn(
                             LeaseFailure.NOT_RELEASED,
                             fencing(),
-                            "The " + id + " with fencing number " + fencing()
-                                    + " is not released yet, and the release will be repeated: " + e.getMessage());
+                            "The " + id + " with fencing token " + fencing()
+                                    + " is not released yet, and the release will be retried: " + e.getMessage());
                 }
             }
         }
@@ -212,6 +212,6 @@ public final class Lease implements AutoCloseable {
 
     @Override
     public String toString() {
-        return id + " with fencing number " + fencing() + (isHeld() ? "" : ", not held any more");
+        return id + " with fencing token " + fencing() + (isHeld() ? "" : ", no longer held");
     }
 }

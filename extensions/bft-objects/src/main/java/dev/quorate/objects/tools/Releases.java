@@ -45,8 +45,8 @@ final class Releases {
                 caller.warn(
                         LeaseFailure.NOT_RELEASED,
                         release.fencing,
-                        "Cannot release the " + release.id + " with fencing number " + release.fencing
-                                + ", so others have to wait until its lease runs out: "
+                        "Cannot release the " + release.id + " with fencing token " + release.fencing
+                                + ", so others have to wait until its lease expires: "
                                 + Caller.cause(failure).getMessage());
             }
         });

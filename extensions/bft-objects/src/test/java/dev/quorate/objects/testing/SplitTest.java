@@ -53,14 +53,14 @@ class SplitTest {
     @Test
     void aSplitInTheLastCallFailsTheTest() {
         assertThatThrownBy(() -> stamp("b", 1, 2, 3, 4))
-                .hasMessageContainingAll("have split", "Stamps.stamp by client 0", "Stamps.stamps[\"b\"]");
+                .hasMessageContainingAll("have diverged", "Stamps.stamp by client 0", "Stamps.stamps[\"b\"]");
     }
 
     @Test
     @Tag("long")
     void aSplitEndsACallThatWaitsButOneFaultyReplicaIsTolerated() {
         assertThatThrownBy(() -> stamp("told", 1, 2, 3, 4))
-                .hasStackTraceContaining("have split")
+                .hasStackTraceContaining("have diverged")
                 .matches(e -> ((InvocationException) e).reason() == InvocationException.Reason.CLOSED);
         stamp("told", 1, 1, 2, 1);
     }
@@ -68,7 +68,7 @@ class SplitTest {
     @Test
     @Tag("long")
     void killingTheReplicasHidesNoSplit() {
-        assertThatThrownBy(() -> stamp("b", TestCluster::killAll, 1, 2, 3, 4)).hasMessageContaining("have split");
+        assertThatThrownBy(() -> stamp("b", TestCluster::killAll, 1, 2, 3, 4)).hasMessageContaining("have diverged");
     }
 
     @Test
@@ -79,6 +79,6 @@ class SplitTest {
             cluster.startAll();
         };
         stamp("b", restart, 1, 2, 3, 4, 5, 5, 5, 5);
-        assertThatThrownBy(() -> stamp("b", restart, 1, 2, 3, 4, 1, 2, 3, 4)).hasMessageContaining("have split");
+        assertThatThrownBy(() -> stamp("b", restart, 1, 2, 3, 4, 1, 2, 3, 4)).hasMessageContaining("have diverged");
     }
 }

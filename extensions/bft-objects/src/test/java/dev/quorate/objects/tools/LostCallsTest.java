@@ -75,7 +75,7 @@ class LostCallsTest {
         assertThat(scene.warnings())
                 .singleElement()
                 .asString()
-                .contains("will be repeated")
+                .contains("will be retried")
                 .doesNotContain("\n");
     }
 

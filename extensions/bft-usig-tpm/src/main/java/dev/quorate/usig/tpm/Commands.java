@@ -124,7 +124,7 @@ final class Commands {
                         new Out().u16(size).u16(0))
                 .parameters();
         byte[] data = in.sized();
-        in.require(data.length == size, "it has another size than was asked for");
+        in.require(data.length == size, "its size differs from the requested one");
         in.end();
         return data;
     }

@@ -19,7 +19,9 @@ import java.util.OptionalInt;
 record Endorsement(Tpm tpm, Path directory) {
     /** The magic number is "QTPE". It holds the evidence. */
     static final CheckedFile FILE = new CheckedFile(
-            "tpm-evidence", 0x51545045, "Restore this file from any backup, or make a new card with --ek-certificate");
+            "tpm-evidence",
+            0x51545045,
+            "Restore this file from any backup, or create a new card with --ek-certificate");
     /** The TCG EK Credential Profile puts intermediate certificates into the indices from here on, one after the other. */
     static final int FIRST_CHAIN_INDEX = 0x01C00100;
 
@@ -118,7 +120,7 @@ record Endorsement(Tpm tpm, Path directory) {
                             PASSWORD,
                             new Out().u16(length).u16(offset))
                     .parameters();
-            in.require(in.u16() == length, "it has another size than was asked for");
+            in.require(in.u16() == length, "its size differs from the requested one");
             content.bytes(in.bytes(length));
         }
         return content.toArray();

@@ -58,7 +58,7 @@ record State(TpmIdentity identity, int keyHandle, long firstValue, boolean isRea
                 .filter(State::isReady)
                 .orElseThrow(() -> new UsigStateException(
                         UsigStateException.Reason.NOT_INITIALISED,
-                        "there is no USIG 'tpm' in " + directory + ". Make one on this machine with 'kv card' or"
+                        "there is no USIG 'tpm' in " + directory + ". Create one on this machine with 'kv card' or"
                                 + " 'kv keys usig', or repeat that command if it was interrupted"));
     }
 }

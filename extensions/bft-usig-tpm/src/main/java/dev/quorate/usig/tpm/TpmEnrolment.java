@@ -106,6 +106,6 @@ final class TpmEnrolment implements UsigEnrolment {
 
     static IllegalArgumentException cannotAnswer(String reason) {
         return new IllegalArgumentException("the TPM cannot answer this challenge: " + reason
-                + ". Ask for a new challenge; if the TPM was cleared or exchanged, make a new card");
+                + ". Ask for a new challenge; if the TPM was cleared or replaced, create a new card");
     }
 }

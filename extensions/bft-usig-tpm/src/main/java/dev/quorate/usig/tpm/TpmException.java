@@ -101,7 +101,7 @@ final class TpmException extends IOException {
         return switch (hierarchy) {
             case Spec.TPM_RH_OWNER ->
                 "Its owner hierarchy has a password. Remove it with 'tpm2_changeauth -c owner -p PASSWORD'. You can set it"
-                        + " again once the USIG is made or removed";
+                        + " again once the USIG is created or removed";
             case Spec.TPM_RH_ENDORSEMENT ->
                 "Its endorsement hierarchy has a password, and a USIG needs that hierarchy for each identifier. Remove the"
                         + " password with 'tpm2_changeauth -c endorsement -p PASSWORD'";

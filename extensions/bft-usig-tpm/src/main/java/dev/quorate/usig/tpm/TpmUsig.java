@@ -73,8 +73,8 @@ final class TpmUsig implements Usig {
             String made = state.layout().mode().setting();
             throw new UsigStateException(
                     Reason.MISMATCH,
-                    "the USIG in " + directory + " was made with the counter '" + made + "'. Set counter: \"" + made
-                            + "\" in usigSettings, or make a new USIG");
+                    "the USIG in " + directory + " was created with the counter '" + made + "'. Set counter: \"" + made
+                            + "\" in usigSettings, or create a new USIG");
         }
         TpmUsig usig = new TpmUsig(tpms, directory, state, settings, lock);
         try (Tpm tpm = tpms.connect(usig.device)) {
@@ -137,7 +137,7 @@ final class TpmUsig implements Usig {
 
     private UsigStateException lost(Reason reason, String why) {
         return new UsigStateException(
-                reason, "the USIG in " + directory + " cannot go on: " + why + ". " + NEW_GENERATION);
+                reason, "the USIG in " + directory + " cannot continue: " + why + ". " + NEW_GENERATION);
     }
 
     @Override
@@ -182,7 +182,7 @@ final class TpmUsig implements Usig {
         } catch (InterruptedException e) {
             isStopped = true;
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while waiting for maxUisPerSecond or the budget");
+            throw new InterruptedIOException("interrupted while waiting for maxUisPerSecond or the write budget");
         }
     }
 

@@ -77,7 +77,7 @@ public abstract class ReplicaStoreContract {
     }
 
     private void assumeItRemembers() {
-        assumeTrue(place.afterwards() == Condition.INTACT, "a store that remembers");
+        assumeTrue(place.afterwards() == Condition.INTACT, "only for stores that keep their contents");
     }
 
     private static void assertRefused(Reason reason, ThrowingCallable call) {
@@ -115,7 +115,7 @@ public abstract class ReplicaStoreContract {
 
     @Test
     void nobodyElseOpensAStoreThatIsOpen() throws Exception {
-        assumeTrue(place.afterwards() != Condition.FRESH, "a store that is somewhere");
+        assumeTrue(place.afterwards() != Condition.FRESH, "only for stores with a persistent location");
         assertRefused(Reason.IN_USE, () -> place.provider().open(OWNER));
         store().append(records(1, 1));
         assertThat(afterClose().condition()).isEqualTo(place.afterwards());
@@ -123,7 +123,7 @@ public abstract class ReplicaStoreContract {
 
     @Test
     void aStoreServesItsOwnerOnly() throws Exception {
-        assumeTrue(place.afterwards() != Condition.FRESH, "a store that is somewhere");
+        assumeTrue(place.afterwards() != Condition.FRESH, "only for stores with a persistent location");
         store().append(records(1, 1));
         store().close();
         for (StoreOwner other : List.of(owner(1, 3), owner(2, 2))) {
@@ -390,7 +390,7 @@ public abstract class ReplicaStoreContract {
 
     @Test
     void nothingIsKeptBetweenLossAndStartingOver() throws Exception {
-        assumeTrue(place.afterwards() == Condition.LOST, "a store that knows that it forgot");
+        assumeTrue(place.afterwards() == Condition.LOST, "only for stores that detect the loss of their contents");
         store().append(records(1, 1));
         assertThat(afterKill().condition()).isEqualTo(Condition.LOST);
         assertThat(open.recovered().findings()).isNotEmpty();

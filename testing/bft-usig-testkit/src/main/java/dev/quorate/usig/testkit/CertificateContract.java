@@ -73,7 +73,7 @@ public interface CertificateContract extends HasWorkbench {
         for (long other : new long[] {1, 2, 1L << 8, 1L << 32, Long.MAX_VALUE}) {
             assertThat(sample.verifies(
                             ui.epoch() ^ other, ui.counter(), ui.certificate().toArray()))
-                    .as("epoch %d instead of %d", ui.epoch() ^ other, ui.epoch())
+                    .as("generation %d instead of %d", ui.epoch() ^ other, ui.epoch())
                     .isFalse();
         }
     }

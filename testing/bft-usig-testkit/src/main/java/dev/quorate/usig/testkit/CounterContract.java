@@ -146,7 +146,7 @@ public interface CounterContract extends HasWorkbench {
         UsigContext context = bench().usig();
         Usig usig = bench().open(context);
         int each = Math.min(bench().loop(400), usig.maxUnconfirmed()) / 4;
-        assumeTrue(each > 0, "too few may be unconfirmed");
+        assumeTrue(each > 0, "maxUnconfirmed() is too low for this test");
         List<Callable<List<IssuedUi>>> tasks = new ArrayList<>();
         CyclicBarrier together = new CyclicBarrier(4);
         for (int thread = 0; thread < 4; thread++) {
@@ -177,7 +177,7 @@ public interface CounterContract extends HasWorkbench {
             try {
                 return usig.createUi(message);
             } catch (IllegalStateException e) {
-                assertThat(refused).as("times refused without end").isLessThan(100_000_000);
+                assertThat(refused).as("consecutive refusals").isLessThan(100_000_000);
                 Thread.onSpinWait();
             }
         }

@@ -26,7 +26,7 @@ final class Expectations {
 
     private static List<String> numbered(List<IssuedUi> issued) {
         return issued.stream()
-                .map(one -> "epoch " + one.ui().epoch() + ", counter "
+                .map(one -> "generation " + one.ui().epoch() + ", counter "
                         + one.ui().counter() + " for " + one.message().toHex())
                 .toList();
     }

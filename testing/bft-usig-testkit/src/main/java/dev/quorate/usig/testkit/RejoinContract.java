@@ -57,7 +57,7 @@ public interface RejoinContract extends HasWorkbench {
         UsigIdentity stranger = bench().provider().renew(peer, use(peer).epoch() + 2);
         assumeTrue(
                 bench().provider().mayFollow(peer, before, stranger),
-                "the others accept no stranger, so an administrator has to name the USIG that replaces a lost one");
+                "the other replicas accept no unknown key, so an administrator has to name the USIG that replaces a lost one");
 
         List<Path> shared = new ArrayList<>();
         for (Path path : contents(own)) {
@@ -107,7 +107,7 @@ public interface RejoinContract extends HasWorkbench {
                     e);
         }
         UsigIdentity now = usig.identity();
-        assertThat(now.epoch()).as("the new epoch").isGreaterThanOrEqualTo(before.epoch() + 2);
+        assertThat(now.epoch()).as("the new generation").isGreaterThanOrEqualTo(before.epoch() + 2);
         assertThat(bench().provider().mayFollow(cluster.get(1), before, now))
                 .as("mayFollow")
                 .isTrue();

@@ -162,7 +162,7 @@ public interface RestartContract extends HasWorkbench {
 
         assertThatThrownBy(
                         () -> bench().provider().renew(context, old.epoch()),
-                        "renew must refuse an epoch that is not higher")
+                        "renew must refuse a generation that is not higher")
                 .isInstanceOf(IllegalArgumentException.class);
         UsigIdentity promised = bench().provider().renew(context, old.epoch() + 3);
         Usig renewed = bench().open(context, known);
@@ -235,7 +235,7 @@ public interface RestartContract extends HasWorkbench {
     }
 
     private void assertNeedsNewEpoch(UsigContext context, Optional<KnownCounter> known) {
-        assertThatThrownBy(() -> bench().open(context, known), "open must ask for a new epoch")
+        assertThatThrownBy(() -> bench().open(context, known), "open must ask for a new generation")
                 .isInstanceOfSatisfying(
                         UsigStateException.class,
                         e -> assertThat(e.needsNewEpoch()).as(e.getMessage()).isTrue());

@@ -110,7 +110,7 @@ final class Trial {
     boolean isFinal(IOException failure) {
         boolean needsNewEpoch = Expectations.needsNewEpoch(failure);
         assertThat(needsNewEpoch && !mayNeedNewEpoch)
-                .as("a new epoch is asked for, although the counter is intact: %s", failure.getMessage())
+                .as("a new generation is requested, although the counter is intact: %s", failure.getMessage())
                 .isFalse();
         return needsNewEpoch;
     }
@@ -155,7 +155,7 @@ final class Trial {
     }
 
     private void assertNewEpoch() {
-        assertThat(usig.identity().epoch()).as("the epoch").isGreaterThan(identity.epoch());
+        assertThat(usig.identity().epoch()).as("the generation").isGreaterThan(identity.epoch());
         assertThat(usig.lastCounter()).as("the last counter").isZero();
         identity = usig.identity();
         unconfirmed.clear();

@@ -126,7 +126,7 @@ public record JournalRead(long from, long offset) {
         return CompletableFuture.failedFuture(
                 String.valueOf(failure.getMessage()).contains("no such method")
                         ? InvocationException.refused(
-                                "The service version in force keeps no journal: see ObjectService.withJournal"
+                                "The service version in effect keeps no journal: see ObjectService.withJournal"
                                         .getBytes(StandardCharsets.UTF_8))
                         : failure);
     }
