@@ -5,13 +5,17 @@ import java.net.UnknownHostException;
 import java.util.Locale;
 
 /**
- * A host and a port, written as {@code host:port}, or as {@code [host]:port} for IPv6. {@link ClusterConfig.ReplicaInfo}
- * checks whether a replica can have them.
+ * A host and a port, written as {@code host:port}, or as {@code [host]:port} for IPv6. {@link ClusterConfig.ReplicaInfo} checks
+ * whether a replica can use them.
  *
  * @param host a name or an IP address, without brackets
  */
 public record Address(String host, int port) {
-    /** Reads what {@link #toString} writes. Throws {@link IllegalArgumentException} with the reason otherwise. */
+    /**
+     * Parses the format of {@link #toString}.
+     *
+     * @throws IllegalArgumentException if the string is not an address
+     */
     public static Address parse(String text) {
         // Replicas refuse a change with these messages, so they are part of the replicated state.
         int colon = text.lastIndexOf(':');
@@ -29,12 +33,12 @@ public record Address(String host, int port) {
         }
     }
 
-    /** The address of a replica. */
+    /** Returns the address of a replica. */
     public static Address of(ClusterConfig.ReplicaInfo replica) {
         return new Address(replica.host(), replica.port());
     }
 
-    /** Whether both are spellings of one address. Names are not looked up. */
+    /** Returns whether both addresses are equal apart from spelling. Host names are not resolved. */
     public boolean isSameAs(Address other) {
         return port == other.port && canonicalHost().equals(other.canonicalHost());
     }

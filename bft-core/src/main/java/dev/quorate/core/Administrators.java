@@ -5,15 +5,15 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * Who may change a cluster's configuration.
+ * The administrators, who may reconfigure a cluster.
  *
- * @param threshold how many of them have to sign a change; 0 if there are none
- * @param keys their public keys, each once
+ * @param threshold the number of signatures that a reconfiguration needs; 0 if there are no administrators
+ * @param keys their public keys, without duplicates
  */
 public record Administrators(int threshold, List<PublicKey> keys) {
-    /** The most administrators that a cluster may have. */
+    /** The maximum number of administrators. */
     public static final int MAX_KEYS = 1000;
-    /** No administrators: a certificate quorum of the replicas' own keys has to sign a change. */
+    /** No administrators. A reconfiguration must then be signed with the keys of a quorum of replicas. */
     public static final Administrators NONE = new Administrators(0, List.of());
 
     public Administrators {

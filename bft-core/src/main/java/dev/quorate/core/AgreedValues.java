@@ -4,15 +4,14 @@ import dev.quorate.crypto.Bytes;
 import java.time.Instant;
 
 /**
- * What the replicas agreed on for a batch, beside its requests: for a service that needs a clock, randomness, or
- * something from outside.
+ * The values that the replicas agree on along with a batch, for services that need a clock, randomness or external input.
  *
- * @param time the primary's clock, which correct replicas checked against theirs; never goes back from batch to batch
- * @param seed bytes that clients could not foresee. A faulty primary chooses them as it likes: not for lotteries
+ * @param time the primary's clock, which correct replicas checked against theirs; never decreases
+ * @param seed bytes that clients cannot predict. A Byzantine primary can choose them freely, so do not use them for lotteries
  * @param prediction what {@link PredictingService#predict} returned at the primary, and enough replicas accepted; empty
  *     for services that do not predict
  */
 public record AgreedValues(Instant time, Bytes seed, Bytes prediction) {
-    /** For an operation that is not part of a batch. */
+    /** The values of an operation that is not part of a batch. */
     public static final AgreedValues NONE = new AgreedValues(Instant.EPOCH, Bytes.EMPTY, Bytes.EMPTY);
 }

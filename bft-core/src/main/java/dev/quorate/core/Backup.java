@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What a backup file holds, and how much of it is proven. The state at {@code checkpoint} is always proven: otherwise the file is
- * refused. Nothing in a file proves that it is the newest backup.
+ * Describes a backup file and how much of it is proven. The state at {@code checkpoint} is always proven, since the file is
+ * rejected otherwise. A file cannot prove that it is the latest backup.
  *
  * @param config the configuration of the checkpoint's epoch, as the file states it
  * @param isConfigProven whether that configuration is proven, too. If it is, the batches after the checkpoint were
@@ -18,8 +18,8 @@ import java.util.List;
  * @param checkpoint the position of the state in the file; 0 if it has none
  * @param position the last position that the file covers; after {@code checkpoint} if it has batches from replicas' logs
  * @param entries the number of entries in the service's map at the checkpoint
- * @param serviceFiles the names of the service's own files in it. Only a fingerprint proves their content
- * @param fingerprint of the configuration and these files: that of the cluster's folder when the backup was taken
+ * @param serviceFiles the names of the service's own files in the backup. Only a fingerprint proves their content
+ * @param fingerprint the cluster fingerprint at the time of the backup, which covers the configuration and these files
  * @param bytes the length of the file
  * @param digest the SHA-256 of the file, as {@code sha256sum} prints it
  */
@@ -41,17 +41,14 @@ public record Backup(
     /**
      * Reads and verifies a whole file, without a key or a connection. Keeps only the batches after the checkpoint in memory.
      *
-     * @param cluster a configuration of the cluster that you trust, of any epoch
-     * @throws InvalidBackupException if the file is not whole, or {@code cluster} does not prove its state
+     * @param cluster a trusted configuration of the cluster, from any epoch
+     * @throws InvalidBackupException if the file is incomplete or damaged, or {@code cluster} does not prove its state
      */
     public static Backup verify(Path file, ClusterConfig cluster) throws IOException {
         return BackupReader.verify(file, Trust.in(cluster));
     }
 
-    /**
-     * Verifies a whole file with the fingerprint that the cluster's folder had when the backup was taken. It also proves the
-     * service files.
-     */
+    /** Verifies a whole file, including its service files, against the cluster fingerprint at the time of the backup. */
     public static Backup verify(Path file, Fingerprint fingerprint) throws IOException {
         return BackupReader.verify(file, Trust.inFingerprint(fingerprint));
     }

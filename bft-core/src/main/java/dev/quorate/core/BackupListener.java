@@ -2,31 +2,32 @@ package dev.quorate.core;
 
 import java.time.Duration;
 
-/** Hears how a {@linkplain BftClient#backUp backup} gets on. It is called on the thread that takes the backup. */
+/** Receives the progress of a {@linkplain BftClient#backUp backup} on the thread that takes the backup. */
 public interface BackupListener {
-    /** Ignores everything. */
+    /** A listener that ignores all events. */
     BackupListener NONE = new BackupListener() {};
 
     /**
      * Called many times a second while the state arrives.
      *
-     * @param bytes how much is written
+     * @param bytes the number of bytes written so far
      * @param expectedBytes an estimate of the file's length; at least {@code bytes}
      */
     default void onProgress(long bytes, long expectedBytes) {}
 
-    /** The backup starts over with a newer checkpoint, for this reason. */
+    /** Called when the backup restarts from a newer checkpoint. */
     default void onRetry(String reason) {}
 
     /**
-     * Another backup is running. Returns whether this one keeps waiting for its turn. Otherwise it gives up after five attempts.
+     * Called while another backup is running. Returns whether to keep waiting; otherwise this backup gives up after five
+     * attempts.
      *
-     * @param waited the time since this backup was asked for
+     * @param waited the time since this backup was requested
      */
     default boolean keepsWaiting(Duration waited) {
         return false;
     }
 
-    /** The backup is complete. A file is now read again and verified. */
+    /** Called when the backup is complete. If it was written to a file, that file is now read back and verified. */
     default void onVerifying() {}
 }

@@ -15,20 +15,21 @@ import java.util.function.Function;
 /**
  * A client of a cluster. Thread-safe.
  *
- * <p>Each client object has a session of its own. Its operations are executed in the order of the calls, each exactly
- * once; at most {@code requestsPerSession} are under way at a time, and further ones wait their turn. Large operations
- * also wait while the cluster is slow to answer, so that they do not pile up in the replicas.
+ * <p>Each client object has its own session. Its operations are executed in the order of the calls, each exactly once; at most
+ * {@code requestsPerSession} are in flight at a time, and further ones wait their turn. Large operations also wait while the
+ * cluster is slow to answer, so that they do not pile up in the replicas.
  *
- * <p>Its futures complete on threads that all clients share. Waiting for one of them there throws an {@link IllegalStateException}.
+ * <p>Its futures complete on threads that all clients share. Waiting for such a future on one of these threads throws an
+ * {@link IllegalStateException}.
  */
 public interface BftClient extends AutoCloseable {
     /**
-     * Has the cluster execute an operation.
+     * Submits an operation for ordering and execution.
      *
      * <p>The future completes with the result that at least one correct replica vouches for, or exceptionally with an
-     * {@link InvocationException}: at the latest after {@code clientTimeoutMillis}. It completes on a thread of the client,
-     * so callbacks have to return quickly. Cancelling it withdraws an operation that still waits in the client. One that has been
-     * sent goes on, and the caller cannot tell which of the two happened.
+     * {@link InvocationException}: at the latest after {@code clientTimeoutMillis}. It completes on a client thread, so callbacks
+     * must return quickly. Cancelling it withdraws an operation that is still queued in the client. One that has been sent
+     * proceeds, and the caller cannot tell which of the two happened.
      *
      * <p>{@link InvocationException.Reason#OVERLOADED} means that the operation was not sent. The client sheds load in three cases:
      *
@@ -50,28 +51,31 @@ public interface BftClient extends AutoCloseable {
     CompletableFuture<byte[]> invoke(byte[] operation);
 
     /**
-     * Has the cluster execute an operation as {@link #invoke} does, and sign its result. The receipt has been verified. A call that the
-     * service refuses or fails has a receipt, too: see {@link Receipt#result}.
+     * Executes an operation like {@link #invoke}, and returns a verified receipt in which the replicas sign its result. Refused
+     * and failed calls have receipts too: see {@link Receipt#result}.
      *
-     * <p>The future fails as that of {@link #invoke} does. {@link InvocationException.Reason#REFUSED} means that the cluster is below
-     * level 4, or that the operation's {@link CallKey} allows no receipt.
+     * <p>The future fails like that of {@link #invoke}. {@link InvocationException.Reason#REFUSED} means that the cluster is
+     * below feature level 4, or that the operation's {@link CallKey} allows no receipt.
      */
     default CompletableFuture<Receipt> invokeWithReceipt(byte[] operation) {
         throw new UnsupportedOperationException("this runtime cannot get receipts");
     }
 
-    /** Like {@link #invokeWithReceipt}, for an operation that only reads. It is ordered, too, but ignores a {@link CallKey}. */
+    /**
+     * Like {@link #invokeWithReceipt}, but for a read-only operation. The operation is ordered, but ignores any idempotency key
+     * ({@link CallKey}).
+     */
     default CompletableFuture<Receipt> readWithReceipt(byte[] operation) {
         return invokeWithReceipt(operation);
     }
 
     /**
-     * Has the cluster answer an operation that only reads. In a cluster with {@code fastReads} the replicas answer at once,
-     * without ordering it, and it is ordered like {@link #invoke} only if they do not agree (something was written
-     * meanwhile, or a replica is faulty). Linearizable either way. Without {@code fastReads}, the same as {@link #invoke}.
+     * Submits a read-only operation. If the cluster enables {@code fastReads}, the replicas answer without consensus, and the
+     * operation is ordered only if their answers differ because of a concurrent write or a faulty replica. The read is
+     * linearizable either way. Without {@code fastReads}, this method is equivalent to {@link #invoke}.
      *
-     * <p>Not ordered after this client's own operations that have not completed. If the replicas have forgotten the session or the
-     * result, the client may repeat the operation, so it must not change anything.
+     * <p>A read may overtake this client's own pending operations. It must not change anything, because the client may retry it
+     * if the replicas have evicted its session or result.
      *
      * @param operation not null, at most {@code maxOperationBytes} long; copied
      * @throws IllegalArgumentException if it is too long
@@ -79,24 +83,26 @@ public interface BftClient extends AutoCloseable {
     CompletableFuture<byte[]> read(byte[] operation);
 
     /**
-     * Gets a proof of entries of a {@link MapService}'s map, which anybody who has the cluster's configuration can check. Its
-     * checkpoint covers all earlier calls of {@link #invoke} on this client, and every operation of any client that had completed.
+     * Requests a proof of entries in a {@link MapService}'s map, which anybody who has the cluster's configuration can check. Its
+     * checkpoint covers all earlier calls of {@link #invoke} on this client, and every operation of any client that had
+     * completed.
      *
-     * <p>The proof has been verified with {@link #cluster()}. It also brings the handovers that the replicas still have, for
-     * checkers with an earlier configuration. This client cannot verify those: if they matter, use {@link #prove(ProofQuery,
-     * ClusterConfig)}.
+     * <p>The proof has been verified with {@link #cluster()}. It also includes the handovers that the replicas still have, for
+     * verifiers with an earlier configuration. This client cannot verify those: if they matter, use
+     * {@link #prove(ProofQuery, ClusterConfig)}.
      *
-     * <p>The future fails as that of {@link #invoke} does. {@link InvocationException.Reason#REFUSED} means that the service does
-     * not {@linkplain MapService#mayProve allow} the proof, or has an empty map or none. {@link
-     * InvocationException.Reason#OVERLOADED} means that {@code requestsPerSession} proofs are open already.
+     * <p>The future fails like that of {@link #invoke}. {@link InvocationException.Reason#REFUSED} means that the service does
+     * not {@linkplain MapService#mayProve allow} the proof, or has an empty map or none.
+     * {@link InvocationException.Reason#OVERLOADED} means that {@code requestsPerSession} proofs are already in flight.
      */
     default CompletableFuture<StateProof> prove(ProofQuery query) {
         throw new UnsupportedOperationException("this runtime cannot get proofs");
     }
 
     /**
-     * Gets a proof, as {@link #prove(ProofQuery)} does, for a checker whose configuration is known. The proof has been verified
-     * with that one, too, and brings no older handovers. It is refused if the replicas no longer have those that it takes.
+     * Requests a proof like {@link #prove(ProofQuery)}, for a verifier whose configuration is known. The proof is also verified
+     * against that configuration, and includes no older handovers. The request is refused if the replicas no longer have the
+     * necessary handovers.
      *
      * @throws IllegalArgumentException if {@code checker} is the configuration of another cluster
      */
@@ -105,26 +111,26 @@ public interface BftClient extends AutoCloseable {
     }
 
     /**
-     * Gets a position from which to {@linkplain #watch(KeyRange, SequenceNumber, Duration) watch} a range. The result has no
+     * Returns a position from which to {@linkplain #watch(KeyRange, SequenceNumber, Duration) watch} a range. The result has no
      * changes. Every operation that is invoked after the future completes comes after its position. So call this, then read the
      * range, then watch: no change is missed, though the first changes may be ones that the read has already seen.
      *
-     * <p>The future fails as that of the other method does.
+     * <p>The future fails like that of {@link #watch(KeyRange, SequenceNumber, Duration)}.
      */
     default CompletableFuture<MapChanges> watch(KeyRange range) {
         throw new UnsupportedOperationException("this runtime cannot watch");
     }
 
     /**
-     * Waits for changes in a range of a {@link MapService}'s map. Nothing is ordered for this. At least one correct replica vouches
+     * Waits for changes in a range of a {@link MapService}'s map. Watches bypass consensus. At least one correct replica vouches
      * for the result. To keep watching, call again with the result's position.
      *
-     * <p>The future completes as soon as there is a change after {@code after}, or without changes when {@code wait} has passed, or
-     * with {@linkplain MapChanges#hasGap a gap} if the replicas no longer remember the changes. If they do not answer, it completes
-     * without changes, at most two {@code clientRetryMillis} after {@code wait}, or about half of {@code clientTimeoutMillis} if recent
-     * answers were slow. The position is then unchanged, so nothing is missed. If their answers then come late, the next call with
-     * that position waits for its own answers. Cancelling the future ends the wait. It completes on a thread of the client, so
-     * callbacks have to return quickly.
+     * <p>The future completes as soon as there is a change after {@code after}, or without changes when {@code wait} has passed,
+     * or with a {@linkplain MapChanges#hasGap watch gap} if the replicas no longer retain the changes. If they do not answer, it
+     * completes without changes, at most two {@code clientRetryMillis} after {@code wait}, or about half of
+     * {@code clientTimeoutMillis} if recent answers were slow. The position is then unchanged, so nothing is missed. If their
+     * answers then come late, the next call with that position waits for its own answers. Cancelling the future ends the wait. It
+     * completes on a client thread, so callbacks must return quickly.
      *
      * <p>It fails with an {@link InvocationException}. {@link InvocationException.Reason#REFUSED} means that the service does not
      * {@linkplain MapService#mayWatch allow} the watch, or has no map. {@link InvocationException.Reason#OVERLOADED} means that too
@@ -138,25 +144,25 @@ public interface BftClient extends AutoCloseable {
         throw new UnsupportedOperationException("this runtime cannot watch");
     }
 
-    /** {@link #backUp(Path, Map, BackupListener)} without service files and without a listener. */
+    /** Calls {@link #backUp(Path, Map, BackupListener)} without service files or a listener. */
     default Backup backUp(Path file) throws IOException, InterruptedException {
         return backUp(file, Map.of(), BackupListener.NONE);
     }
 
     /**
-     * Writes a backup of the cluster, which covers every operation that had completed before the call. It blocks until the file is
-     * complete, synced and verified, so do not call it from a callback of a client. If it throws, it leaves no file.
+     * Writes a backup of the cluster, which covers every operation that had completed before the call. It blocks until the file
+     * is complete, synced and verified, so do not call it from a client callback. If it throws, it leaves no file.
      *
-     * <p>It needs level 2, a client that {@linkplain ClusterConfig.ClientInfo#mayBackUp may back up}, and a configuration with the
-     * replicas' own limits. It starts over, up to four times, if the epoch ends, if another backup is running, or if nothing
-     * arrives for {@code clientTimeoutMillis}.
+     * <p>A backup requires feature level 2, a client that {@linkplain ClusterConfig.ClientInfo#mayBackUp may back up}, and a
+     * configuration with the replicas' own limits. It starts over, up to four times, if the epoch ends, if another backup is
+     * running, or if nothing arrives for {@code clientTimeoutMillis}.
      *
-     * @param file must not exist. Only its owner may read it
-     * @param serviceFiles by name, up to 16 text files of at most 1 MiB from which the service is constructed, such as
+     * @param file the file to create, readable only by its owner
+     * @param serviceFiles the files from which the service is constructed, by name: up to 16 text files of at most 1 MiB, such as
      *     {@link Fingerprint#settings}
-     * @throws IOException if the file exists already, or cannot be written
-     * @throws InvocationException with {@link InvocationException.Reason#REFUSED} if one of the needs is not met, with {@link
-     *     InvocationException.Reason#OVERLOADED} if another backup keeps running, or as for {@link #invoke}
+     * @throws IOException if the file already exists, or cannot be written
+     * @throws InvocationException with {@link InvocationException.Reason#REFUSED} if a requirement is not met, with
+     *     {@link InvocationException.Reason#OVERLOADED} if another backup keeps running, or as for {@link #invoke}
      * @throws IllegalStateException if this client object is taking another backup
      */
     default Backup backUp(Path file, Map<String, Bytes> serviceFiles, BackupListener listener)
@@ -165,9 +171,9 @@ public interface BftClient extends AutoCloseable {
     }
 
     /**
-     * Like {@link #backUp(Path, Map, BackupListener)}, but into a stream, which is flushed and stays open. Each part is verified before it
-     * is written. The backup cannot start over once it has begun to write. If this throws, the output lacks its end mark, and every
-     * reader refuses it.
+     * Like {@link #backUp(Path, Map, BackupListener)}, but writes to a stream, which is flushed and stays open. Each part is
+     * verified before it is written. The backup cannot start over once it has begun to write. If this throws, the output lacks
+     * its end marker, and every reader rejects it.
      */
     default Backup backUp(OutputStream out, Map<String, Bytes> serviceFiles, BackupListener listener)
             throws IOException, InterruptedException {
@@ -181,32 +187,32 @@ public interface BftClient extends AutoCloseable {
     Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect();
 
     /**
-     * The replicas whose reply to this client differed from the result that enough others vouch for, within the last
-     * hour. They are faulty, or their service is not deterministic. This client's log names them, too.
+     * Returns the replicas whose reply to this client contradicted the accepted result within the last hour. Either they are
+     * faulty, or the service is not deterministic. The client also logs them.
      */
     default List<ReplicaId> contradicted() {
         return List.of();
     }
 
-    /** The configuration in force, as far as this client knows: it follows changes by itself. */
+    /** Returns the latest configuration known to this client, which follows reconfigurations automatically. */
     default ClusterConfig cluster() {
         throw new UnsupportedOperationException("this runtime does not expose the configuration");
     }
 
-    /** Has the cluster change its configuration: see {@link ClusterAdmin#change(SignedChange)}. */
+    /** Submits a reconfiguration: see {@link ClusterAdmin#change(SignedChange)}. */
     default CompletableFuture<ClusterConfig> change(SignedChange change) {
         throw new UnsupportedOperationException("this runtime cannot change the configuration");
     }
 
     /**
-     * Ends the session; pending operations complete with {@link InvocationException.Reason#CLOSED}. From level 4 on, a client that has had
-     * anything ordered frees its session with one more request, and waits up to a second for the answer.
+     * Ends the session; pending operations complete with {@link InvocationException.Reason#CLOSED}. From feature level 4 on, a
+     * client that has made ordered calls frees its session with one more request, and waits up to a second for the answer.
      */
     @Override
     void close();
 
     /**
-     * A client that connects, and stays connected, to all replicas that can be reached; returns at once.
+     * Creates a client that maintains connections to all reachable replicas. Returns without waiting for them.
      *
      * @throws ConfigException if the key is not one of the cluster's clients, or no runtime is on the class path
      *     ({@code bft-transport})
@@ -216,12 +222,12 @@ public interface BftClient extends AutoCloseable {
     }
 
     /**
-     * Connects a client that goes on when the cluster {@linkplain ClusterChange#clientKey gives it another key}. Its session and
-     * its open operations continue, even if it was not connected at the time. {@link ClusterFolder#connect} does this by itself.
+     * Creates a client that survives a {@linkplain ClusterChange#clientKey rotation of its key}. Its session and pending
+     * operations continue, even if it was disconnected at the time. {@link ClusterFolder#connect} does this automatically.
      *
-     * @param nextIdentities gets the latest configuration that the client knows, and returns the keys that it may have been given.
-     *     Called when a configuration or a replica does not admit its key, on a thread that all clients share, so it has to be
-     *     quick. If a configuration admits none of them, the client closes
+     * @param nextIdentities receives the latest configuration that the client knows, and returns the keys that it may have been
+     *     given. Called when a configuration or a replica does not admit its key, on a thread that all clients share, so it must
+     *     be quick. If a configuration admits none of them, the client closes
      */
     static BftClient connect(
             ClusterConfig cluster, Identity identity, Function<ClusterConfig, List<Identity>> nextIdentities) {

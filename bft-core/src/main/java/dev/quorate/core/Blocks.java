@@ -3,7 +3,7 @@ package dev.quorate.core;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Finds what stands between two markers in a text that mail programs and editors may have wrapped, indented, quoted and repeated. */
+/** Finds the content between two markers in text that mail programs and editors may have wrapped, indented, quoted and repeated. */
 final class Blocks {
     private static final Pattern GAPS = Pattern.compile("[\\s>]+");
 

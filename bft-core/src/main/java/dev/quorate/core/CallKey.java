@@ -11,23 +11,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Makes a call safe to repeat. After a timeout or a crash, or from another process of the same client, a call with the same key gets
- * the outcome of the first one, and runs only once. The same key with other arguments is refused.
+ * An idempotency key, which makes a call safe to retry. Only the first call with a key runs. Retries get its outcome, whether
+ * they follow a timeout or a crash, or come from another process of the same client. Reusing a key with different arguments is
+ * refused.
  *
  * <pre>{@code
  * Accounts accounts = ObjectClient.of(Accounts.class, new CallKey(order.id()).on(client));
  * long booking = accounts.transfer(transfer);
  * }</pre>
  *
- * <p>Replicated objects and the sample store understand keys, and so does every service that uses {@link KeyedCalls}. Each client has
- * its own keys. Outcomes are kept for {@link Limit#KEYED_CALL_SECONDS}, and later the key counts as new.
+ * <p>Replicated objects and the sample service support keys, as does any service that uses {@link KeyedCalls}. Keys are scoped to
+ * a client. Outcomes are retained for {@link Limit#KEYED_CALL_SECONDS}, after which the key counts as new.
  *
  * @param text from 1 to {@value #MAX_BYTES} bytes in UTF-8
  */
 public record CallKey(String text) {
     public static final int MAX_BYTES = 255;
 
-    /** @throws IllegalArgumentException if the text is empty, too long, or no valid Unicode */
+    /** @throws IllegalArgumentException if the string is empty, too long, or not valid Unicode */
     public CallKey {
         int bytes = text.getBytes(StandardCharsets.UTF_8).length;
         if (bytes == 0
@@ -38,11 +39,11 @@ public record CallKey(String text) {
     }
 
     /**
-     * What became of the first call with a key. Immutable.
+     * The outcome of the first call with a key. Immutable.
      *
-     * @param method its name from {@link ReplicatedService#methodOf}; empty unless {@code kind} is {@link Kind#RETURNED}
+     * @param method the method's name from {@link ReplicatedService#methodOf}; empty unless {@code kind} is {@link Kind#RETURNED}
      * @param time the agreed time at which it ran
-     * @param value the result, or the reason of a refusal
+     * @param value the result, or the reason for a refusal
      */
     public record Outcome(String method, Instant time, Kind kind, Bytes value) {
         /** How the call ended. */
@@ -55,7 +56,7 @@ public record CallKey(String text) {
             TOO_LARGE
         }
 
-        /** The result. Throws the {@link InvocationException} that the call threw. */
+        /** Returns the call's result, or throws the {@link InvocationException} that the call threw. */
         public byte[] result() {
             return switch (kind) {
                 case RETURNED -> value.toArray();
@@ -72,10 +73,12 @@ public record CallKey(String text) {
     }
 
     /**
-     * A view of the client that gives this key to what it {@linkplain BftClient#invoke invokes}. Reads need none. Closing it does nothing.
+     * Returns a view of the client that attaches this key to every operation it {@linkplain BftClient#invoke invokes}. Reads
+     * ignore the key. Closing the view does nothing.
      *
-     * <p>If the client's configuration is below level 3, and a call exceeds that configuration's {@link Limit#MAX_OPERATION_BYTES},
-     * the view first asks the cluster for its current limits. Later calls may overtake such a call.
+     * <p>If the client's configuration is below feature level 3, and a call exceeds that configuration's
+     * {@link Limit#MAX_OPERATION_BYTES}, the view first asks the cluster for its current limits. Later calls may overtake such a
+     * call.
      */
     public BftClient on(BftClient client) {
         return new ClientView(client) {
@@ -100,35 +103,38 @@ public record CallKey(String text) {
     }
 
     /**
-     * Asks for the outcome. It is empty if no call with this key has run so far, or if the outcome has expired. A call that is still
-     * under way may run later. To settle that, repeat the call well within {@link Limit#KEYED_CALL_SECONDS} of the first attempt: a
-     * later repetition may run the call again.
+     * Looks up this key's outcome. The result is empty if no call with this key has run yet, or if the outcome has expired. A
+     * call in flight may still run later. To find out, retry well within {@link Limit#KEYED_CALL_SECONDS} of the first attempt,
+     * because a later retry may run the call again.
      */
     public CompletableFuture<Optional<Outcome>> outcome(BftClient client) {
         return sendWhenUpToDate(client, KeyedFormat.question(digest())).thenApply(KeyedFormat::answer);
     }
 
-    /** Whether an operation is a call with a key, or asks for the outcome of one. */
+    /** Returns whether an operation is a keyed call or an outcome lookup. */
     public static boolean isKeyed(Bytes operation) {
         return KeyedFormat.request(operation).isPresent();
     }
 
-    /** Whether a call was refused because its key had been used for another call. */
+    /** Returns whether a call was refused because its key had been used for another call. */
     public static boolean isConflict(InvocationException failure) {
         return KeyedCalls.CONFLICT.equals(failure.getMessage());
     }
 
-    /** Whether a call was refused because no more outcomes can be kept for its client. The key is still unused. */
+    /** Returns whether a call was refused because its client has reached the outcome quota. The key remains unused. */
     public static boolean isOverQuota(InvocationException failure) {
         return KeyedCalls.OVER_QUOTA.equals(failure.getMessage());
     }
 
-    /** Whether a repeated call was refused its receipt, because the first call with its key did not ask for one. That call has run. */
+    /**
+     * Returns whether a retry was refused a receipt because the first call with its key did not request one. That first call did
+     * run.
+     */
     public static boolean hasNoReceipt(InvocationException failure) {
         return KeyedCalls.NO_RECEIPT.equals(failure.getMessage());
     }
 
-    /** The SHA-256 of the text of an operation's key; empty unless the operation {@link #isKeyed}. */
+    /** Returns the SHA-256 of an operation's idempotency key, or empty unless the operation {@link #isKeyed}. */
     public static Optional<Digest> digestIn(Bytes operation) {
         return KeyedFormat.request(operation)
                 .map(request -> Digest.of(request.key().toArray()));
@@ -139,8 +145,8 @@ public record CallKey(String text) {
     }
 
     /**
-     * Sends the operation at once, so that no later call overtakes it. The client's configuration may be out of date, so the level is
-     * checked after the answer has updated the client. A service below level 3 does not recognise the operation.
+     * Sends the operation at once, so that no later call overtakes it. The client's configuration may be out of date, so the
+     * level is checked after the answer has updated the client. A service below feature level 3 does not recognise the operation.
      */
     private static CompletableFuture<byte[]> send(BftClient client, byte[] operation) {
         if (!isTooOld(client)) {

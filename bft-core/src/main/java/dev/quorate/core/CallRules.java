@@ -1,36 +1,36 @@
 package dev.quorate.core;
 
 /**
- * What decides the outcome of a call, beside the service. It is the same at every replica for one position.
+ * The cluster settings that affect a call's outcome. At a given position, they are the same on every replica.
  *
- * @param level of Quorate's rules: see {@link Versions}
- * @param limits those of the cluster, such as {@link Limit#MAX_RESULT_BYTES}
+ * @param level the feature level: see {@link Versions}
+ * @param limits the cluster's limits, such as {@link Limit#MAX_RESULT_BYTES}
  */
 public record CallRules(int level, Limits limits) {
-    /** Those of the first level, with the default limits. */
+    /** The rules of feature level 1, with the default limits. */
     public static final CallRules FIRST = new CallRules(Versions.FIRST.level(), Limits.defaults());
 
-    /** Those that a configuration sets. */
+    /** Returns the rules of a configuration. */
     public static CallRules of(ClusterConfig config) {
         return new CallRules(config.versions().level(), config.limits());
     }
 
-    /** Those of a cluster that is founded with this release. */
+    /** Returns the rules of a cluster created with this release. */
     public static CallRules newest() {
         return new CallRules(Versions.newestLevel(), Limits.defaults().forNewCluster(Versions.newest()));
     }
 
-    /** Whether a feature is in force. */
+    /** Returns whether a feature is in effect. */
     public boolean has(Versions.Feature feature) {
         return new Versions(level, 0).has(feature);
     }
 
-    /** Whether calls have a budget. Then one that changes the state is also undone if its result is too large. */
+    /** Returns whether calls have a budget. If so, a call that changes the state is also rolled back when its result is too large. */
     public boolean hasBudget() {
         return limits.hasBudget();
     }
 
-    /** The size of the largest result that a client can get. */
+    /** Returns the maximum size of a result, in bytes. */
     public int maxResultBytes() {
         return limits.get(Limit.MAX_RESULT_BYTES);
     }

@@ -18,27 +18,27 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The public keys of one party that founds or joins a cluster. {@link NewCard} makes a card, {@link Founding} joins cards
- * into a configuration, and {@link Party} checks that configuration at home.
+ * The public keys of a party that helps to create a cluster, or joins one. {@link NewCard} creates a card, {@link Founding}
+ * combines cards into a configuration, and {@link Party} lets each party verify that configuration.
  *
- * <p>A card's text is signed by each key that it names. That proves that its author has these keys, and that the text is
- * undamaged. It does not prove who the author is.
+ * <p>A card is signed with every key that it lists. This proves that the card is intact and that its author holds these keys, but
+ * not who the author is.
  *
- * @param name tells the parties apart: 1 to 40 of a-z, 0-9 and hyphens
+ * @param name the party's unique name: 1 to 40 lowercase letters, digits and hyphens
  * @param keys at least one, all of one signature scheme; copied
  * @param address where the replica listens; present if and only if the card has a replica's key
- * @param usig the replica's trusted counter, for MinBFT
+ * @param usig the replica's USIG, for MinBFT
  */
 public record Card(String name, Map<Role, PublicKey> keys, Optional<Address> address, Optional<Usig> usig) {
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,39}");
 
-    /** What a key is for. */
+    /** The purpose of a key. */
     public enum Role {
         REPLICA,
         CLIENT,
         ADMIN;
 
-        /** The name on cards, on command lines and in the names of key files. */
+        /** Returns the role's name as used on cards, on command lines and in key file names. */
         @Override
         public String toString() {
             return name().toLowerCase(Locale.ROOT);
@@ -46,11 +46,11 @@ public record Card(String name, Map<Role, PublicKey> keys, Optional<Address> add
     }
 
     /**
-     * A replica's trusted counter.
+     * A replica's USIG.
      *
-     * @param settings of its provider; all replicas of a cluster need the same
-     * @param evidence the provider's proof of where the counter runs, such as a TPM's certificates. A party believes it
-     *     only after a {@link dev.quorate.usig.UsigEnrolment#challenge}. Empty if the provider or the device has none
+     * @param settings the provider's settings, which must be the same for all replicas
+     * @param evidence the provider's proof of where the counter runs, such as a TPM's certificates. A party trusts it only after
+     *     a {@link dev.quorate.usig.UsigEnrolment#challenge}. Empty if the provider or the device has none
      */
     public record Usig(UsigIdentity identity, Map<String, String> settings, Bytes evidence) {
         public Usig {
@@ -74,10 +74,10 @@ public record Card(String name, Map<Role, PublicKey> keys, Optional<Address> add
         }
 
         /**
-         * Throws {@link IllegalArgumentException} unless replicas with this provider and these settings can verify
-         * the counter. The provider must be on the class path.
+         * Checks that replicas with the given provider and settings can verify this USIG. The provider must be on the class path.
          *
          * @param directory the caller's own USIG directory, which need not exist
+         * @throws IllegalArgumentException if they cannot
          */
         public void requireUsable(String provider, Map<String, String> clusterSettings, Path directory)
                 throws IOException {
@@ -89,7 +89,7 @@ public record Card(String name, Map<Role, PublicKey> keys, Optional<Address> add
         }
     }
 
-    /** Throws {@link IllegalArgumentException} if the parts do not fit together. */
+    /** Throws {@link IllegalArgumentException} if the components are inconsistent. */
     public Card {
         requireName(name);
         if (keys.values().stream().map(PublicKey::scheme).distinct().count() != 1) {
@@ -124,10 +124,9 @@ public record Card(String name, Map<Role, PublicKey> keys, Optional<Address> add
     }
 
     /**
-     * Reads a card and verifies its signatures. Text around the card, other line breaks and an e-mail's quotation marks do
-     * no harm.
+     * Reads a card and verifies its signatures. Surrounding text, changed line breaks and email quoting are ignored.
      *
-     * @throws ConfigException that names the file and what is wrong with it
+     * @throws ConfigException if the card is invalid; the message names the file and the problem
      */
     public static Card load(Path file) throws IOException {
         return SignedCard.load(file).verified(file.toString());
@@ -138,17 +137,17 @@ public record Card(String name, Map<Role, PublicKey> keys, Optional<Address> add
         return CardText.read(text, "the text").verified("the text");
     }
 
-    /** The key for a role, if the party has one. */
+    /** Returns the key for a role, if the party has one. */
     public Optional<PublicKey> key(Role role) {
         return Optional.ofNullable(keys.get(role));
     }
 
-    /** The name of the keys' {@link dev.quorate.crypto.SignatureScheme}. */
+    /** Returns the name of the keys' {@link dev.quorate.crypto.SignatureScheme}. */
     public String signatureScheme() {
         return keys.values().iterator().next().scheme();
     }
 
-    /** What each key signs. */
+    /** Returns the bytes that each key signs. */
     public Bytes bytesToSign() {
         return CardText.bytesToSign(this);
     }

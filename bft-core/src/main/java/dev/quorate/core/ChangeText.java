@@ -12,14 +12,14 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** What a change of a cluster does, for the people who sign it or see it happen. */
+/** Describes a reconfiguration in human-readable form, for signers and logs. */
 public final class ChangeText {
     /** More clients than this share one line. */
     private static final int MOST_NAMED = 10;
 
     private ChangeText() {}
 
-    /** One line for each thing that differs; empty if the two say the same. Replicas are called by their numbers. */
+    /** Returns one line for each difference between the configurations. Replicas are identified by number. */
     public static List<String> lines(ClusterConfig before, ClusterConfig next) {
         List<String> lines = new ArrayList<>();
         versions(before.versions(), next.versions(), lines);
@@ -68,14 +68,14 @@ public final class ChangeText {
         return lines;
     }
 
-    /** Those of the {@link #lines} that are about clients. */
+    /** Returns only the {@link #lines} that concern clients. */
     public static List<String> ofClients(ClusterConfig before, ClusterConfig next) {
         List<String> lines = new ArrayList<>();
         clients(before, next, lines);
         return lines;
     }
 
-    /** One line for each key that is new, so that whoever signs can ask its owner. */
+    /** Returns one line for each new key, so that signers can confirm it with its owner. */
     public static List<String> newKeys(ClusterConfig before, ClusterConfig next) {
         Set<String> known = Set.copyOf(keys(before));
         return keys(next).stream().filter(line -> !known.contains(line)).toList();
@@ -101,12 +101,12 @@ public final class ChangeText {
         return "key of " + whose + ": " + key.toHex();
     }
 
-    /** Where a replica listens, as people write it. */
+    /** Returns a replica's address as {@code host:port}. */
     public static String address(ReplicaInfo replica) {
         return Address.of(replica).toString();
     }
 
-    /** Who has to sign a change. */
+    /** Describes the signatures that a reconfiguration needs. */
     public static String signatures(ClusterConfig config) {
         int keys = config.administrators().keys().size();
         return keys == 0

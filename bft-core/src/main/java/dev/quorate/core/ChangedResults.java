@@ -10,11 +10,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The results that a replay of the log changes or gives up, and that clients may have been told. A replica records one digest for each
+ * The results that replaying the log changes or discards, although clients may have received them. Replicas record one digest per
  * batch, so a position stands for all its calls.
  *
- * @param calls at each such position; none if the position is not executed again
- * @param sources the backups that record other results at each such position. A faulty party can invent results in its own file
+ * @param calls the calls at each affected position; none if the position is not executed again
+ * @param sources the backups that record different results at each affected position. A faulty party can invent results in its
+ *     own file
  */
 public record ChangedResults(
         NavigableMap<SequenceNumber, List<NamedCall>> calls, NavigableMap<SequenceNumber, List<Path>> sources) {
@@ -23,7 +24,7 @@ public record ChangedResults(
         sources = Collections.unmodifiableNavigableMap(new TreeMap<>(sources));
     }
 
-    /** Changes whose sources are unknown. */
+    /** Creates an instance whose sources are unknown. */
     public ChangedResults(NavigableMap<SequenceNumber, List<NamedCall>> calls) {
         this(calls, new TreeMap<>());
     }
@@ -32,7 +33,7 @@ public record ChangedResults(
         return NumberRanges.NONE.with(calls.keySet().stream().mapToLong(SequenceNumber::value));
     }
 
-    /** One line for each position. */
+    /** Returns one line for each position. */
     public List<String> lines() {
         return calls.entrySet().stream()
                 .map(batch -> "position " + batch.getKey().value() + ": " + inWords(batch.getValue()))

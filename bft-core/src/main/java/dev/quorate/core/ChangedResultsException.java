@@ -2,7 +2,10 @@ package dev.quorate.core;
 
 import java.io.IOException;
 
-/** A {@link Restore} would change results that clients may have been told, and nobody has accepted that. It has written nothing. */
+/**
+ * Thrown if a {@link Restore} would change results that clients may have received, and these changes were not accepted. The
+ * restore has written nothing.
+ */
 public final class ChangedResultsException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Changes a running cluster: its replicas, clients, keys, limits and administrators. Clients keep working meanwhile.
+ * Reconfigures a running cluster: its replicas, clients, keys, limits and administrators. Clients keep working meanwhile.
  *
  * <pre>{@code
  * try (ClusterAdmin admin = ClusterAdmin.connect(cluster, client, administrators)) {
@@ -28,27 +28,26 @@ public final class ClusterAdmin implements AutoCloseable {
     /**
      * Connects as a client.
      *
-     * @param client the key of any client of the cluster: it only submits the changes. After a change that replaces
-     *     this key, connect anew
-     * @param administrators the keys that sign them: as many as {@link SignedChange#needed} says. In a cluster without
-     *     administrators these are keys of replicas
+     * @param client the key of any client, used only to submit reconfigurations. Reconnect after rotating this key
+     * @param administrators the signing keys, at least {@link SignedChange#needed} of them. In a cluster without administrators
+     *     these are replica keys
      * @throws ConfigException if the client's key is not one of the cluster's clients
      */
     public static ClusterAdmin connect(ClusterConfig cluster, Identity client, List<Identity> administrators) {
         return new ClusterAdmin(BftClient.connect(cluster, client), administrators);
     }
 
-    /** The configuration in force, as far as this client knows. Base the next change on it, or write it to a file. */
+    /** Returns the latest configuration known to this client. Base the next reconfiguration on it, or write it to a file. */
     public ClusterConfig cluster() {
         return client.cluster();
     }
 
     /**
-     * Changes the cluster. Completes with the new configuration once it is in force.
+     * Signs and submits a reconfiguration. The future completes with the new configuration once it is in effect.
      *
-     * <p>It completes exceptionally with an {@link InvocationException}: with
-     * {@link InvocationException.Reason#REFUSED} if the replicas refuse the change, and the message says why; with
-     * {@link InvocationException.Reason#TIMEOUT} if it is not in force in time, though it may still take effect later.
+     * <p>On failure, it completes with an {@link InvocationException}. {@link InvocationException.Reason#REFUSED} means that the
+     * replicas refused the reconfiguration, and the message says why. After {@link InvocationException.Reason#TIMEOUT}, it may
+     * still take effect.
      *
      * @throws IllegalArgumentException if the resulting configuration is invalid; the message says why
      * @throws ConfigException if one of the keys is not an administrator's
@@ -57,7 +56,7 @@ public final class ClusterAdmin implements AutoCloseable {
         return client.change(SignedChange.of(change.inForce(), change.next(), administrators));
     }
 
-    /** Changes the cluster by a change that was signed elsewhere. */
+    /** Submits a reconfiguration that was signed elsewhere. */
     public CompletableFuture<ClusterConfig> change(SignedChange change) {
         return client.change(change);
     }

@@ -16,11 +16,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Describes how a cluster's next configuration differs. Changes can be combined. This class sends nothing: see
- * {@link ClusterAdmin#change}. Not thread-safe; each method returns this object.
+ * Builds a reconfiguration, which may combine several changes. Submit it with {@link ClusterAdmin#change}. Not thread-safe; calls
+ * can be chained.
  *
- * <p>Replicas have the ids that they have in the configuration in force. In the next one those that stay keep their order,
- * a replacement takes the place of the one that it replaces, and new ones follow at the end.
+ * <p>Replica ids refer to the current configuration. In the next one, the remaining replicas keep their order, a replacement
+ * takes its predecessor's place, and new replicas come last.
  */
 public final class ClusterChange {
     private final ClusterConfig inForce;
@@ -33,7 +33,7 @@ public final class ClusterChange {
     private Administrators administrators;
     private Protocol protocol;
     private Versions versions;
-    /** Which kind of trusted counter the replicas have, if the protocol needs them. */
+    /** Which kind of USIG the replicas have, if the protocol needs them. */
     private String usigProvider;
 
     private Map<String, String> usigSettings;
@@ -58,7 +58,7 @@ public final class ClusterChange {
     }
 
     /**
-     * Starts an empty change to the configuration in force.
+     * Creates an empty reconfiguration based on the current configuration.
      *
      * @throws IllegalArgumentException if the cluster is at the level of a later release
      */
@@ -70,14 +70,14 @@ public final class ClusterChange {
         return new ClusterChange(inForce);
     }
 
-    /** The configuration that this change is based on. */
+    /** Returns the configuration that this reconfiguration is based on. */
     public ClusterConfig inForce() {
         return inForce;
     }
 
     // --- replicas
 
-    /** Adds a replica that was never part of the cluster. Start it once the change is in force. */
+    /** Adds a replica that was never part of the cluster. Start it once the reconfiguration is in effect. */
     public ClusterChange addReplica(String host, int port, PublicKey key) {
         return addReplica(nextNumber(), host, port, key);
     }
@@ -98,7 +98,7 @@ public final class ClusterChange {
                 + 1;
     }
 
-    /** The replica leaves the cluster, and stops. */
+    /** Removes a replica, which then stops. */
     public ClusterChange removeReplica(ReplicaId id) {
         find(id);
         replicas.remove(id);
@@ -110,14 +110,14 @@ public final class ClusterChange {
         return replaceReplica(id, nextNumber(), host, port, key);
     }
 
-    /** Replaces a replica by a new one with an explicit number: see {@link ReplicaInfo#number}. */
+    /** Replaces a replica with a new one that has an explicit number: see {@link ReplicaInfo#number}. */
     public ClusterChange replaceReplica(ReplicaId id, int number, String host, int port, PublicKey key) {
         find(id);
         replicas.put(id, new ReplicaInfo(id, host, port, key, number));
         return this;
     }
 
-    /** The replica is reached at another address. */
+    /** Changes a replica's address. */
     public ClusterChange moveReplica(ReplicaId id, String host, int port) {
         ReplicaInfo before = find(id);
         replicas.put(id, new ReplicaInfo(id, host, port, before.key(), before.number()));
@@ -125,7 +125,7 @@ public final class ClusterChange {
     }
 
     /**
-     * The replica gets another key. It needs the private key by the time the change takes effect: see
+     * Rotates a replica's key. The replica must have the new private key when the reconfiguration takes effect: see
      * {@link ReplicaFiles#nextIdentities}.
      */
     public ClusterChange replicaKey(ReplicaId id, PublicKey key) {
@@ -149,7 +149,7 @@ public final class ClusterChange {
     }
 
     /**
-     * Switches the cluster to MinBFT. Each replica needs a trusted counter that was never used, and its
+     * Switches the cluster to MinBFT. Each replica needs a USIG that was never used, and its
      * {@linkplain Replica.Builder#usig directory}: see {@link #usig}.
      *
      * @param provider the name of the {@link dev.quorate.usig.UsigProvider} that all replicas use
@@ -164,9 +164,9 @@ public final class ClusterChange {
     }
 
     /**
-     * Sets the MinBFT trusted counter of the replica with that number. The counter must never have been used, or no other replica
-     * gets that replica's votes. {@link #next} can refuse only those that the configuration in force names. If the counters from
-     * before a period of PBFT are named again, the cluster stops for good.
+     * Sets the USIG of the replica with the given number. The USIG must never have been used, or the replica's votes will not
+     * reach its peers. {@link #next} can detect reuse only of USIGs in the current configuration. Reusing the USIGs from before a
+     * switch to PBFT halts the cluster permanently.
      */
     public ClusterChange usig(int number, UsigIdentity identity) {
         usigs.put(number, identity);
@@ -174,10 +174,10 @@ public final class ClusterChange {
     }
 
     /**
-     * Changes one setting of the trusted counters, which stay the same. The replicas stop if their provider does not take the value, so
-     * check it against {@link dev.quorate.usig.UsigProvider#changeableSettings} and {@link dev.quorate.usig.UsigProvider#describe} first.
+     * Changes a USIG setting without replacing the USIGs. The replicas stop if their provider rejects the value, so check it
+     * against {@link dev.quorate.usig.UsigProvider#changeableSettings} and {@link dev.quorate.usig.UsigProvider#describe} first.
      *
-     * @throws IllegalArgumentException unless the cluster goes on with MinBFT
+     * @throws IllegalArgumentException unless the next configuration uses MinBFT
      */
     public ClusterChange usigSetting(String name, String value) {
         require(protocol == Protocol.MINBFT, "only minbft has trusted counters, and so settings for them");
@@ -189,9 +189,9 @@ public final class ClusterChange {
     // --- clients
 
     /**
-     * A new client. {@link ClusterConfig#nextClientId} gives an unused id.
+     * Adds a client. {@link ClusterConfig#nextClientId} returns an unused id.
      *
-     * @throws IllegalArgumentException if a client has this id, or from level 3 on has had it
+     * @throws IllegalArgumentException if the id is in use or, from level 3 on, belongs to a revoked client
      */
     public ClusterChange addClient(ClientId id, PublicKey key) {
         require(
@@ -204,13 +204,13 @@ public final class ClusterChange {
         return this;
     }
 
-    /** Gives a revoked client its id again, with a new key, and so all that the service keeps for it. */
+    /** Readmits a revoked client with a new key. The client regains its id, and with it all data that the service holds for it. */
     public ClusterChange readmitClient(ClientId id, PublicKey key) {
         revoked = revoked.without(id.value());
         return addClient(id, key);
     }
 
-    /** The client's requests are refused from now on. */
+    /** Revokes a client, so that its requests are refused. */
     public ClusterChange removeClient(ClientId id) {
         if (clients.remove(id) == null) {
             throw new IllegalArgumentException("the cluster has no " + id);
@@ -218,19 +218,19 @@ public final class ClusterChange {
         return this;
     }
 
-    /** The client gets another key: requests that use the old key are refused from now on. */
+    /** Rotates a client's key. Requests signed with the old key are then refused. */
     public ClusterChange clientKey(ClientId id, PublicKey key) {
         clients.put(id, find(id).withKey(key));
         return this;
     }
 
-    /** Gives a client the right to fetch the whole state, or takes it away. Needs level 2. */
+    /** Grants or revokes a client's right to take backups, which expose the whole state. Requires feature level 2. */
     public ClusterChange mayBackUp(ClientId id, boolean allowed) {
         clients.put(id, find(id).withBackupRight(allowed));
         return this;
     }
 
-    /** Gives a client a name that no other client has, or removes its name. A service may grant rights by name. Needs level 4. */
+    /** Sets or removes a client's name, which must be unique. A service may grant rights by name. Requires feature level 4. */
     public ClusterChange clientName(ClientId id, Optional<String> name) {
         clients.put(id, find(id).withName(name));
         return this;
@@ -244,9 +244,9 @@ public final class ClusterChange {
     // --- versions
 
     /**
-     * Raises the level of formats and rules by one. There is no way back, and a replica whose release is too old stops.
+     * Raises the feature level by one. This is irreversible, and stops any replica whose release is too old.
      *
-     * @throws IllegalArgumentException if this release knows no higher level
+     * @throws IllegalArgumentException if this release supports no higher level
      */
     public ClusterChange raiseLevel() {
         int level = inForce.versions().level();
@@ -256,8 +256,8 @@ public final class ClusterChange {
     }
 
     /**
-     * Raises the version of the service by one, which {@linkplain ReplicatedService#migrateToVersion migrates} its state. There is no way
-     * back, and a replica whose code is too old stops. Needs level 2.
+     * Raises the service version by one, which {@linkplain ReplicatedService#migrateToVersion migrates} the state. This is
+     * irreversible, and stops any replica whose code is too old. Requires feature level 2.
      */
     public ClusterChange raiseServiceVersion() {
         versions = new Versions(versions.level(), inForce.versions().service() + 1);
@@ -276,7 +276,7 @@ public final class ClusterChange {
         return this;
     }
 
-    /** Sets the administrators: {@code threshold} of these keys have to sign each later change. */
+    /** Sets the administrators: {@code threshold} of these keys must sign each later reconfiguration. */
     public ClusterChange administrators(int threshold, List<PublicKey> keys) {
         administrators = new Administrators(threshold, keys);
         return this;
@@ -285,10 +285,9 @@ public final class ClusterChange {
     // --- what comes of it
 
     /**
-     * The next configuration.
+     * Returns the next configuration.
      *
-     * @throws IllegalArgumentException if the configuration is invalid, or cannot follow the one in force; the message
-     *     says why
+     * @throws IllegalArgumentException if the configuration is invalid, or cannot follow the one in effect; the message says why
      * @throws ConfigException if the added clients do not fit into {@link SignedChange#MAX_CONFIGURATION_BYTES}
      */
     public ClusterConfig next() {
@@ -331,8 +330,8 @@ public final class ClusterChange {
     }
 
     /**
-     * The others expect a new trusted counter to begin at 1. If it was used, they wait for ever for its first messages. Only new
-     * ones are checked, because a faulty replica may have rejoined with the identity of another one's.
+     * The others expect a new USIG to begin at 1. If it was used, they wait for ever for its first messages. Only new ones are
+     * checked, because a faulty replica may have rejoined with the identity of another one's.
      */
     private void requireUnused(ReplicaInfo replica, UsigConfig next) {
         UsigIdentity named = next.identity(replica.id());
@@ -391,7 +390,7 @@ public final class ClusterChange {
     }
 
     /**
-     * Throws {@link IllegalArgumentException} with the reason if a cluster could not go on safely from one configuration to
+     * Throws {@link IllegalArgumentException} with the reason if a cluster could not move safely from one configuration to
      * another.
      */
     static void requireSuccessor(ClusterConfig inForce, ClusterConfig next) {
@@ -457,7 +456,7 @@ public final class ClusterChange {
                 "a replica that stays can only get a trusted counter of a later epoch than " + before.epoch());
     }
 
-    /** How many replicas stay, which have to be in the order in which they were. */
+    /** How many replicas stay, which must be in the order in which they were. */
     private static int staying(ClusterConfig inForce, ClusterConfig next) {
         List<Integer> before = next.replicas().stream()
                 .flatMap(replica -> inForce.replicaNumbered(replica.number()).stream())

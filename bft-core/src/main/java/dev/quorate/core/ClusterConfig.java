@@ -15,23 +15,24 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What all replicas and clients of one cluster have to agree on: members, keys, protocol, limits. Immutable; validated
- * on construction, so every instance is valid.
+ * The configuration shared by all replicas and clients of a cluster: members, keys, protocol and limits. Immutable, and validated
+ * on construction.
  *
  * @param clusterId {@value #CLUSTER_ID_BYTES} random bytes, part of everything that is signed
- * @param protocol how requests are ordered
+ * @param protocol the consensus protocol
  * @param signatureScheme the name of the {@link SignatureScheme} that everybody uses
- * @param replicas in the order of their ids, which are {@code 0..n-1}
+ * @param replicas ordered by id, from 0 to {@code n-1}
  * @param clients in any order
  * @param limits see {@link Limit}
- * @param fastReads whether {@link BftClient#read} may read without ordering. Ordered operations then wait for more
- *     replies, so that what was acknowledged is seen by every later read
- * @param usig the replicas' trusted counters, for MinBFT only. A MinBFT configuration file always lists them; only
- *     simulated clusters, which bring counters of their own, do without
- * @param administrators who may change the configuration of the running cluster
+ * @param fastReads whether {@link BftClient#read} may read without ordering. Ordered operations then wait for more replies, so
+ *     that every read sees all acknowledged writes
+ * @param usig the replicas' USIGs, for MinBFT only. A MinBFT configuration file always lists them; only simulated clusters, which
+ *     supply their own, omit them
+ * @param administrators who may reconfigure the running cluster
  * @param epoch how often the configuration has changed, and the state from which the cluster continued
- * @param versions the level of formats and rules, and the version of the service
- * @param revokedClients the ids of former clients. The service may still keep data for them, so no new client gets one. Needs level 3
+ * @param versions the feature level and the service version
+ * @param revokedClients the ids of former clients. The service may still keep data for them, so no new client gets one. Requires
+ *     level 3
  */
 public record ClusterConfig(
         Bytes clusterId,
@@ -48,7 +49,7 @@ public record ClusterConfig(
         NumberRanges revokedClients) {
 
     public static final int CLUSTER_ID_BYTES = 16;
-    /** More replicas than this make no sense for protocols in which everybody talks to everybody. */
+    /** The maximum number of replicas. The protocols' all-to-all communication makes larger clusters impractical. */
     public static final int MAX_REPLICAS = 100;
 
     /**
@@ -57,21 +58,21 @@ public record ClusterConfig(
      */
     public static final int MAX_CLIENTS = 1_000_000;
 
-    /** Room for a signature in every limit; see {@link Limits#maxBatchMessageBytes()}. */
+    /** Space for a signature in every limit; see {@link Limits#maxBatchMessageBytes()}. */
     static final int MAX_SIGNATURE_BYTES = 128;
 
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9._:%-]{1,255}");
 
     /**
-     * A replica as the others know it.
+     * A replica's entry in the configuration.
      *
-     * @param host a name or an address
+     * @param host a host name or IP address
      * @param port where it listens, for replicas and clients alike
-     * @param number identifies the replica for as long as it is a member, whatever its id, address and key are. Its
-     *     store and its files are identified by this number
+     * @param number identifies the replica for as long as it is a member, even if its id, address or key changes. Its store and
+     *     its files are identified by this number
      */
     public record ReplicaInfo(ReplicaId id, String host, int port, PublicKey key, int number) {
-        /** A replica of a new cluster. */
+        /** Creates an entry whose number equals its id, as in a new cluster. */
         public ReplicaInfo(ReplicaId id, String host, int port, PublicKey key) {
             this(id, host, port, key, id.value());
         }
@@ -90,27 +91,28 @@ public record ClusterConfig(
     }
 
     /**
-     * A client that is admitted.
+     * A client's entry in the configuration.
      *
-     * @param mayBackUp whether it may fetch the whole state, whatever the service allows it. Needs level 2
-     * @param name what the service and receipts call the client: 1 to 64 of a-z, 0-9 and hyphens, unique in the cluster. Needs level 4
+     * @param mayBackUp whether it may fetch the whole state, regardless of the service's access rules. Requires feature level 2
+     * @param name the name seen by the service and shown in receipts: 1 to 64 lowercase letters, digits and hyphens, unique in
+     *     the cluster. Requires level 4
      */
     public record ClientInfo(ClientId id, PublicKey key, boolean mayBackUp, Optional<String> name) {
         public ClientInfo {
             name.ifPresent(MemberRules::requireName);
         }
 
-        /** A client without a name. */
+        /** Creates an entry for an unnamed client. */
         public ClientInfo(ClientId id, PublicKey key, boolean mayBackUp) {
             this(id, key, mayBackUp, Optional.empty());
         }
 
-        /** A client that may not back up. */
+        /** Creates an entry for an unnamed client that may not take backups. */
         public ClientInfo(ClientId id, PublicKey key) {
             this(id, key, false);
         }
 
-        /** This client with another name, or with none. */
+        /** Returns a copy with the given name, or with none. */
         public ClientInfo withName(Optional<String> other) {
             return new ClientInfo(id, key, mayBackUp, other);
         }
@@ -124,7 +126,7 @@ public record ClusterConfig(
         }
     }
 
-    /** A configuration without fast reads. */
+    /** Creates a configuration without fast reads. */
     public ClusterConfig(
             Bytes clusterId,
             Protocol protocol,
@@ -135,7 +137,7 @@ public record ClusterConfig(
         this(clusterId, protocol, signatureScheme, replicas, clients, limits, false);
     }
 
-    /** A configuration without USIGs. */
+    /** Creates a configuration without USIGs. */
     public ClusterConfig(
             Bytes clusterId,
             Protocol protocol,
@@ -147,7 +149,7 @@ public record ClusterConfig(
         this(clusterId, protocol, signatureScheme, replicas, clients, limits, fastReads, Optional.empty());
     }
 
-    /** The configuration of a new cluster without administrators. */
+    /** Creates the configuration of a new cluster without administrators. */
     public ClusterConfig(
             Bytes clusterId,
             Protocol protocol,
@@ -170,7 +172,7 @@ public record ClusterConfig(
                 Epoch.FIRST);
     }
 
-    /** A configuration at {@link Versions#FIRST}, like all that shorter constructors make: see {@link #withVersions}. */
+    /** Creates a configuration at {@link Versions#FIRST}, as all shorter constructors do: see {@link #withVersions}. */
     public ClusterConfig(
             Bytes clusterId,
             Protocol protocol,
@@ -196,7 +198,7 @@ public record ClusterConfig(
                 Versions.FIRST);
     }
 
-    /** A configuration that knows no revoked clients. */
+    /** Creates a configuration without revoked clients. */
     public ClusterConfig(
             Bytes clusterId,
             Protocol protocol,
@@ -257,7 +259,7 @@ public record ClusterConfig(
         requireKeepable(protocol, scheme, replicas.size(), limits);
     }
 
-    /** Releases that speak only the lower levels must be able to read their configurations. */
+    /** Releases that support only the lower levels must be able to read their configurations. */
     private static void requireLevel(Versions versions, Limits limits, NumberRanges revokedClients) {
         for (Limit limit : limits.changed().keySet()) {
             if (!Limits.existsAt(limit, versions)) {
@@ -273,7 +275,7 @@ public record ClusterConfig(
         }
     }
 
-    /** The longest record that a replica has to keep before it goes on has to fit into its store. */
+    /** Checks that the longest record a replica must persist fits into its store. */
     private static void requireKeepable(Protocol protocol, SignatureScheme scheme, int n, Limits limits) {
         int most = MessageSizes.MAX_RECORD_BYTES;
         int proposal = limits.maxProposalBytes();
@@ -302,17 +304,17 @@ public record ClusterConfig(
         }
     }
 
-    /** {@code n}, the number of replicas. */
+    /** Returns {@code n}, the number of replicas. */
     public int n() {
         return replicas.size();
     }
 
-    /** {@code f}, the number of faulty replicas that the cluster tolerates. */
+    /** Returns {@code f}, the number of faulty replicas that the cluster tolerates. */
     public int f() {
         return protocol.maxFaulty(n());
     }
 
-    /** The replica of that id, which has to be one of this cluster. */
+    /** Returns the replica with the given id, which must exist in this cluster. */
     public ReplicaInfo replica(ReplicaId id) {
         return replicas.get(id.value());
     }
@@ -336,67 +338,73 @@ public record ClusterConfig(
     }
 
     /**
-     * The largest message that a correct replica or client sends, in bytes. Between replicas, what exceeds {@link
-     * Limit#MAX_FRAME_BYTES} travels in pieces.
+     * Returns the maximum size of a message from a correct replica or client, in bytes. Between replicas, messages larger than
+     * {@link Limit#MAX_FRAME_BYTES} are fragmented.
      */
     public int maxMessageBytes() {
         return sizes().largest();
     }
 
-    /** How large the messages of this cluster can be. */
+    /** Returns the maximum message sizes in this cluster. */
     public MessageSizes sizes() {
         return MessageSizes.of(protocol, SignatureScheme.named(signatureScheme), n(), limits);
     }
 
-    /** The largest VIEW-CHANGE in bytes. */
+    /** Returns the maximum size of a VIEW-CHANGE, in bytes. */
     public int maxViewChangeBytes() {
         return sizes().viewChange();
     }
 
-    /** The largest part of a state in bytes. */
+    /** Returns the maximum size of one part of a state transfer, in bytes. */
     public int maxStatePartBytes() {
         return sizes().statePart();
     }
 
-    /** The largest NEW-VIEW in bytes. */
+    /** Returns the maximum size of a NEW-VIEW, in bytes. */
     public int maxNewViewBytes() {
         return sizes().newView();
     }
 
-    /** Begins a copy that keeps whatever is not replaced. To change a running cluster, see {@link ClusterChange}. */
+    /** Returns a builder initialised from this configuration. To reconfigure a running cluster, use {@link ClusterChange}. */
     public Builder toBuilder() {
         return new Builder(this);
     }
 
-    /** A copy of this configuration with other limits: for a client with its own timeouts, or before the cluster first starts. */
+    /**
+     * Returns a copy of this configuration with the given limits, for a client with its own timeouts, or for use before the
+     * cluster first starts.
+     */
     public ClusterConfig withLimits(Limits other) {
         return other.equals(limits) ? this : toBuilder().limits(other).build();
     }
 
-    /** A copy of this configuration with these administrators, for use before the cluster first starts. Later, see {@link ClusterChange}. */
+    /**
+     * Returns a copy of this configuration with these administrators, for use before the cluster first starts. Afterwards, use
+     * {@link ClusterChange}.
+     */
     public ClusterConfig withAdministrators(Administrators others) {
         return toBuilder().administrators(others).build();
     }
 
     /**
-     * A copy of this configuration at these versions, for use before the cluster first starts. Later, see {@link ClusterChange}. From level 3 on, calls
-     * get the usual budget unless the limits set another.
+     * Returns a copy of this configuration at these versions, for use before the cluster first starts. Afterwards, use
+     * {@link ClusterChange}. From feature level 3 on, calls get the default budget unless the limits set another.
      */
     public ClusterConfig withVersions(Versions others) {
         return toBuilder().versions(others).limits(limits.forNewCluster(others)).build();
     }
 
-    /** A copy of this configuration with these trusted counters. */
+    /** Returns a copy of this configuration with these USIGs. */
     public ClusterConfig withUsigs(UsigConfig others) {
         return toBuilder().usig(Optional.of(others)).build();
     }
 
     /**
-     * The configuration that follows this one.
+     * Returns the configuration that follows this one.
      *
-     * @param configuration as it was agreed on: in YAML, or a {@link Renewal}
+     * @param configuration the agreed configuration in YAML, or a {@link Renewal}
      * @param begin the last position of this epoch
-     * @param state the root of the state there
+     * @param state the state's root digest at that position
      */
     public ClusterConfig followedBy(Bytes configuration, SequenceNumber begin, Digest state) {
         ClusterConfig next = Renewal.decode(configuration)
@@ -424,17 +432,17 @@ public record ClusterConfig(
         return Optional.of(new UsigConfig(usig.get().provider(), usig.get().settings(), newest));
     }
 
-    /** The replica with that number; empty if it is not a member. */
+    /** Returns the replica with the given number, or empty if it is not a member. */
     public Optional<ReplicaInfo> replicaNumbered(int number) {
         return replicas.stream().filter(replica -> replica.number() == number).findFirst();
     }
 
-    /** The client with that number; empty if it is not admitted. */
+    /** Returns the client with the given number, or empty if it is not admitted. */
     public Optional<ClientInfo> clientNumbered(int number) {
         return clients.stream().filter(client -> client.id().value() == number).findFirst();
     }
 
-    /** The client with that name; empty if none has it. */
+    /** Returns the client with the given name, or empty if none has it. */
     public Optional<ClientInfo> clientNamed(String name) {
         return clients.stream()
                 .filter(client -> client.name().equals(Optional.of(name)))
@@ -442,7 +450,7 @@ public record ClusterConfig(
     }
 
     /**
-     * The id for a new client: above that of every present and every revoked one.
+     * Returns the id for a new client: above that of every present and every revoked one.
      *
      * @throws IllegalArgumentException if the highest possible id is taken
      */
@@ -460,36 +468,45 @@ public record ClusterConfig(
     }
 
     /**
-     * A digest of everything but the addresses, which may differ from one network to another. Layout and comments of the file do
-     * not count. Replicas of one epoch refuse each other if their fingerprints differ.
+     * Returns a digest of everything but the addresses, which may differ between networks. The file's layout and comments do not
+     * affect it. Replicas in the same epoch reject each other if their digests differ. For the cluster fingerprint that parties
+     * compare, see {@link Fingerprint}.
      */
     public Digest fingerprint() {
         return Fingerprints.of(this);
     }
 
-    /** A new random cluster id. */
+    /** Returns a new random cluster id. */
     public static Bytes newClusterId(SecureRandom random) {
         byte[] id = new byte[CLUSTER_ID_BYTES];
         random.nextBytes(id);
         return Bytes.wrap(id);
     }
 
-    /** Reads a configuration in YAML; throws {@link ConfigException} that names the file and what is wrong in it. */
+    /**
+     * Reads a configuration from a YAML file.
+     *
+     * @throws ConfigException if the file is missing or invalid; the message names the file and the problem
+     */
     public static ClusterConfig load(Path file) throws IOException {
         return ClusterConfigYaml.load(file);
     }
 
-    /** Reads a configuration from a text in YAML; throws {@link ConfigException} that says what is wrong in it. */
+    /**
+     * Parses a configuration in YAML.
+     *
+     * @throws ConfigException if it is invalid; the message says why
+     */
     public static ClusterConfig parse(String yaml) {
         return ClusterConfigYaml.parse(yaml, "the cluster's configuration");
     }
 
-    /** The configuration in YAML, with comments that explain it. */
+    /** Returns the configuration in YAML, with explanatory comments. */
     public String toYaml() {
         return ClusterConfigYaml.write(this);
     }
 
-    /** Copies a configuration. Each method replaces the component of its name. Not thread-safe. */
+    /** Builds a modified copy of a configuration. Each method sets the component of the same name. Not thread-safe. */
     public static final class Builder {
         private Bytes clusterId;
         private Protocol protocol;
@@ -574,7 +591,11 @@ public record ClusterConfig(
             return this;
         }
 
-        /** Throws {@link IllegalArgumentException} if the components do not fit together. */
+        /**
+         * Builds the configuration.
+         *
+         * @throws IllegalArgumentException if the components are inconsistent
+         */
         public ClusterConfig build() {
             return new ClusterConfig(
                     clusterId,

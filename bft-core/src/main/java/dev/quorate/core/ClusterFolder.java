@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A folder with the configuration and the keys of a cluster, from which replicas and clients of either protocol start:
+ * A cluster directory, which holds the configuration and keys needed to start replicas and clients under either protocol:
  *
  * <pre>{@code
  * ClusterFolder folder = new ClusterFolder(Path.of("/var/lib/accounts"));
@@ -39,12 +39,12 @@ import java.util.stream.Stream;
  * BftClient client = folder.connect(0);
  * }</pre>
  *
- * <p>A {@link Party} has a folder with its own keys only. For trying things out, {@link #create} and {@code kv init} create
- * one with all members' keys. Each machine then gets {@code cluster.yaml} and, for replica N, {@code replica-N.key}, {@code
- * replica-N.new} and {@code usig-N} if it is there; for client N, {@code client-N.key}.
+ * <p>A {@link Party}'s directory holds only its own keys. For experiments, {@link #create} and {@code kv init} create one with
+ * everybody's keys. Every machine then needs {@code cluster.yaml}. Replica N also needs {@code replica-N.key},
+ * {@code replica-N.new} and, if present, {@code usig-N}; client N needs {@code client-N.key}.
  *
- * <p>If the running cluster is changed, its replicas keep their folders up to date. N stays the same: it is a replica's {@linkplain
- * ReplicaInfo#number number}, not its id.
+ * <p>Replicas update their directories after each reconfiguration. N stays the same: it is a replica's
+ * {@linkplain ReplicaInfo#number number}, not its id.
  */
 public record ClusterFolder(Path path) {
     private static final String FIRST_START = """
@@ -55,7 +55,7 @@ public record ClusterFolder(Path path) {
     /**
      * The options for a new cluster.
      *
-     * @param usig the provider of the trusted counters; only for MinBFT
+     * @param usig the USIG provider; only for MinBFT
      * @param usigSettings the provider's settings
      * @param signatures the name of the {@link SignatureScheme} that everybody uses
      */
@@ -66,38 +66,38 @@ public record ClusterFolder(Path path) {
             String usig,
             Map<String, String> usigSettings,
             String signatures) {
-        /** Uses the default signature scheme. */
+        /** Creates options with the default signature scheme. */
         public Choices(
                 Protocol protocol, Limits limits, boolean fastReads, String usig, Map<String, String> usigSettings) {
             this(protocol, limits, fastReads, usig, usigSettings, SignatureScheme.DEFAULT);
         }
 
-        /** A copy of these choices with other limits. */
+        /** Returns a copy with the given limits. */
         public Choices withLimits(Limits others) {
             return new Choices(protocol, others, fastReads, usig, usigSettings, signatures);
         }
 
-        /** A copy of these choices with fast reads or without. */
+        /** Returns a copy with fast reads enabled or disabled. */
         public Choices withFastReads(boolean wanted) {
             return new Choices(protocol, limits, wanted, usig, usigSettings, signatures);
         }
 
-        /** A copy of these choices with other signatures. */
+        /** Returns a copy with the given signature scheme. */
         public Choices withSignatures(String scheme) {
             return new Choices(protocol, limits, fastReads, usig, usigSettings, scheme);
         }
 
-        /** The default choices for a protocol. */
+        /** Returns the default options for a protocol. */
         public static Choices of(Protocol protocol) {
             return new Choices(protocol, Limits.defaults(), false, "ed25519", Map.of("counter", "log"));
         }
     }
 
     /**
-     * Gives a cluster administrators, before it is started for the first time.
+     * Creates administrators for a cluster that has never been started.
      *
      * @param keys how many administrator keys to create
-     * @param threshold how many have to sign a change
+     * @param threshold how many must sign a reconfiguration
      */
     public void addAdministrators(int keys, int threshold) throws IOException {
         ClusterConfig config = config();
@@ -111,8 +111,8 @@ public record ClusterFolder(Path path) {
     }
 
     /**
-     * Sets the versions of a cluster, before it is started for the first time. If the level allows it, client 0 may back
-     * up, calls get the usual budget, and a small cluster takes fewer checkpoints.
+     * Sets the versions of a cluster that has never been started. If the level allows it, client 0 may back up, calls get the
+     * default budget, and a small cluster takes fewer checkpoints.
      */
     public void setVersions(Versions versions) throws IOException {
         DurableWrite.FOLDER_FILE.replace(
@@ -130,7 +130,7 @@ public record ClusterFolder(Path path) {
                 .build();
     }
 
-    /** The first file for an administrator's key that is not there yet. */
+    /** Returns the first unused path for an administrator's key. */
     public Path newAdministratorKey() throws IOException {
         int number = 0;
         while (PrivateFiles.exists(administratorKey(number))) {
@@ -140,11 +140,11 @@ public record ClusterFolder(Path path) {
     }
 
     /**
-     * Makes a new cluster at {@link Versions#FIRST}, which has no backups, call keys or budgets.
+     * Creates a cluster at {@link Versions#FIRST}, which has no backups, idempotency keys or call budgets.
      *
      * @param addresses {@code host:port} of each replica
-     * @param clients how many clients to make keys for; about 4,000 at most
-     * @throws ConfigException if an address or a choice makes no sense, or the folder holds a cluster already
+     * @param clients how many clients to create keys for; about 4,000 at most
+     * @throws ConfigException if an address or an option is invalid, or the directory already holds a cluster
      */
     public static ClusterFolder create(Path path, Choices choices, List<String> addresses, int clients)
             throws IOException {
@@ -152,12 +152,12 @@ public record ClusterFolder(Path path) {
     }
 
     /**
-     * Makes the configuration and the keys of a new cluster, with the defaults that {@link #setVersions} describes.
+     * Creates the configuration and the keys of a new cluster, with the defaults that {@link #setVersions} describes.
      *
      * @param addresses {@code host:port} of each replica
-     * @param clients how many clients to make keys for; about 4,000 at most
+     * @param clients how many clients to create keys for; about 4,000 at most
      * @param versions usually {@link Versions#newest}
-     * @throws ConfigException if an address or a choice makes no sense, or the folder holds a cluster already
+     * @throws ConfigException if an address or an option is invalid, or the directory already holds a cluster
      */
     public static ClusterFolder create(
             Path path, Choices choices, List<String> addresses, int clients, Versions versions) throws IOException {
@@ -213,7 +213,7 @@ public record ClusterFolder(Path path) {
         return folder;
     }
 
-    /** What a new folder may get for the replicas and clients of a configuration. */
+    /** What a new directory may get for the replicas and clients of a configuration. */
     Stream<Path> filesOfMembers(ClusterConfig config) {
         return Stream.concat(
                 config.replicas().stream()
@@ -239,7 +239,7 @@ public record ClusterFolder(Path path) {
         }
     }
 
-    /** Makes a USIG for each of these replicas. If one fails, the new ones are removed again. */
+    /** Creates a USIG for each of these replicas. If one fails, the new ones are removed again. */
     UsigConfig newUsigs(String name, Map<String, String> settings, List<ReplicaInfo> replicas) throws IOException {
         List<UsigContext> contexts = replicas.stream()
                 .map(replica -> new UsigContext(usigDirectory(replica.number()), settings))
@@ -263,20 +263,20 @@ public record ClusterFolder(Path path) {
     // --- starting
 
     /**
-     * Starts a replica that keeps its state in {@code store-N} of this folder. It runs until it is closed or the process ends.
+     * Starts a replica that keeps its state in {@code store-N} of this directory. It runs until it is closed or the process ends.
      *
-     * @param id which one: 0 is the first
-     * @throws ConfigException if a file is missing or wrong; the message says what to do. For more, see {@link
-     *     Replica.Builder#start()}
+     * @param id the replica's number, counting from 0
+     * @throws ConfigException if a file is missing or invalid; the message says what to do. See also
+     *     {@link Replica.Builder#start()}
      */
     public Replica start(int id, ReplicatedService service) throws IOException {
         return start(id, service, builder -> {});
     }
 
     /**
-     * Starts a replica of this folder with further builder options, such as a listener.
+     * Starts a replica of this directory with further builder options, such as a listener.
      *
-     * @param more may change anything before the start
+     * @param more customises the builder before the replica starts
      */
     public Replica start(int id, ReplicatedService service, Consumer<Replica.Builder> more) throws IOException {
         ClusterConfig cluster = config();
@@ -297,14 +297,17 @@ public record ClusterFolder(Path path) {
         return replica;
     }
 
-    /** A client with the key {@code client-ID.key}. If the cluster gives it another key, it finds that here, and updates the folder. */
+    /**
+     * Connects a client using {@code client-ID.key}. After a key rotation, the client picks up its new key from this directory
+     * and updates the files.
+     */
     public BftClient connect(int id) throws IOException {
         return connect(config(), id);
     }
 
     /**
-     * Connects a client of this folder with a configuration of its own, such as one with {@linkplain ClusterConfig#withLimits
-     * another timeout}.
+     * Connects a client of this directory with a custom configuration, such as one with
+     * {@linkplain ClusterConfig#withLimits another timeout}.
      */
     public BftClient connect(ClusterConfig cluster, int id) throws IOException {
         return BftClient.connect(
@@ -313,13 +316,17 @@ public record ClusterFolder(Path path) {
 
     // --- what is in it
 
-    /** The configuration. Throws a {@link ConfigException} if it is missing or wrong. */
+    /**
+     * Loads the configuration.
+     *
+     * @throws ConfigException if it is missing or invalid
+     */
     public ClusterConfig config() throws IOException {
         return ClusterConfig.load(configFile());
     }
 
     /**
-     * The number of the only replica whose key is in this folder.
+     * Returns the number of the only replica whose key is in this directory.
      *
      * @throws ConfigException if there is none, or there are several
      */
@@ -332,10 +339,10 @@ public record ClusterFolder(Path path) {
     }
 
     /**
-     * The number of the client that this folder uses by default: the only one whose key is here, or else 0. Keys of revoked
-     * clients count only if there is no other.
+     * Returns the number of the client that this directory uses by default: the only one whose key is here, or else 0. Keys of
+     * revoked clients count only if there is no other.
      *
-     * @throws ConfigException if there is no client's key, or there are several and none is that of client 0
+     * @throws ConfigException if there is no client key, or there are several and none belongs to client 0
      */
     public int ownClient(ClusterConfig cluster) throws IOException {
         List<Integer> all = numbersOfKeys(Role.CLIENT);
@@ -364,7 +371,7 @@ public record ClusterFolder(Path path) {
         }
     }
 
-    /** The N of each file {@code ROLE-N.key} in this folder, in ascending order. */
+    /** Returns the N of each file {@code ROLE-N.key} in this directory, in ascending order. */
     public List<Integer> numbersOfKeys(Role role) throws IOException {
         Pattern name = Pattern.compile(role + "-(0|[1-9][0-9]{0,8})\\.key");
         try (Stream<Path> files = Files.list(path)) {
@@ -376,12 +383,16 @@ public record ClusterFolder(Path path) {
         }
     }
 
-    /** The key of a replica. Throws a {@link ConfigException} if the file holds the key of another one. */
+    /**
+     * Loads a replica's private key.
+     *
+     * @throws ConfigException if the key does not match the configuration
+     */
     public Identity replicaIdentity(ClusterConfig cluster, int id) throws IOException {
         return identity(cluster, replicaKey(id), replica(cluster, id).key());
     }
 
-    /** The replica with that number. Throws a {@link ConfigException} that lists the valid numbers if there is none. */
+    /** Returns the replica with the given number. Throws a {@link ConfigException} that lists the valid numbers if there is none. */
     public static ReplicaInfo replica(ClusterConfig cluster, int id) {
         return cluster.replicaNumbered(id).orElseThrow(() -> {
             List<String> numbers = cluster.replicas().stream()
@@ -394,7 +405,11 @@ public record ClusterFolder(Path path) {
         });
     }
 
-    /** The key of a client. Throws a {@link ConfigException} if the file holds the key of another one. */
+    /**
+     * Loads a client's private key.
+     *
+     * @throws ConfigException if the key does not match the configuration
+     */
     public Identity clientIdentity(ClusterConfig cluster, int id) throws IOException {
         ClientInfo client = cluster.clientNumbered(id)
                 .orElseThrow(() -> new ConfigException("there is no client " + id + "; this cluster admits "
@@ -416,12 +431,15 @@ public record ClusterFolder(Path path) {
 
     // --- while the cluster changes
 
-    /** Keeps this folder up to date for a replica: {@link #start} does so by itself. */
+    /**
+     * Returns the {@link ReplicaFiles} through which a replica keeps this directory up to date. {@link #start} sets them
+     * automatically.
+     */
     public ReplicaFiles files(int id) {
         return new FolderFiles(this, id);
     }
 
-    /** Writes the configuration in force, and activates the keys it lists. An older configuration changes nothing. */
+    /** Writes the configuration in effect, and activates the keys it lists. An older configuration is ignored. */
     public void keep(ClusterConfig inForce) throws IOException {
         FolderFiles.write(this, inForce);
         for (ReplicaInfo replica : inForce.replicas()) {
@@ -438,7 +456,7 @@ public record ClusterFolder(Path path) {
     }
 
     /**
-     * Makes a key, and returns its public part: see {@link #replicaKey}, {@link #clientKey} and {@link #next}.
+     * Creates a private key file, and returns the public key: see {@link #replicaKey}, {@link #clientKey} and {@link #next}.
      *
      * @param signatures the cluster's {@link SignatureScheme}
      */
@@ -450,7 +468,7 @@ public record ClusterFolder(Path path) {
     }
 
     /**
-     * The public part of the key in a file.
+     * Returns the public key for a private key file.
      *
      * @param signatures the cluster's {@link SignatureScheme}
      */
@@ -463,7 +481,7 @@ public record ClusterFolder(Path path) {
         DurableWrite.FOLDER_FILE.replace(firstStart(id), FIRST_START);
     }
 
-    /** The keys in this folder that may sign changes of a configuration. */
+    /** Returns the keys in this directory that may sign reconfigurations. */
     public List<Identity> signers(ClusterConfig cluster) throws IOException {
         List<Identity> found = new ArrayList<>();
         List<PublicKey> signers = SignedChange.signers(cluster);
@@ -479,7 +497,7 @@ public record ClusterFolder(Path path) {
         return found;
     }
 
-    /** The path of a member's next key, which replaces the key in {@code file} once the cluster has accepted it. */
+    /** Returns the path of a member's next key, which replaces the key in {@code file} once the cluster has accepted it. */
     public static Path next(Path file) {
         return file.resolveSibling(file.getFileName() + ".next");
     }
@@ -488,12 +506,15 @@ public record ClusterFolder(Path path) {
         return path.resolve("cluster.yaml");
     }
 
-    /** Where replicas keep the signed record of each change. Give a copy to anybody who checks receipts. */
+    /**
+     * Returns the directory in which replicas keep the signed record of each reconfiguration. Give a copy to anybody who verifies
+     * receipts.
+     */
     public Path historyDirectory() {
         return path.resolve("history");
     }
 
-    /** The configurations that this folder has had. They are trusted like {@link #configFile}. */
+    /** Returns the directory of past configurations, which are trusted like {@link #configFile}. */
     public Path configurationsDirectory() {
         return path.resolve("configurations");
     }
@@ -502,22 +523,22 @@ public record ClusterFolder(Path path) {
         return key(Role.REPLICA, id);
     }
 
-    /** A marker file that exists until the replica's first start. */
+    /** Returns the marker file that exists until the replica's first start. */
     public Path firstStart(int id) {
         return path.resolve("replica-" + id + ".new");
     }
 
-    /** Says why a replica has stopped, if its service or its state was the cause. The next start deletes it. */
+    /** Returns the file that records why a replica stopped, if its service or state was the cause. The next start deletes it. */
     public Path haltFile(int id) {
         return path.resolve("replica-" + id + ".halted");
     }
 
-    /** Where a replica keeps what it must not forget. */
+    /** Returns the directory of a replica's store. */
     public Path storeDirectory(int id) {
         return path.resolve("store-" + id);
     }
 
-    /** The directory of a replica's trusted counter; exists only for MinBFT. */
+    /** Returns the directory of a replica's USIG, which exists only for MinBFT. */
     public Path usigDirectory(int id) {
         return path.resolve("usig-" + id);
     }

@@ -8,29 +8,29 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The health of a whole cluster, judged from its replicas' answers to {@link BftClient#inspect}. Immutable.
+ * The health of a whole cluster, derived from its replicas' answers to {@link BftClient#inspect}. Immutable.
  *
- * <p>Up to <i>f</i> answers may be lies. A replica's word about another one counts only if <i>f</i>+1 agree, so their answers cannot
- * discredit a correct replica. The cluster is available only if a quorum is ready, and every quorum has a correct replica. A liar
- * can only make itself and its own links look sick.
+ * <p>Up to <i>f</i> answers may be false. A claim about another replica counts only if <i>f</i>+1 replicas make it, so Byzantine
+ * replicas cannot discredit a correct one; they can only make themselves and their own links look unhealthy. The cluster is
+ * available only if a quorum is ready, and every quorum includes a correct replica.
  */
 public final class ClusterHealth {
-    /** How a cluster is doing. */
+    /** The overall health of a cluster. */
     public enum State {
-        /** All replicas are ready and hear each other, none names a {@link Trouble}, and none has been caught lying. */
+        /** All replicas are ready and hear each other, none reports a {@link Trouble}, and none has been detected misbehaving. */
         HEALTHY,
         /** A quorum is ready, so the cluster serves requests. It tolerates fewer faults than it should. */
         DEGRADED,
-        /** Less than a quorum is ready. */
+        /** Too few replicas are ready to form a quorum. */
         UNAVAILABLE;
 
-        /** Its name for people and scripts, such as {@code healthy}. */
+        /** Returns the name used in output, such as {@code healthy}. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /** Two replicas. The first has the lower id. */
+    /** The link between two replicas, of which the first has the lower id. */
     public record Link(ReplicaId one, ReplicaId other) {}
 
     private final ClusterConfig config;
@@ -43,17 +43,17 @@ public final class ClusterHealth {
     }
 
     /**
-     * Judges a cluster.
+     * Evaluates a cluster's health.
      *
-     * @param answers by replica, without those that did not answer
+     * @param answers the status of each replica that answered
      */
     public static ClusterHealth of(ClusterConfig config, Map<ReplicaId, ReplicaStatus> answers) {
         return new ClusterHealth(config, answers);
     }
 
     /**
-     * Whether the other replicas are a quorum without this one, as far as this one can tell. A replica that is blocked or has
-     * stopped hears nobody, so it cannot tell. From level 4 on, the others also have to hear each other.
+     * Returns whether the other replicas form a quorum without this one, as far as this one can tell. A replica that is blocked
+     * or has stopped hears nobody, so it cannot tell. From feature level 4 on, the others must also hear each other.
      */
     public static boolean mayStop(ClusterConfig config, ReplicaStatus own) {
         long others = own.workingPeers().stream()
@@ -65,7 +65,10 @@ public final class ClusterHealth {
                         >= config.protocol().quorum(config.n());
     }
 
-    /** Whether a quorum of the other replicas is ready and hears each other, not counting those that have been caught lying. */
+    /**
+     * Returns whether a quorum of the other replicas are ready and hear each other, not counting those that have been detected
+     * misbehaving.
+     */
     public boolean mayStop(ReplicaId replica) {
         List<ReplicaId> others = ready().stream()
                 .filter(other -> !other.equals(replica) && !isFaulty(other))
@@ -73,7 +76,7 @@ public final class ClusterHealth {
         return links.largestGroup(others) >= quorum();
     }
 
-    /** The pairs of ready replicas of which one does not hear the other. */
+    /** Returns the pairs of ready replicas of which one does not hear the other. */
     public List<Link> missingLinks() {
         List<ReplicaId> ready = ready();
         return ready.stream()
@@ -102,27 +105,30 @@ public final class ClusterHealth {
                 : State.DEGRADED;
     }
 
-    /** Whether a quorum is ready. */
+    /** Returns whether a quorum is ready. */
     public boolean isAvailable() {
         return ready().size() >= quorum();
     }
 
-    /** Whether a quorum executes and answers calls. Route calls by this, because a faulty primary can make correct replicas abstain. */
+    /**
+     * Returns whether a quorum executes and answers calls. Use this for routing, because a faulty primary can make correct
+     * replicas abstain.
+     */
     public boolean isServing() {
         return members().map(this::health).filter(ReplicaHealth::isServing).count() >= quorum();
     }
 
-    /** How many replicas have to be ready. */
+    /** Returns the number of replicas that must be ready. */
     public int quorum() {
         return config.protocol().quorum(config.n());
     }
 
-    /** The replicas that are ready, in the order of their ids. */
+    /** Returns the replicas that are ready, in id order. */
     public List<ReplicaId> ready() {
         return members().filter(replica -> health(replica).isReady()).toList();
     }
 
-    /** What a replica says about itself, unless <i>f</i>+1 ready peers contradict it. */
+    /** Returns a replica's self-reported health, unless <i>f</i>+1 ready peers contradict it. */
     public ReplicaHealth health(ReplicaId replica) {
         ReplicaStatus own = answers.get(replica);
         if (own == null) {
@@ -136,7 +142,7 @@ public final class ClusterHealth {
         return isDisputed ? ReplicaHealth.DISPUTED : own.health();
     }
 
-    /** Whether <i>f</i>+1 replicas have {@linkplain ReplicaStatus#faulty caught it lying}. */
+    /** Returns whether <i>f</i>+1 peers have {@linkplain ReplicaStatus#faulty detected the replica misbehaving}. */
     public boolean isFaulty(ReplicaId replica) {
         return enoughOthers(replica, other -> other.faulty().contains(replica));
     }
@@ -154,7 +160,7 @@ public final class ClusterHealth {
         return config.replicas().stream().map(ClusterConfig.ReplicaInfo::id);
     }
 
-    /** One line for people, such as {@code degraded: 3 of 4 replicas are ready, and 3 are needed}. */
+    /** Returns a one-line summary, such as {@code degraded: 3 of 4 replicas are ready, and 3 are needed}. */
     @Override
     public String toString() {
         return state().label() + ": " + ready().size() + " of " + config.n() + " replicas are ready, and " + quorum()
@@ -165,7 +171,7 @@ public final class ClusterHealth {
                         .orElse("");
     }
 
-    /** A missing link in words, with the replicas' numbers. */
+    /** Describes a missing link, identifying the replicas by number. */
     public String describe(Link missing) {
         return "the link between replicas " + config.replica(missing.one()).number() + " and "
                 + config.replica(missing.other()).number() + " is missing";

@@ -1,6 +1,6 @@
 package dev.quorate.core;
 
-/** A configuration or key file that cannot be used. The message is for the person who has to fix it. */
+/** Thrown if a configuration or key file is unusable. The message is written for the operator. */
 public final class ConfigException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -13,11 +13,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The administrators' decision to end an epoch whose replicas halt, hang or disagree: the log is executed again from the stable
- * checkpoint, and the next epoch begins with the resulting state. {@link Recovery} makes it and carries it out. Immutable.
+ * The administrators' decision to end an epoch whose replicas halt, hang or diverge. The log is re-executed from the stable
+ * checkpoint, and the next epoch begins with the resulting state. {@link Recovery} creates and applies decisions. Immutable.
  *
- * <p>It is signed like a change. Its text names the epoch, so it applies once. The text is no configuration, so replicas refuse it
- * as a change.
+ * <p>A decision is signed like a reconfiguration, and names its epoch so that it applies only once. Its text is not a
+ * configuration, so replicas refuse it if it is submitted as one.
  *
  * <pre>
  * quorate-decision 1
@@ -32,14 +32,14 @@ import java.util.stream.Collectors;
  * </pre>
  *
  * <p>In version 2, the requests after {@code up-to} are refused, so that they use up their numbers, and a refused call keeps its
- * key's outcome. Version 1 drops those requests, and ignores keys. Below level 4, a decision that gives up no batch is written in version 1,
- * which earlier releases read, too.
+ * key's outcome. Version 1 drops those requests, and ignores keys. Below feature level 4, a decision that discards no batch is
+ * written in version 1, which earlier releases read, too.
  */
 public final class Decision {
     private static final Pattern TEXT = Pattern.compile(
             "quorate-decision [12]\nepoch ([0-9]{1,19})\nup-to ([0-9]{1,18})\nrefuse ([0-9@,-]*)\nrevoke ([0-9,-]*)\nchanges ([0-9,-]*)\nend ([0-9]{1,18})\nstate ([0-9a-f]{64})\n\n");
 
-    /** Refuses all requests of a client from one position up to another, both included. */
+    /** Refuses all requests of a client in an inclusive range of positions. */
     public record Refusal(ClientId client, long from, long to) {
         private static final Pattern WORDS = Pattern.compile("([0-9]{1,10})@([0-9]{1,18})(-([0-9]{1,18})?)?");
 
@@ -49,7 +49,10 @@ public final class Decision {
             }
         }
 
-        /** Reads {@code 3@17}, {@code 3@17-20}, or {@code 3@17-} for all positions from 17 on. Throws {@link IllegalArgumentException} otherwise. */
+        /**
+         * Parses {@code 3@17}, {@code 3@17-20}, or {@code 3@17-} for all positions from 17 on. Throws
+         * {@link IllegalArgumentException} otherwise.
+         */
         public static Refusal parse(String text) {
             Matcher words = WORDS.matcher(text.strip());
             if (!words.matches()) {
@@ -74,13 +77,13 @@ public final class Decision {
     }
 
     /**
-     * What the administrators choose. The rest follows from the log and the service.
+     * The administrators' choices. The rest of a decision follows from the log and the service.
      *
      * @param revoked clients that the next epoch does not admit
      * @param upTo the last position to execute; empty for the whole log
      */
     public record Terms(List<Refusal> refusals, NumberRanges revoked, Optional<SequenceNumber> upTo) {
-        /** For corrected code alone. */
+        /** The terms of a recovery that only needs corrected code. */
         public static final Terms NONE = new Terms(List.of(), NumberRanges.NONE, Optional.empty());
 
         public Terms {
@@ -126,7 +129,7 @@ public final class Decision {
         configuration = Bytes.wrap(Arrays.copyOfRange(bytes, text.end(), bytes.length));
     }
 
-    /** One that nobody has signed. */
+    /** Creates an unsigned decision. */
     static Decision of(
             Epoch ended,
             Terms terms,
@@ -150,7 +153,10 @@ public final class Decision {
         return new Decision(new SignedChange(Bytes.wrap(text.getBytes(StandardCharsets.UTF_8)), new TreeMap<>()));
     }
 
-    /** The decision that administrators have signed in place of a configuration; empty if they have signed something else. */
+    /**
+     * Returns the decision that administrators have signed in place of a configuration, or empty if they have signed something
+     * else.
+     */
     public static Optional<Decision> in(SignedChange signed) {
         try {
             return Optional.of(new Decision(signed));
@@ -159,15 +165,15 @@ public final class Decision {
         }
     }
 
-    /** Its text and its signatures. Use this to sign it, and to write it to a file. */
+    /** Returns the decision's text and signatures, for signing or for writing to a file. */
     public SignedChange signed() {
         return signed;
     }
 
     /**
-     * A copy of this decision with further signatures.
+     * Returns a copy of this decision with further signatures.
      *
-     * @throws IllegalArgumentException if they are those of another decision
+     * @throws IllegalArgumentException if they belong to another decision
      */
     public Decision with(SignedChange signatures) {
         return new Decision(signed.with(signatures));
@@ -177,17 +183,24 @@ public final class Decision {
         return terms;
     }
 
-    /** The positions whose results change. Whoever signs consents to these, and replicas check that there are no others. */
+    /** Returns the positions whose results change. Signers consent to these, and replicas check that there are no others. */
     public NumberRanges changes() {
         return changes;
     }
 
-    /** Throws {@link IllegalArgumentException} if the decision's configuration is unreadable. */
+    /**
+     * Returns whether this decision belongs to the given cluster.
+     *
+     * @throws IllegalArgumentException if the decision's configuration is unreadable
+     */
     public boolean isOf(ClusterConfig cluster) {
         return NextConfigurations.parse(configuration).clusterId().equals(cluster.clusterId());
     }
 
-    /** Whether evidence is from before this decision, and may no longer be true: the decision refuses its call, or gives up or changes its batch. */
+    /**
+     * Returns whether this decision may have invalidated earlier evidence of a call, by refusing the call or by discarding or
+     * changing its batch.
+     */
     public boolean withdraws(long signedInEpoch, ClientId client, SequenceNumber position) {
         return signedInEpoch == Epoch.numberOf(epoch)
                 && (position.isAfter(terms.upTo().orElseThrow())
@@ -195,12 +208,12 @@ public final class Decision {
                         || changes.contains(position.value()));
     }
 
-    /** The position at which the epoch ends. */
+    /** Returns the position at which the epoch ends. */
     public SequenceNumber end() {
         return end;
     }
 
-    /** The root of the state there. It covers the next configuration. */
+    /** Returns the state's root digest at {@link #end}, which also covers the next configuration. */
     public Digest state() {
         return state;
     }
@@ -214,14 +227,14 @@ public final class Decision {
         return configuration;
     }
 
-    /** What parties read to each other to make sure that they carry out the same decision. */
+    /** Returns the decision's fingerprint, which parties compare to confirm that they are applying the same decision. */
     public Fingerprint fingerprint() {
         return new Fingerprint(
                 Bytes.wrap(Arrays.copyOf(Digest.sha256(signed.configuration()).toArray(), Fingerprint.BYTES)));
     }
 
     /**
-     * The next configuration.
+     * Returns the next configuration.
      *
      * @throws ConfigException if the decision is for another cluster or epoch
      */

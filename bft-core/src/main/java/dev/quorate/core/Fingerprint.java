@@ -18,12 +18,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What parties read to each other to make sure that they have the same files. It covers {@link ClusterConfig#fingerprint},
- * the replicas' addresses, and the service's settings: all files in the folder whose names end with {@code .properties}.
- * The encoding and line ends of these files do not count, so read them with {@link TextFiles#read}.
+ * A cluster fingerprint, which parties compare to confirm that they hold the same files. It covers
+ * {@link ClusterConfig#fingerprint}, the replicas' addresses, and the service's settings: all files in the cluster directory
+ * whose names end with {@code .properties}. The encoding and line endings of these files are ignored, so read them with
+ * {@link TextFiles#read}.
  *
- * @param value {@value #BYTES} bytes. The sender of the files chooses much of their content, and so must not be able to
- *     find two sets of files with one fingerprint
+ * @param value {@value #BYTES} bytes. The sender of the files chooses much of their content, so the fingerprint must be
+ *     collision-resistant
  */
 public record Fingerprint(Bytes value) {
     public static final int BYTES = 20;
@@ -36,12 +37,15 @@ public record Fingerprint(Bytes value) {
         }
     }
 
-    /** The fingerprint of a configuration, together with the service's settings in a folder. */
+    /** Returns the fingerprint of a configuration, together with the service's settings in a directory. */
     public static Fingerprint of(ClusterConfig config, Path folder) throws IOException {
         return of(config, settings(folder));
     }
 
-    /** The fingerprint of a configuration, together with settings as {@link #settings} returns them, such as those in a backup. */
+    /**
+     * Returns the fingerprint of a configuration, together with settings as {@link #settings} returns them, such as those in a
+     * backup.
+     */
     public static Fingerprint of(ClusterConfig config, SortedMap<String, Bytes> settings) {
         List<String> parts = new ArrayList<>(
                 List.of("quorate-fingerprint", config.fingerprint().toHex()));
@@ -56,7 +60,7 @@ public record Fingerprint(Bytes value) {
         return new Fingerprint(Bytes.wrap(Arrays.copyOf(digest.toArray(), BYTES)));
     }
 
-    /** The service's settings in a folder: the text of each file in UTF-8, by its name. */
+    /** Reads the service's settings from a directory, and returns each file's content in UTF-8, by file name. */
     public static SortedMap<String, Bytes> settings(Path folder) throws IOException {
         SortedMap<String, Bytes> settings = new TreeMap<>();
         for (String name : settingsFiles(folder)) {
@@ -76,7 +80,7 @@ public record Fingerprint(Bytes value) {
         return text.substring(0, end);
     }
 
-    /** The names of the files in a folder that its fingerprint covers, and that every party therefore needs. */
+    /** Returns the names of the files in a directory that its fingerprint covers, and that every party therefore needs. */
     public static List<String> files(Path folder) throws IOException {
         return Stream.concat(Stream.of("cluster.yaml"), settingsFiles(folder).stream())
                 .toList();
@@ -94,7 +98,11 @@ public record Fingerprint(Bytes value) {
         }
     }
 
-    /** Reads what {@link #toString} writes, in any case and grouping, also with its label or punctuation around it. Throws {@link IllegalArgumentException} otherwise. */
+    /**
+     * Parses the format of {@link #toString}, ignoring case, grouping, a leading label and surrounding punctuation.
+     *
+     * @throws IllegalArgumentException if the string is not a fingerprint
+     */
     public static Fingerprint parse(String text) {
         String digits = text.replaceAll("[\\s\\h\\p{P}\\p{Cf}`>]", "").replaceFirst("(?i)^fingerprint", "");
         if (!digits.matches("\\p{XDigit}{" + 2 * BYTES + "}")) {
@@ -104,7 +112,7 @@ public record Fingerprint(Bytes value) {
         return new Fingerprint(Bytes.fromHex(digits));
     }
 
-    /** Ten groups of four hexadecimal digits. */
+    /** Returns ten groups of four hexadecimal digits. */
     @Override
     public String toString() {
         return value.toHex().replaceAll("(.{4})(?!$)", "$1-");

@@ -30,7 +30,7 @@ record FolderFiles(ClusterFolder folder, int replica) implements ReplicaFiles {
         return nextIdentities(folder.replicaKey(replica));
     }
 
-    /** Returns the keys of a client, and leaves the folder ready for its next start. */
+    /** Returns the keys of a client, and leaves the directory ready for its next start. */
     static List<Identity> nextOfClient(ClusterFolder folder, int id, ClusterConfig inForce) {
         Path file = folder.clientKey(id);
         Optional<ClientInfo> client = inForce.clientNumbered(id);
@@ -144,7 +144,7 @@ record FolderFiles(ClusterFolder folder, int replica) implements ReplicaFiles {
         }
     }
 
-    /** The key that waits beside this one takes its place if it is the one that the cluster knows. */
+    /** Activates the pending key if it is the one in the configuration. */
     static void use(Path file, PublicKey known) throws IOException {
         Path next = ClusterFolder.next(file);
         SignatureScheme scheme = SignatureScheme.named(known.scheme());

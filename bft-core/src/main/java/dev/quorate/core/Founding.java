@@ -20,9 +20,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Joins the {@linkplain Card cards} of several parties into the configuration of a new cluster. It needs no private key,
- * and is deterministic: the same cards, options and service settings always give the same configuration. Not thread-safe;
- * each option returns this object.
+ * Combines the {@linkplain Card cards} of several parties into the configuration of a new cluster. It needs no private key, and
+ * is deterministic: the same cards, options and service settings always give the same configuration. Not thread-safe; calls can
+ * be chained.
  *
  * <p>Replicas are numbered in the order of their parties' names. The protocol is MinBFT if they have USIGs, and PBFT
  * otherwise. Every client may back up and has its party's name, if the level allows it.
@@ -39,7 +39,7 @@ public final class Founding {
         this.cards = cards;
     }
 
-    /** The order of the cards does not matter, nor does a card that is given twice. */
+    /** Creates a builder from the given cards, ignoring their order and any duplicates. */
     public static Founding of(Collection<Card> cards) {
         // Parties with a replica come first, so that their clients get the numbers of their replicas.
         return new Founding(cards.stream()
@@ -49,12 +49,12 @@ public final class Founding {
                 .toList());
     }
 
-    /** The cards that have a key for this role, in the order of their numbers. */
+    /** Returns the cards that have a key for this role, in the order of their numbers. */
     public List<Card> cards(Role role) {
         return cards.stream().filter(card -> card.key(role).isPresent()).toList();
     }
 
-    /** How many administrators have to sign a change. The default is more than half of them. */
+    /** Sets how many administrators must sign a reconfiguration. The default is a majority. */
     public Founding threshold(int signatures) {
         threshold = OptionalInt.of(signatures);
         return this;
@@ -70,23 +70,23 @@ public final class Founding {
         return this;
     }
 
-    /** The default is the newest level, and version 0 of the service. */
+    /** Sets the versions. The default is the newest feature level and service version 0. */
     public Founding versions(Versions others) {
         versions = others;
         return this;
     }
 
-    /** For a cluster that begins with a restored state. */
+    /** Sets the first epoch, for a cluster that begins with a restored state. */
     public Founding epoch(Epoch first) {
         epoch = first;
         return this;
     }
 
     /**
-     * The configuration. Its {@code clusterId} is derived from everything that a {@link Fingerprint} covers.
+     * Builds the configuration. Its {@code clusterId} is derived from everything that a {@link Fingerprint} covers.
      *
-     * @param folder has the service's settings, if there are any
-     * @throws ConfigException if the cards or the options do not fit together; the message names the card
+     * @param folder the directory with the service's settings, if any
+     * @throws ConfigException if the cards or the options are incompatible; the message names the card
      */
     public ClusterConfig config(Path folder) throws IOException {
         try {
@@ -101,9 +101,10 @@ public final class Founding {
     }
 
     /**
-     * Writes {@link #config} to the folder's {@code cluster.yaml}, and returns the fingerprint.
+     * Writes {@link #config} to the directory's {@code cluster.yaml}, and returns the fingerprint.
      *
-     * @throws ConfigException also if the folder has a {@code cluster.yaml} already, or there are too many clients for a reconfiguration
+     * @throws ConfigException also if the directory has a {@code cluster.yaml} already, or there are too many clients for a
+     *     reconfiguration
      */
     public Fingerprint write(Path folder) throws IOException {
         ClusterConfig config = config(folder);

@@ -2,7 +2,7 @@ package dev.quorate.core;
 
 import java.io.IOException;
 
-/** A {@link Backup} was refused: it is cut short, damaged or forged, or the checker's configuration cannot prove it. */
+/** Thrown if a {@link Backup} is truncated, damaged or forged, or cannot be proven from the verifier's configuration. */
 public final class InvalidBackupException extends IOException {
 
     private static final long serialVersionUID = 1;

@@ -1,6 +1,6 @@
 package dev.quorate.core;
 
-/** A {@link StateProof} or a receipt was refused. The message says why, and holds no text from the proof. */
+/** Thrown if a {@link StateProof} or a receipt is rejected. The message says why, without quoting the proof. */
 public final class InvalidProofException extends Exception {
 
     private static final long serialVersionUID = 1;
@@ -12,7 +12,10 @@ public final class InvalidProofException extends Exception {
         this.reason = reason;
     }
 
-    /** The kind of fault. With {@link RejectionReason#WRONG_EPOCH}, the proof may be valid for another configuration of the cluster. */
+    /**
+     * Returns the reason for the rejection. With {@link RejectionReason#WRONG_EPOCH}, the proof may be valid for another
+     * configuration of the cluster.
+     */
     public RejectionReason reason() {
         return reason;
     }

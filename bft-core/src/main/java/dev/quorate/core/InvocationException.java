@@ -2,33 +2,34 @@ package dev.quorate.core;
 
 import java.nio.charset.StandardCharsets;
 
-/** An operation did not end with a result. {@link #reason()} tells whether it may have been executed. */
+/** Thrown if an operation ends without a result. {@link #reason()} tells whether it may have been executed. */
 public final class InvocationException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     /** Why there is no result. */
     public enum Reason {
         /**
-         * The service threw an exception. Changes to replicated objects and to a {@link MapService}'s map are undone; any other state
-         * keeps them. This is also the reason if the service cannot give the receipt that a call asked for: that call keeps its changes.
+         * The service threw an exception. Changes to replicated objects and to a {@link MapService}'s map are rolled back; any
+         * other state keeps them. This is also the reason if the service cannot provide the receipt that a call asked for: that
+         * call keeps its changes.
          */
         SERVICE_FAILED(true),
         /** The operation has been executed, and its result exceeds {@code maxResultBytes}. */
         RESULT_TOO_LARGE(true),
         /**
-         * The cluster has forgotten this session: {@code sessionsPerClient} other sessions with this client's key have
-         * been used since. The client goes on with a new one.
+         * The session was evicted, because {@code sessionsPerClient} other sessions with this client's key were used more
+         * recently. The client continues with a new session.
          */
         SESSION_EVICTED(false),
-        /** Executed so long ago that the reply is not kept any more. */
+        /** The operation was executed so long ago that its reply is no longer retained. */
         NUMBER_TOO_OLD(false),
         /** Not enough replicas answered in time. */
         TIMEOUT(false),
         /** The client was closed. */
         CLOSED(false),
         /**
-         * This client was given more operations than the cluster can bear, and did not send this one. Lower the load, and try
-         * again later: see {@link BftClient#invoke}.
+         * The client has more operations than the cluster can handle, and did not send this one. Reduce the load and retry later:
+         * see {@link BftClient#invoke}.
          */
         OVERLOADED(false),
         /** The service refused the operation, and {@link #refusal()} says why. */
@@ -41,14 +42,14 @@ public final class InvocationException extends RuntimeException {
         }
 
         /**
-         * Whether the operation is known to have been executed. If not, it may or may not have been, or may yet be; but
-         * {@link #OVERLOADED} means that it was not.
+         * Returns whether the operation is known to have been executed. If false, its fate is unknown and it may still run,
+         * except that {@link #OVERLOADED} means it was never sent.
          */
         public boolean isExecuted() {
             return executed;
         }
 
-        /** Whether the cluster has forgotten the call's session or reply. A call that is safe to repeat may be repeated at once. */
+        /** Returns whether the cluster has evicted the call's session or reply. If so, an idempotent call can be retried at once. */
         public boolean isForgotten() {
             return this == SESSION_EVICTED || this == NUMBER_TOO_OLD;
         }
@@ -67,18 +68,21 @@ public final class InvocationException extends RuntimeException {
         this.refusal = refusal;
     }
 
-    /** The service threw an {@link OperationRefusedException} with this reason. */
+    /**
+     * Creates the exception for an operation that the service refused with an {@link OperationRefusedException} and the given
+     * reason.
+     */
     public static InvocationException refused(byte[] refusal) {
         return new InvocationException(Reason.REFUSED, new String(refusal, StandardCharsets.UTF_8), refusal.clone());
     }
 
-    /** Never null. */
+    /** Returns why there is no result; never null. */
     public Reason reason() {
         return reason;
     }
 
     /**
-     * The service's own reason if it refused the operation; otherwise empty. A textual reason is also the exception's
+     * Returns the service's own reason if it refused the operation; otherwise empty. A textual reason is also the exception's
      * message.
      */
     public byte[] refusal() {

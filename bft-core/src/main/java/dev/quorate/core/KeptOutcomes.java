@@ -10,7 +10,7 @@ import java.util.Iterator;
 import java.util.Optional;
 
 /**
- * The outcomes of calls with a key, in a service's map. All keys begin with a prefix that the service leaves alone.
+ * The outcomes of keyed calls, in a service's map. All keys begin with a prefix that the service leaves alone.
  *
  * <pre>
  * prefix, 0                           the number and the bytes of all these entries, this one included (8 each)
@@ -97,7 +97,7 @@ record KeptOutcomes(StateMap map, Bytes prefix) {
     }
 
     /**
-     * Ages the outcomes. It skips most of a long pause between two calls, because nobody may have been able to repeat a call then.
+     * Ages the outcomes. It skips most of a long pause between two calls, because nobody may have been able to retry a call then.
      *
      * @param writtenMillis the agreed time at which it was written
      * @param skippedMillis how much agreed time it has skipped in all

@@ -19,22 +19,22 @@ public record KeyRange(Bytes from, Optional<Bytes> to) {
         to = to.map(Bytes::compact);
     }
 
-    /** The range that holds only this key. */
+    /** Returns the range that holds only this key. */
     public static KeyRange key(Bytes key) {
         return new KeyRange(key, Optional.of(successor(key)));
     }
 
-    /** The keys that begin with {@code prefix}. The empty prefix stands for the whole map. */
+    /** Returns the range of keys that begin with {@code prefix}. The empty prefix stands for the whole map. */
     public static KeyRange withPrefix(Bytes prefix) {
         return new KeyRange(prefix, endOfPrefix(prefix));
     }
 
-    /** Whether the key is in this range. */
+    /** Returns whether the key is in this range. */
     public boolean contains(Bytes key) {
         return from.compareTo(key) <= 0 && (to.isEmpty() || key.compareTo(to.get()) < 0);
     }
 
-    /** Whether the range holds no key but {@link #from}. */
+    /** Returns whether the range holds no key but {@link #from}. */
     public boolean isSingleKey() {
         return to.equals(Optional.of(successor(from)));
     }

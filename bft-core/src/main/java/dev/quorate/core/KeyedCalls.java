@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a {@link MapService} understand calls with a {@link CallKey}. It keeps their outcomes in the service's map.
+ * Adds support for idempotency keys ({@link CallKey}) to a {@link MapService}, storing the outcomes in the service's map.
  *
  * <pre>{@code
  * private final KeyedCalls keyed = new KeyedCalls(this, Bytes.fromHex("ff"));
@@ -24,10 +24,11 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p>Every outcome is kept, even a refusal: otherwise a delayed copy of the call could still take effect after its caller was told no.
+ * <p>Every outcome is kept, even a refusal: otherwise a delayed copy of the call could still take effect after its caller saw the
+ * refusal.
  *
- * <p>The outcome of a call that returns includes its {@link ReplicatedService#methodOf}, which must then be the same at all replicas.
- * Whatever else looks at an operation's bytes, such as a prediction or a service that wraps this one, needs {@link #withoutKey}.
+ * <p>The outcome of a call that returns includes its {@link ReplicatedService#methodOf}, which must then be the same at all
+ * replicas. Any other code that inspects an operation's bytes, such as a prediction or a wrapper, must use {@link #withoutKey}.
  */
 public final class KeyedCalls {
     static final String CONFLICT = "This key was used for another call. Give each call a key of its own";
@@ -42,16 +43,16 @@ public final class KeyedCalls {
     /** More than a call adds, so that old outcomes go. */
     private static final int EXPIRED_FOR_EACH_CALL = 4;
 
-    /** For a client that has no room left. Its own old outcomes may wait behind those of others. */
+    /** For a client that has no space left. Its own old outcomes may wait behind those of others. */
     private static final int EXPIRED_WHEN_FULL = 1024;
 
-    /** The room of a client that may call nothing: enough for the refusals of one that waits for its rights. */
+    /** The space of a client that may call nothing: enough for the refusals of one that waits for its rights. */
     private static final int BYTES_WITHOUT_RIGHTS = 64 << 10;
 
     /** A pause between two calls ages outcomes by at most this part of their life. */
     private static final int PAUSES_IN_LIFE = 24;
 
-    /** How the service executes an operation without a key. */
+    /** Executes an operation whose key, if any, has been removed. */
     @FunctionalInterface
     public interface Execution {
         byte[] execute(Operation operation) throws Exception;
@@ -62,24 +63,30 @@ public final class KeyedCalls {
     private final Predicate<Operation> hasRights;
     private final UnaryOperator<Bytes> normalForm;
 
-    /** @param prefix no key of the service begins with it, and it never changes */
+    /**
+     * Enables idempotency keys for a service.
+     *
+     * @param prefix a map key prefix reserved for outcomes; must never change
+     */
     public KeyedCalls(MapService service, Bytes prefix) {
         this(service, prefix, operation -> true);
     }
 
     /**
-     * For a service that refuses some clients everything. From level 4 on, their outcomes get only 64 KiB each.
+     * Enables idempotency keys for a service that denies some clients all calls. From feature level 4 on, each such client has an
+     * outcome quota of only 64 KiB.
      *
-     * @param hasRights whether an operation's client may make any call at all. It must be deterministic, and change nothing
+     * @param hasRights whether an operation's client may make any call at all. It must be deterministic and free of side effects
      */
     public KeyedCalls(MapService service, Bytes prefix, Predicate<Operation> hasRights) {
         this(service, prefix, hasRights, call -> call);
     }
 
     /**
-     * For a service whose clients can write one call in several ways. From level 4 on, each of them repeats the call.
+     * Enables idempotency keys for a service whose calls have several encodings. From feature level 4 on, any encoding of a call
+     * counts as a retry.
      *
-     * @param normalForm gives equal calls equal bytes. It must take any bytes, depend on nothing else, and never change
+     * @param normalForm maps equal calls to equal bytes. It must accept any bytes, depend on nothing else, and never change
      */
     public KeyedCalls(
             MapService service, Bytes prefix, Predicate<Operation> hasRights, UnaryOperator<Bytes> normalForm) {
@@ -97,7 +104,10 @@ public final class KeyedCalls {
                                 / usualRoom(read));
     }
 
-    /** The call without its key; any other operation as it is. For {@link ReplicatedService#methodOf}. */
+    /**
+     * Returns a keyed call without its key, or any other operation unchanged. Use it in {@link ReplicatedService#methodOf}, for
+     * example.
+     */
     public static Operation withoutKey(Operation operation) {
         return request(operation)
                 .flatMap(KeyedFormat.Request::call)
@@ -111,12 +121,15 @@ public final class KeyedCalls {
                 : Optional.empty();
     }
 
-    /** Executes an operation, unless its key has an outcome already. Passes on every operation that has no key. */
+    /** Executes an operation, unless its key already has an outcome. Operations without a key are passed through. */
     public byte[] execute(Operation operation, Execution execution) throws Exception {
         return execute(operation, execution, id -> room(operation, id));
     }
 
-    /** See {@link ReplicatedService#answerRefused}. The refusal is kept even for a client without room: the log bounds how many there are. */
+    /**
+     * See {@link ReplicatedService#answerRefused}. The refusal is kept even for a client without space: the log bounds how many
+     * there are.
+     */
     byte[] refuse(Operation operation, OperationRefusedException refusal) throws Exception {
         if (!hasKey(operation)) {
             throw refusal;
@@ -139,7 +152,7 @@ public final class KeyedCalls {
         }
     }
 
-    /** Whether {@link #withoutKey} takes a key off this operation. */
+    /** Returns whether {@link #withoutKey} would remove a key from this operation. */
     public static boolean hasKey(Operation operation) {
         return request(operation).flatMap(KeyedFormat.Request::call).isPresent();
     }
@@ -314,7 +327,10 @@ public final class KeyedCalls {
         return new KeptOutcomes(map, prefix);
     }
 
-    /** A view of the map whose {@link StateMap#size} and {@link StateMap#bytes} leave out the outcomes. Its ranges do not. */
+    /**
+     * Returns a view of the map whose {@link StateMap#size} and {@link StateMap#bytes} exclude the stored outcomes. Its ranges
+     * still include them.
+     */
     public StateMap withoutOutcomes(StateMap map) {
         KeptOutcomes.Totals totals = outcomes(map).totals();
         return totals.entries() == 0 ? map : new Others(map, totals);

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The bytes of calls with a key. Numbers are big-endian, and their sizes are in parentheses.
+ * The bytes of keyed calls. Numbers are big-endian, and their sizes are in parentheses.
  *
  * <pre>
  * call       mark (16), 1, SHA-256 of the key (32), the operation

@@ -1,8 +1,8 @@
 package dev.quorate.core;
 
 /**
- * Every limit and period that a cluster's configuration may set: its name there, its default, the values that it may
- * take, and what it bounds. All replicas and clients of a cluster have to use the same values.
+ * The limits and timeouts of a cluster's configuration, each with its name, default, valid range and description. All replicas
+ * and clients of a cluster must use the same values.
  */
 public enum Limit {
     MAX_OPERATION_BYTES("maxOperationBytes", 1 << 20, 1, 64 << 20, "bytes", "size of one operation"),
@@ -172,7 +172,7 @@ public enum Limit {
         return unit;
     }
 
-    /** The comment in {@code cluster.yaml}. Administrators sign that text, so all releases of a level must word it alike. */
+    /** Returns the comment in {@code cluster.yaml}. Administrators sign that text, so all releases of a level must word it alike. */
     public String meaning() {
         return meaning;
     }

@@ -58,7 +58,11 @@ public final class Limits {
         return DEFAULTS;
     }
 
-    /** A copy with one limit changed; throws {@link IllegalArgumentException} if {@code value} is not in its range. */
+    /**
+     * Returns a copy with one limit changed.
+     *
+     * @throws IllegalArgumentException if {@code value} is out of range
+     */
     public Limits with(Limit limit, int value) {
         if (value < limit.min() || value > limit.max()) {
             throw new IllegalArgumentException(limit.configName() + " is " + value + ", but has to be from "
@@ -74,7 +78,10 @@ public final class Limits {
         return new Limits(copy);
     }
 
-    /** These limits for a cluster that is founded at these versions: with a budget for calls, room for their keys, and reads of entries, if the level has those. */
+    /**
+     * These limits for a cluster that is created at these versions: with a budget for calls, space for their keys, and reads of
+     * entries, if the level has those.
+     */
     Limits forNewCluster(Versions versions) {
         Map<Limit, Integer> usual = new EnumMap<>(BUDGET);
         usual.put(Limit.KEYED_CALL_MIB, KEYED_CALL_MIB_OF_NEW_CLUSTER);
@@ -129,7 +136,7 @@ public final class Limits {
         return values[limit.ordinal()];
     }
 
-    /** A limit that is a period; its unit has to be ms. */
+    /** Returns a limit as a duration. Its unit must be milliseconds. */
     public Duration period(Limit limit) {
         if (!limit.unit().equals("ms")) {
             throw new IllegalArgumentException(limit + " is not a period");
@@ -142,20 +149,20 @@ public final class Limits {
         return get(limit) / get(Limit.STATUS_INTERVAL);
     }
 
-    /** What differs from the defaults. */
+    /** Returns the limits that differ from their defaults. */
     public Map<Limit, Integer> changed() {
         return changed;
     }
 
     /**
-     * The largest message about one batch, one request or one result, in bytes: a full batch and its headers.
-     * View-change messages may be larger: see {@link ClusterConfig#maxMessageBytes()}.
+     * Returns the maximum size of a message carrying one batch, one request or one result, in bytes: a full batch and its
+     * headers. View-change messages may be larger: see {@link ClusterConfig#maxMessageBytes()}.
      */
     public int maxBatchMessageBytes() {
         return batchMessageBytes(Math.max(get(Limit.MAX_OPERATION_BYTES), get(Limit.MAX_RESULT_BYTES)));
     }
 
-    /** The largest proposal, in bytes: a full batch and its headers. */
+    /** Returns the maximum size of a proposal, in bytes: a full batch and its headers. */
     public int maxProposalBytes() {
         return batchMessageBytes(get(Limit.MAX_OPERATION_BYTES));
     }
@@ -171,7 +178,7 @@ public final class Limits {
     }
 
     /**
-     * How many positions a lagging replica is sent at once: one window, or more if the window is short, so that the
+     * Returns how many positions a lagging replica is sent at once: one window, or more if the window is short, so that the
      * replica advances faster than the others.
      */
     public int catchUpPositions() {
@@ -179,7 +186,7 @@ public final class Limits {
     }
 
     /**
-     * How many bytes of one client's requests may wait at a replica. The next request of each session always fits;
+     * Returns how many bytes of one client's requests may wait at a replica. The next request of each session always fits;
      * further ones fit up to a total of 16 MiB.
      */
     public long pendingBytesPerClient() {
@@ -187,12 +194,12 @@ public final class Limits {
         return Math.max(next, Math.min(next * get(Limit.REQUESTS_PER_SESSION), PENDING_BYTES));
     }
 
-    /** How many bytes of all clients' requests may wait at a replica. */
+    /** Returns how many bytes of all clients' requests may wait at a replica. */
     public long pendingBytes() {
         return FULL_CLIENTS * Math.max(pendingBytesPerClient(), PENDING_BYTES);
     }
 
-    /** How many bytes of fast reads may be under way, of all clients together: at least two of the largest. */
+    /** Returns how many bytes of fast reads may be in flight across all clients. At least two reads of maximum size always fit. */
     public long readBytes() {
         return Math.max(2 * largestRequest(), pendingBytesPerClient());
     }
@@ -202,8 +209,8 @@ public final class Limits {
     }
 
     /**
-     * A window's bytes are shared out among sections of this many positions: a quarter of a window, or less, so that a
-     * window has whole sections, and each ends with a checkpoint.
+     * Returns the number of positions in a section. A window's byte budget is divided among its sections, each a quarter of the
+     * window or less, so that the window consists of whole sections that end at checkpoints.
      */
     public int sectionPositions() {
         int intervals = get(Limit.WINDOW) / get(Limit.CHECKPOINT_INTERVAL);
@@ -214,7 +221,7 @@ public final class Limits {
         return get(Limit.CHECKPOINT_INTERVAL) * each;
     }
 
-    /** The bytes after which a primary proposes no more requests in a section. */
+    /** Returns the number of bytes after which a primary proposes no more requests in a section. */
     public long sectionBytes() {
         return (long) get(Limit.WINDOW_BYTES) * sectionPositions() / get(Limit.WINDOW);
     }

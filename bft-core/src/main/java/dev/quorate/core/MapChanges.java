@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a {@linkplain BftClient#watch(KeyRange, SequenceNumber, java.time.Duration) watch} reports. Immutable.
+ * The result of a {@linkplain BftClient#watch(KeyRange, SequenceNumber, java.time.Duration) watch}. Immutable.
  *
  * @param changes every change in the range after the position that was given, up to and including {@code position}. They are
  *     ordered by position, and then by key. A key appears at most once for each position, with the value that the batch left
@@ -16,7 +16,7 @@ import java.util.Optional;
 public record MapChanges(List<Change> changes, SequenceNumber position, boolean hasGap) {
 
     /**
-     * A put, or the deletion of a key that was there. A put counts even if it leaves the value as it was.
+     * A put, or the deletion of an existing key. A put counts even if it leaves the value unchanged.
      *
      * @param position the batch that made the change
      * @param value the new value; empty if the key was deleted

@@ -7,8 +7,9 @@ import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
 /**
- * A service that keeps its state in a {@link StateMap}. The library stores the map, takes its checkpoints, transfers it and proves
- * its entries. So a subclass implements one method, {@link #execute(Operation, StateMap)}, and has no fields that change.
+ * A service that keeps its state in a {@link StateMap}. The library stores the map, takes its checkpoints, transfers it and
+ * proves its entries. A subclass therefore implements one method, {@link #execute(Operation, StateMap)}, and has no mutable
+ * fields.
  *
  * <p>The rules of {@link ReplicatedService} on determinism and threads apply. Outside a replica, as in a unit test, the map is in
  * memory: call {@link #execute(Operation)}.
@@ -31,10 +32,10 @@ public abstract class MapService implements ReplicatedService {
 
     /**
      * Executes one operation as a transaction, and returns its result (not null, at most {@code maxResultBytes} long). If this
-     * method throws, the map stays as it was. Throw an {@link OperationRefusedException} to tell the client why.
+     * method throws, its writes are rolled back. Throw an {@link OperationRefusedException} to tell the client why.
      *
-     * <p>From level 3 on, an operation is refused and undone if it throws an {@link AssertionError}. So is one that exceeds its
-     * {@linkplain CallRules#hasBudget budget}, if the cluster has one.
+     * <p>From feature level 3 on, an operation is refused and rolled back if it throws an {@link AssertionError}. So is one that
+     * exceeds its {@linkplain CallRules#hasBudget budget}, if the cluster has one.
      */
     protected abstract byte[] execute(Operation operation, StateMap state) throws Exception;
 
@@ -44,11 +45,11 @@ public abstract class MapService implements ReplicatedService {
     }
 
     /**
-     * Whether a client may get a {@linkplain BftClient#prove proof} of a range. By default, none may: a proof bypasses {@link
-     * #execute}, and so all access rules there. It also reveals up to 4 KiB of entries on each side of the range, and some keys from
-     * all over the map. Throw an {@link OperationRefusedException} to tell the client why not.
+     * Returns whether a client may get a {@linkplain BftClient#prove proof} of a range. By default, none may: a proof bypasses
+     * {@link #execute}, and so all access rules there. It also reveals up to 4 KiB of entries on each side of the range, and some
+     * keys from all over the map. Throw an {@link OperationRefusedException} to tell the client why not.
      *
-     * <p>This runs on another thread, beside operations. Use only the arguments and fields that never change.
+     * <p>This runs on another thread, concurrently with operations. Use only the arguments and immutable fields.
      *
      * @param state the map at the proof's checkpoint, read-only
      */
@@ -57,32 +58,34 @@ public abstract class MapService implements ReplicatedService {
     }
 
     /**
-     * Whether a client may {@linkplain BftClient#watch(KeyRange) watch} a range. By default, none may: a watch shows keys and values
-     * without {@link #execute}, and so bypasses all access rules there. Throw an {@link OperationRefusedException} to tell the
-     * client why not.
+     * Returns whether a client may {@linkplain BftClient#watch(KeyRange) watch} a range. By default, none may: a watch shows keys
+     * and values without {@link #execute}, and so bypasses all access rules there. Throw an {@link OperationRefusedException} to
+     * tell the client why not.
      *
-     * <p>This runs on the service's thread, between batches, before each answer to a watch. It must be quick and change nothing.
+     * <p>This runs on the service's thread, between batches, before each answer to a watch. It must be quick and free of side
+     * effects.
      *
-     * @param state the present map, read-only
+     * @param state the current map, read-only
      */
     protected boolean mayWatch(ClientId client, KeyRange range, StateMap state) throws OperationRefusedException {
         return false;
     }
 
     /**
-     * Converts the map, as {@link ReplicatedService#migrateToVersion} describes. Unlike an operation, this may write any number of
-     * entries, and needs no more heap for that.
+     * Migrates the map, as {@link ReplicatedService#migrateToVersion} describes. Unlike an operation, this may write any number
+     * of entries without needing more heap.
      */
     protected void migrateToVersion(int version, StateMap state) throws Exception {}
 
-    /** The present state, read-only: for the methods of a {@link PredictingService}, and for tests. */
+    /** Returns a read-only view of the current state, for the methods of a {@link PredictingService} and for tests. */
     public final StateMap state() {
         return map.view();
     }
 
     /**
-     * Only for a service that used to write snapshots: hands out what it still keeps in fields, as {@link #freeze} does. While the
-     * map is empty, checkpoints consist of these bytes alone, exactly as before. Fields are not rolled back, and cannot be proven.
+     * Captures the state that is still held in fields, like {@link #freeze}. Override this only in a service that used to write
+     * snapshots. While the map is empty, checkpoints consist of these bytes alone, exactly as before. Fields are not rolled back,
+     * and cannot be proven.
      */
     protected StateView freezeFields() throws IOException {
         return out -> {};
@@ -92,8 +95,9 @@ public abstract class MapService implements ReplicatedService {
     protected void restoreFields(SnapshotReader in) throws IOException {}
 
     /**
-     * Only for a service that used to write snapshots, and that others may wrap: whether it has begun to move to the map. This must
-     * follow from its fields. Until then {@link #snapshot} writes the fields alone, so that it stays compatible.
+     * Returns whether the service has begun moving its state to the map. Override this only in a service that used to write
+     * snapshots and may be wrapped. The answer must depend only on the service's fields. While it is false, {@link #snapshot}
+     * writes just the fields, which keeps snapshots compatible.
      */
     protected boolean isMapInUse() {
         return true;
@@ -112,13 +116,13 @@ public abstract class MapService implements ReplicatedService {
                 : keyed.refuse(operation, refusal);
     }
 
-    /** The {@link dev.quorate.core.timer.MapTimers} that were made for this service, if any. */
+    /** Returns the {@link dev.quorate.core.timer.MapTimers} created for this service, if any. */
     @Override
     public Optional<TimerSource> timerSource() {
         return timers;
     }
 
-    /** Sets what {@link #timerSource} returns, before the replica starts. A {@code MapTimers} calls this by itself. */
+    /** Sets what {@link #timerSource} returns, before the replica starts. A {@code MapTimers} calls this automatically. */
     public final void fireTimersWith(TimerSource source) {
         if (timers.isPresent()) {
             throw new IllegalStateException("a service has only one MapTimers: tell its timers apart by their keys");
@@ -146,7 +150,7 @@ public abstract class MapService implements ReplicatedService {
         }
     }
 
-    /** See {@link #snapshot}. */
+    /** Returns a view of the state that {@link #snapshot} would write. */
     @Override
     public Optional<StateView> freeze() throws IOException {
         return Optional.of(map.freezeWhole());
@@ -159,16 +163,18 @@ public abstract class MapService implements ReplicatedService {
     }
 
     /**
-     * Gives a quota a metric and early warnings in the log. Call this before the replica starts.
+     * Registers a quota, so that the replica publishes a metric and logs early warnings. Call this before the replica starts.
      *
-     * @param limit the one that raises the quota. All clients share {@link Limit#QUOTA_MIB}; any other quota is measured for each client
-     * @param usedRatio returns the used part, where 1 is full. It runs between batches as a fast read without bytes, and must be cheap
+     * @param limit the limit that raises the quota. All clients share {@link Limit#QUOTA_MIB}; any other quota is measured for
+     *     each client
+     * @param usedRatio returns the fraction used, where 1 is full. It runs between batches as an empty fast read, and must be
+     *     cheap
      */
     public void measureQuota(Limit limit, ToDoubleFunction<Operation> usedRatio) {
         map.quotas().add(limit, usedRatio);
     }
 
-    /** How a replica reaches the map. Not for programs. */
+    /** Returns the replica's handle on the map. For internal use only. */
     public final ServiceMap serviceMap() {
         return map;
     }

@@ -1,17 +1,17 @@
 package dev.quorate.core;
 
 /**
- * Figures of the map of a {@link MapService} at one replica. The counters begin at the replica's start.
+ * Statistics of a {@link MapService}'s map on one replica. The counters reset when the replica starts.
  *
- * @param entries at the last checkpoint
+ * @param entries the number of entries at the last checkpoint
  * @param bytes the length of all keys and values at the last checkpoint
- * @param fetchedBytes of nodes that came from peers
- * @param servedBytes of nodes that were read for peers
- * @param salvagedBytes of nodes that a repair took from the damaged engine
- * @param scrubbedBytes of nodes that were checked in the background
+ * @param fetchedBytes the size of the nodes fetched from peers
+ * @param servedBytes the size of the nodes read for peers
+ * @param salvagedBytes the size of the nodes that a repair recovered from the damaged engine
+ * @param scrubbedBytes the size of the nodes checked in the background
  * @param scrubRounds how often the whole map was checked
  * @param damages how often the map was found damaged or missing
- * @param isDamaged whether the replica waits for a repair
+ * @param isDamaged whether the replica is waiting for a repair
  */
 public record MapStatistics(
         long entries,

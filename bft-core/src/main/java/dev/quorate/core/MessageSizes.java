@@ -4,8 +4,8 @@ import dev.quorate.core.message.Rejoin;
 import dev.quorate.crypto.SignatureScheme;
 
 /**
- * The maximum payload sizes, in bytes, of the messages whose size depends on the cluster's configuration. The
- * validator, the frame limit and the store all follow from this: any message from a correct replica passes all three.
+ * The maximum payload sizes, in bytes, of the messages whose size depends on the cluster's configuration. The validator, the
+ * frame limit and the store all derive their limits from these sizes, so any message from a correct replica passes all three.
  *
  * @param quorum the size of a certificate: replicas refuse a larger one
  * @param signatureBytes the length of a signature
@@ -37,67 +37,74 @@ public record MessageSizes(int n, int quorum, int signatureBytes, Limits limits,
         return new MessageSizes(n, protocol.quorum(n), scheme.signatureLength(), limits, protocol == Protocol.MINBFT);
     }
 
-    /** A CHECKPOINT: in MinBFT with a position in each replica's stream. */
+    /** Returns the maximum size of a CHECKPOINT, which in MinBFT includes a position in each replica's stream. */
     public int checkpoint() {
         return VOTE_BYTES + (hasStreams ? n * UI_BYTES : 0);
     }
 
-    /** The proof that a checkpoint is stable: the signed CHECKPOINTs of a quorum; in MinBFT there may be more. */
+    /** Returns the maximum size of a stable checkpoint's proof: the signed CHECKPOINTs of a quorum, or in MinBFT possibly more. */
     public int stable() {
         return (hasStreams ? n : quorum) * (checkpoint() + signature());
     }
 
-    /** How an epoch ended: the proof of its last checkpoint, and the next configuration. */
+    /** Returns the maximum size of a handover: the proof of an epoch's last checkpoint, and the next configuration. */
     public int handover() {
         int usigs = hasStreams ? n * (Rejoin.MAX_USIG_BYTES + SIGNER_BYTES) : 0;
         return quorum * (VOTE_BYTES + signature()) + Math.max(SignedChange.MAX_CONFIGURATION_BYTES, usigs);
     }
 
-    /** A VIEW-CHANGE: the proof of a stable checkpoint, and a prepared certificate for each position of the window. */
+    /**
+     * Returns the maximum size of a VIEW-CHANGE: the proof of a stable checkpoint, and a prepared certificate for each position
+     * of the window.
+     */
     public int viewChange() {
         return bounded(stable() + window() * (VOTE_BYTES + (long) quorum * signature()));
     }
 
-    /** A NEW-VIEW: the VIEW-CHANGEs of a quorum, and the header of a proposal for each position of the window. */
+    /**
+     * Returns the maximum size of a NEW-VIEW: the VIEW-CHANGEs of a quorum, and the header of a proposal for each position of the
+     * window.
+     */
     public int newView() {
         long proposal = (long) DIGEST_BYTES + signature();
         return bounded(quorum * ((long) viewChange() + signature()) + window() * proposal);
     }
 
     /**
-     * The digests committed at two windows of positions, or at as many as a lagging replica is sent, if that is more.
+     * Returns the maximum size of a list of committed digests, which covers two windows or {@link Limits#catchUpPositions},
+     * whichever is more.
      */
     public int committed() {
         return bounded(Math.max(2 * window(), limits.catchUpPositions()) * DIGEST_BYTES);
     }
 
-    /** A part of a state. */
+    /** Returns the maximum size of one part of a state transfer. */
     public int statePart() {
         return STATE_PART_BYTES;
     }
 
-    /** A batch: of requests, or in MinBFT one with the proof that a checkpoint is stable. */
+    /** Returns the maximum size of a batch, which holds requests or, in MinBFT, possibly a stable checkpoint's proof. */
     public int batch() {
         int requests = limits.maxProposalBytes();
         return hasStreams ? Math.max(requests, stable() + ENVELOPE_BYTES) : requests;
     }
 
-    /** A message that quotes one UI. */
+    /** Returns the maximum size of a message that quotes one UI. */
     public int quotedUi() {
         return UI_BYTES;
     }
 
-    /** The starting point of a MinBFT view, with the signatures that vouch for it. */
+    /** Returns the maximum size of the starting point of a MinBFT view, with the signatures that vouch for it. */
     public int beginning() {
         return bounded(numbers() + window() * DIGEST_BYTES + (long) quorum * signature());
     }
 
-    /** A message that got its UI in an earlier epoch, which may have had more replicas. */
+    /** Returns the maximum size of a message certified in an earlier epoch, which may have had more replicas. */
     public int past() {
         return PAST_BYTES;
     }
 
-    /** A number for each replica, or the name of a message. */
+    /** Returns the maximum size of a list with one number per replica, or of a message identifier. */
     public int numbers() {
         return n * 2 * SIGNER_BYTES;
     }

@@ -1,11 +1,11 @@
 package dev.quorate.core;
 
 /**
- * A call of the service, for people.
+ * Identifies a call in logs and reports.
  *
- * @param position that of its batch; for a fast read, the last one that was executed
- * @param method what {@link ReplicatedService#methodOf} has said, or empty. It is cut to {@value #LONGEST_METHOD} characters, and all
- *     but printable ASCII becomes a question mark
+ * @param position the position of its batch; for a fast read, the last executed position
+ * @param method the result of {@link ReplicatedService#methodOf}, or empty. It is truncated to {@value #LONGEST_METHOD}
+ *     characters, and anything but printable ASCII is replaced with a question mark
  */
 public record NamedCall(SequenceNumber position, ClientId client, String method, boolean isFastRead) {
     public static final int LONGEST_METHOD = 200;

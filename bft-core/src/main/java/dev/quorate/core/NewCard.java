@@ -28,8 +28,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Makes a party's keys, its trusted counter and its {@link Card} on the party's own machine. Not thread-safe; each option
- * returns this object.
+ * Creates a party's keys, its USIG and its {@link Card} on the party's own machine. Not thread-safe; calls can be chained.
  *
  * <pre>{@code
  * Party party = NewCard.named("alpha").replica(Address.parse("10.0.0.1:17000")).client().administrator().create(folder);
@@ -55,33 +54,33 @@ public final class NewCard {
         this.name = name;
     }
 
-    /** A card without keys so far: see {@link Card#name}. */
+    /** Starts a card with the given {@linkplain Card#name name} and no keys. */
     public static NewCard named(String name) {
         return new NewCard(name);
     }
 
-    /** The party runs a replica, which all replicas and clients reach at this address. */
+    /** Adds a replica, which all replicas and clients must be able to reach at the given address. */
     public NewCard replica(Address listensAt) {
         roles.add(Role.REPLICA);
         address = Optional.of(listensAt);
         return this;
     }
 
-    /** The party has a client. */
+    /** Adds a client. */
     public NewCard client() {
         roles.add(Role.CLIENT);
         return this;
     }
 
-    /** The party has an administrator. */
+    /** Adds an administrator. */
     public NewCard administrator() {
         roles.add(Role.ADMIN);
         return this;
     }
 
     /**
-     * The party has an administrator whose private key stays outside this process. The card is complete after {@link
-     * Party#addAdministratorSignature}.
+     * Adds an administrator whose private key stays outside this process. The card is complete after
+     * {@link Party#addAdministratorSignature}.
      *
      * @param publicKey in the signature scheme's own encoding
      */
@@ -90,14 +89,14 @@ public final class NewCard {
         return this;
     }
 
-    /** The replica gets a new trusted counter of this {@link UsigProvider}, for MinBFT. */
+    /** Gives the replica a new USIG from the named {@link UsigProvider}, for MinBFT. */
     public NewCard usig(String provider, Map<String, String> settings) {
         newUsigProvider = Optional.of(provider);
         usig = Optional.of(directory -> makeUsig(UsigProvider.named(provider), new UsigContext(directory, settings)));
         return this;
     }
 
-    /** The certificates of the trusted counter's device, if it stores none: see {@link UsigEnrolment#useCertificates}. */
+    /** Supplies the certificates of the USIG's device, if the device stores none: see {@link UsigEnrolment#useCertificates}. */
     public NewCard deviceCertificates(List<X509Certificate> certificates) {
         deviceCertificates = List.copyOf(certificates);
         return this;
@@ -121,7 +120,7 @@ public final class NewCard {
         }
     }
 
-    /** Frees the device, and leaves the folder empty for the next attempt. */
+    /** Frees the device, and leaves the directory empty for the next attempt. */
     static void discardUsigAfter(Exception failure, UsigProvider provider, UsigContext context) {
         try {
             discardUsig(provider, context);
@@ -144,7 +143,7 @@ public final class NewCard {
         Scratch.deleteTree(context.directory());
     }
 
-    /** The replica has a trusted counter that another program made, and that was never used. */
+    /** Gives the replica a USIG that was created by another program and has never been used. */
     public NewCard usig(Card.Usig madeElsewhere) {
         newUsigProvider = Optional.empty();
         usig = Optional.of(directory -> {
@@ -154,17 +153,17 @@ public final class NewCard {
         return this;
     }
 
-    /** Uses this {@link SignatureScheme} instead of the default. All parties need the same. */
+    /** Uses this {@link SignatureScheme} instead of the default. All parties must use the same scheme. */
     public NewCard signatures(String scheme) {
         signatureScheme = scheme;
         return this;
     }
 
     /**
-     * Makes the keys and the card.
+     * Creates the keys and the card.
      *
-     * @param folder empty, or not there yet
-     * @throws ConfigException if the folder is not empty, or the options make no sense
+     * @param folder an empty or nonexistent directory
+     * @throws ConfigException if the directory is not empty, or the options are invalid
      */
     public Party create(Path folder) throws IOException {
         try {

@@ -6,8 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Reads the configuration that a change leads to, once in a process. A replica needs it three times, and each client once, while
- * the cluster pauses between two epochs. Each time would parse it and check all its keys. Thread-safe.
+ * Reads the configuration that a reconfiguration leads to, once in a process. A replica needs it three times, and each client
+ * once, while the cluster pauses between two epochs. Each time would parse it and check all its keys. Thread-safe.
  *
  * <p>Bound: {@value #KEPT} configurations. Replicas and clients read only those that administrators or a quorum have signed.
  */

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/** A set of numbers that are not negative, written as {@code 1-10,13}. Its size follows the number of ranges. Immutable. */
+/** A set of non-negative numbers, written as {@code 1-10,13}. Its memory use is proportional to the number of ranges. Immutable. */
 public final class NumberRanges {
     public static final NumberRanges NONE = new NumberRanges(new TreeMap<>());
 
@@ -21,7 +21,11 @@ public final class NumberRanges {
         this.ranges = ranges;
     }
 
-    /** Reads what {@link #toString} writes. Throws {@link IllegalArgumentException} for any other text. */
+    /**
+     * Parses the format of {@link #toString}.
+     *
+     * @throws IllegalArgumentException if the string has any other format
+     */
     public static NumberRanges parse(String text) {
         NavigableMap<Long, Long> ranges = new TreeMap<>();
         for (String part : text.isBlank() ? new String[0] : text.split(",", -1)) {
@@ -51,14 +55,14 @@ public final class NumberRanges {
         ranges.put(from, to);
     }
 
-    /** A copy with these numbers, too. */
+    /** Returns a copy with the given numbers added. */
     public NumberRanges with(LongStream numbers) {
         NavigableMap<Long, Long> all = new TreeMap<>(ranges);
         numbers.forEach(number -> add(all, number, number));
         return new NumberRanges(all);
     }
 
-    /** A copy without this number. */
+    /** Returns a copy without this number. */
     public NumberRanges without(long number) {
         if (!contains(number)) {
             return this;
@@ -90,7 +94,7 @@ public final class NumberRanges {
         return ranges.isEmpty();
     }
 
-    /** One more than the highest number; 0 if there is none. */
+    /** Returns one more than the highest number, or 0 if there is none. */
     public long end() {
         return isEmpty() ? 0 : ranges.lastEntry().getValue() + 1;
     }

@@ -12,7 +12,7 @@ import java.util.Random;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** An operation that a client asked for, at its agreed position. Immutable. */
+/** A client's operation at its agreed position. Immutable. */
 public final class Operation {
     private final ClientId client;
     private final SequenceNumber sequenceNumber;
@@ -28,13 +28,15 @@ public final class Operation {
     /** Null unless the client has asked for a receipt. */
     private final Consumer<Optional<Origin>> receipt;
 
-    /** An operation at the beginning of 1970, for tests of a service. */
+    /** Creates an operation for testing a service, with {@link Instant#EPOCH} as its agreed time. */
     public Operation(ClientId client, SequenceNumber sequenceNumber, Bytes bytes) {
         this(client, sequenceNumber, bytes, AgreedValues.NONE, 0);
     }
 
     /**
-     * @param agreed what was agreed on for the batch that it is part of
+     * Creates an operation that is part of a batch.
+     *
+     * @param agreed the batch's agreed values
      * @param index see {@link #index}
      */
     public Operation(ClientId client, SequenceNumber sequenceNumber, Bytes bytes, AgreedValues agreed, int index) {
@@ -72,8 +74,9 @@ public final class Operation {
     }
 
     /**
-     * An operation for {@link ReplicatedService#read}. Nothing was agreed on for it, so {@link #time}, {@link #random} and {@link
-     * #prediction} throw an {@link UnsupportedOperationException}. Let that pass: the client then has the read ordered.
+     * Creates an operation for {@link ReplicatedService#read}. It has no agreed values, so {@link #time}, {@link #random} and
+     * {@link #prediction} throw an {@link UnsupportedOperationException}. Let that exception propagate, and the client falls back
+     * to an ordered read.
      *
      * @param executed the last position that the replica has executed
      */
@@ -88,14 +91,14 @@ public final class Operation {
         return agreed;
     }
 
-    /** A copy of this operation in another version of the service, for tests. The constructors give version 0. */
+    /** Returns a copy with the given service version, for tests. The constructors use version 0. */
     public Operation withServiceVersion(int version) {
         return version == serviceVersion
                 ? this
                 : new Operation(client, sequenceNumber, bytes, agreed, index, version, rules, clientName, receipt);
     }
 
-    /** A copy of this operation under other rules, for tests. The constructors give {@link CallRules#FIRST}. */
+    /** Returns a copy with the given rules, for tests. The constructors use {@link CallRules#FIRST}. */
     public Operation withRules(CallRules others) {
         return new Operation(
                 client,
@@ -109,7 +112,7 @@ public final class Operation {
                 receipt);
     }
 
-    /** A copy of this operation whose client has another name, for tests. */
+    /** Returns a copy with the given client name, for tests. */
     public Operation withClientName(Optional<String> name) {
         return name.equals(clientName)
                 ? this
@@ -117,37 +120,37 @@ public final class Operation {
     }
 
     /**
-     * How a replica marks an operation whose client has asked for a receipt. Not for programs.
+     * Returns a copy marked as needing a receipt. For internal use only.
      *
-     * @param origins for an operation with a call key: gets the first execution under that key, if a receipt may name it
+     * @param origins for a keyed call, receives the first execution under that key, if a receipt may name it
      */
     public Operation withReceipt(Consumer<Optional<Origin>> origins) {
         return new Operation(client, sequenceNumber, bytes, agreed, index, serviceVersion, rules, clientName, origins);
     }
 
-    /** Sets the execution that the receipt names. A call with a call key gets no receipt unless this method sets one. */
+    /** Sets the execution that the receipt names. A keyed call gets no receipt unless this method sets one. */
     void redirectReceipt(Optional<Origin> origin) {
         if (needsReceipt()) {
             receipt.accept(origin);
         }
     }
 
-    /** Whether the replicas will sign this operation and its result. */
+    /** Returns whether the replicas will sign this operation and its result. */
     public boolean needsReceipt() {
         return receipt != null;
     }
 
-    /** The operation's place in its batch. Calls count up from 0, and timers, which run first, count down from -1. */
+    /** Returns the operation's index in its batch. Calls count up from 0, and timers, which run first, count down from -1. */
     public int index() {
         return index;
     }
 
-    /** Whether this is a {@linkplain ReplicatedService#timerSource timer} that fires, and not a client's call. */
+    /** Returns whether this is a firing {@linkplain ReplicatedService#timerSource timer} rather than a client's call. */
     public boolean isTimer() {
         return index < 0;
     }
 
-    /** The name that the configuration gives to the {@link #client}; empty if it gives none. */
+    /** Returns the name of the {@link #client} in the configuration, if it has one. */
     public Optional<String> clientName() {
         return clientName;
     }
@@ -157,28 +160,28 @@ public final class Operation {
         return new Operation(client, sequenceNumber, inner, agreed, index, serviceVersion, rules, clientName, receipt);
     }
 
-    /** The level and the limits that are in force at its position. */
+    /** Returns the feature level and limits in effect at this operation's position. */
     public CallRules rules() {
         return rules;
     }
 
-    /** The {@linkplain ReplicatedService#newestServiceVersion version} of the service that is in force at its position. */
+    /** Returns the {@linkplain ReplicatedService#newestServiceVersion service version} in effect at this operation's position. */
     public int serviceVersion() {
         return serviceVersion;
     }
 
     /**
-     * The agreed time: the primary's clock, the same at every replica; never goes back. Use it instead of a clock. A {@linkplain
-     * #ofFastRead fast read} that asks for it is ordered. A faulty primary can shift it by {@code maxClockSkewMillis}, and in MinBFT back to
-     * the time of the call before.
+     * Returns the agreed time, which comes from the primary's clock, is the same on every replica, and never decreases. Use it
+     * instead of a clock. A {@linkplain #ofFastRead fast read} that asks for it is ordered. A faulty primary can shift it by
+     * {@code maxClockSkewMillis}, and in MinBFT back to the time of the previous call.
      */
     public Instant time() {
         return agreed().time();
     }
 
     /**
-     * Random numbers, the same at every replica and different for each operation. Each call restarts the sequence. See
-     * {@link AgreedValues} on who may foresee them.
+     * Returns a random generator whose sequence is the same on every replica and different for each operation. Each call to this
+     * method restarts the sequence. See {@link AgreedValues} for who can predict it.
      */
     public RandomGenerator random() {
         byte[] place = ByteBuffer.allocate(Integer.BYTES).putInt(index).array();
@@ -187,42 +190,46 @@ public final class Operation {
         return new Random(ByteBuffer.wrap(seed).getLong());
     }
 
-    /** The agreed prediction for its batch; empty unless the service is a {@link PredictingService}. */
+    /** Returns the agreed prediction for this operation's batch, or empty if the service is not a {@link PredictingService}. */
     public Bytes prediction() {
         return agreed().prediction();
     }
 
-    /** The client that signed it. */
+    /** Returns the client that signed this operation. */
     public ClientId client() {
         return client;
     }
 
-    /** The position of the batch that it is part of: the same at every replica. */
+    /** Returns the position of this operation's batch, which is the same on every replica. */
     public SequenceNumber sequenceNumber() {
         return sequenceNumber;
     }
 
-    /** What the client sent. A service may keep it: it does not retain a larger buffer. */
+    /** Returns the payload that the client sent. A service may keep it, since it does not retain a larger buffer. */
     public Bytes bytes() {
         return bytes.compact();
     }
 
-    /** What the client sent, as a fresh array. */
+    /** Returns the payload as a new array. */
     public byte[] toByteArray() {
         return bytes.toArray();
     }
 
-    /** What the client sent, as a read-only buffer. */
+    /** Returns the payload as a read-only buffer. */
     public ByteBuffer asByteBuffer() {
         return ByteBuffer.wrap(bytes.unsafeArray()).asReadOnlyBuffer();
     }
 
-    /** What the client sent, as UTF-8. */
+    /** Returns the payload decoded as UTF-8. */
     public String asString() {
         return new String(bytes.unsafeArray(), StandardCharsets.UTF_8);
     }
 
-    /** What the client sent, as 8 bytes, big-endian; throws {@link IllegalArgumentException} for other lengths. */
+    /**
+     * Returns the payload as a big-endian {@code long}.
+     *
+     * @throws IllegalArgumentException if it is not 8 bytes long
+     */
     public long asLong() {
         if (bytes.length() != Long.BYTES) {
             throw new IllegalArgumentException("an operation of " + bytes.length() + " bytes is not a long");

@@ -3,10 +3,10 @@ package dev.quorate.core;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A service throws this, or a subclass, to refuse an operation: an account has too little money, a name is taken. The client
- * gets the reason with its {@link InvocationException}, the replicas log nothing, and no stack trace is taken.
+ * Thrown by a service to refuse an operation, for example because funds are insufficient or a name is taken. May be subclassed.
+ * The client gets the reason with its {@link InvocationException}, the replicas log nothing, and no stack trace is captured.
  *
- * <p>The reason is part of the reply, so it has to be the same at all replicas, like any result. An exception of another type
+ * <p>The reason is part of the reply, so it must be the same at all replicas, like any result. An exception of another type
  * counts as a failure of the service: the client learns only that there was one, and the replicas log it.
  */
 public class OperationRefusedException extends Exception {
@@ -29,7 +29,7 @@ public class OperationRefusedException extends Exception {
         this.reason = reason;
     }
 
-    /** What the client gets. */
+    /** Returns the reason that the client receives. */
     public final byte[] reason() {
         return reason.clone();
     }

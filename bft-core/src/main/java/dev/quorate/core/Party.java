@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The folder of one party, from its {@linkplain NewCard card} until it joins a cluster. After {@link #join} it is an
- * ordinary {@link ClusterFolder}:
+ * A party's directory, from the creation of its {@linkplain NewCard card} until the party joins a cluster. After {@link #join} it
+ * is an ordinary {@link ClusterFolder}:
  *
  * <pre>{@code
  * ClusterFolder folder = new Party(path).join(Fingerprint.parse(agreed));
@@ -27,22 +27,22 @@ import java.util.Optional;
 public record Party(Path path) {
     private static final int MAX_RECEIPT_BYTES = 1024;
 
-    /** Whether the folder has a card of its own. */
+    /** Returns whether the directory has a card of its own. */
     public boolean hasCard() throws IOException {
         return PrivateFiles.exists(ownCard());
     }
 
-    /** Whether the folder has a card, and has not joined a cluster yet. */
+    /** Returns whether the directory has a card, and has not joined a cluster yet. */
     public boolean isWaiting() throws IOException {
         return hasCard() && !PrivateFiles.exists(receipt());
     }
 
-    /** The party's card, which may still lack a signature. Throws a {@link ConfigException} if there is none. */
+    /** Returns the party's card, which may still lack a signature. Throws a {@link ConfigException} if there is none. */
     public Card card() throws IOException {
         return SignedCard.load(ownCard()).card();
     }
 
-    /** The file to send to the other parties. It exists once all keys have signed the card. */
+    /** Returns the file to send to the other parties. It exists once all keys have signed the card. */
     public Path cardFile() throws IOException {
         return path.resolve(card().name() + ".card");
     }
@@ -50,8 +50,8 @@ public record Party(Path path) {
     /**
      * Completes a card whose administrator's key is outside this process.
      *
-     * @param signature of {@link Card#bytesToSign}
-     * @throws ConfigException if the signature is wrong
+     * @param signature the signature over {@link Card#bytesToSign}
+     * @throws ConfigException if the signature is invalid
      */
     public void addAdministratorSignature(Bytes signature) throws IOException {
         SignedCard signed = SignedCard.load(ownCard()).with(Role.ADMIN, signature);
@@ -71,14 +71,15 @@ public record Party(Path path) {
     }
 
     /**
-     * Checks that the folder's files have this fingerprint, and that {@code cluster.yaml} lists everything on the party's
-     * card. Then gives the party's keys and USIG their numbers. In a folder without a card, it only checks the fingerprint.
+     * Checks that the directory's files have this fingerprint, and that {@code cluster.yaml} lists everything on the party's
+     * card. Then renames the party's key files and USIG directory to include their assigned numbers. In a directory without a
+     * card, it only checks the fingerprint.
      *
-     * <p>Call it before every start if you like: once the replica has run, the fingerprint with which it joined stays
-     * valid, although changes of the cluster rewrite {@code cluster.yaml}.
+     * <p>It is safe to call this before every start. Once the replica has run, the fingerprint with which it joined stays valid,
+     * although reconfigurations rewrite {@code cluster.yaml}.
      *
-     * @param agreed confirmed with the other parties, not only with the sender of the files
-     * @throws ConfigException if a check fails; nothing has been changed then
+     * @param agreed the cluster fingerprint, confirmed with the other parties and not only with the sender of the files
+     * @throws ConfigException if a check fails, in which case nothing has changed
      */
     public ClusterFolder join(Fingerprint agreed) throws IOException {
         ClusterFolder folder = new ClusterFolder(path);
@@ -122,7 +123,7 @@ public record Party(Path path) {
     }
 
     /**
-     * The number that a configuration gives to each key on the party's card.
+     * Returns the number that a configuration assigns to each key on the party's card.
      *
      * @throws ConfigException if a key is missing there, or the client's name or the replica's address or USIG differs from the card
      */
@@ -153,7 +154,7 @@ public record Party(Path path) {
         return numbers;
     }
 
-    /** The assembler must not swap or omit the founders' names. Later, the administrators decide on names. */
+    /** The coordinator must not swap or omit the initial parties' names. Later, the administrators decide on names. */
     private void requireOwnName(ClusterConfig config, Card card) {
         for (ClusterConfig.ClientInfo client : config.clients()) {
             boolean isOwn = card.key(Role.CLIENT).equals(Optional.of(client.key()));
@@ -213,7 +214,7 @@ public record Party(Path path) {
         return path.resolve(role + ".key");
     }
 
-    /** The directory of the card's USIG until the party joins. */
+    /** Returns the directory of the card's USIG until the party joins. */
     public Path unnumberedUsig() {
         return path.resolve("usig");
     }

@@ -3,26 +3,26 @@ package dev.quorate.core;
 import java.util.List;
 
 /**
- * A service that needs something from outside which replicas would not all see alike: an exchange rate, a measurement, an
- * answer of another system. The primary's service predicts it once for a batch, the other replicas accept or refuse it,
- * and every operation of the batch finds it in {@link Operation#prediction()}.
+ * A service that needs external input which may differ between replicas, such as an exchange rate, a measurement or another
+ * system's response. The primary proposes one value per batch, called the prediction, and the backups accept or reject it. Every
+ * operation in the batch can read it from {@link Operation#prediction()}.
  *
- * <p>Called on the same thread as the other methods, with the state after everything that was executed so far, which may
- * differ from replica to replica. Neither method may change the state.
+ * <p>Both methods run on the service's thread and must not change the state. They see everything executed so far, which may
+ * differ between replicas.
  */
 public interface PredictingService extends ReplicatedService {
     /**
-     * At the primary: what the operations of a batch need from outside. An exception, or more than {@code
-     * maxPredictionBytes}, counts as an empty prediction.
+     * Returns the external input for a batch. Called on the primary. An exception, or more than {@code maxPredictionBytes},
+     * counts as an empty prediction.
      *
-     * @param operations not yet ordered: their sequence number is the one that they may get
+     * @param operations the batch's operations, whose sequence number is still tentative
      */
     byte[] predict(List<Operation> operations) throws Exception;
 
     /**
-     * At the other replicas: whether a prediction is acceptable. A replica that refuses does not vote for the batch,
-     * and asks for another primary; so refuse what is absurd, and allow for clock skew and network delay. An exception
-     * counts as a refusal.
+     * Returns whether a prediction is acceptable. Called on the backups. A backup that rejects it withholds its vote and requests
+     * a view change, so reject only implausible values, allowing for clock skew and network delay. An exception counts as a
+     * rejection.
      */
     boolean accepts(List<Operation> operations, byte[] prediction) throws Exception;
 }

@@ -4,16 +4,16 @@ import dev.quorate.crypto.Bytes;
 import java.util.Optional;
 
 /**
- * What a {@link StateProof} is asked to show: the entries of a {@link StateMap} in a range of keys. A single key is the range that
- * holds only that key. Immutable.
+ * A request for a {@link StateProof} of the entries in a key range of a {@link StateMap}. A single key is treated as a range of
+ * one. Immutable.
  *
  * @param from the first key, inclusive
  * @param to the end, exclusive and after {@code from}; empty for the end of the map
- * @param limit the most entries to show; at least 1. A proof also ends after about 256 KiB
+ * @param limit the maximum number of entries; at least 1. A proof also ends after about 256 KiB
  */
 public record ProofQuery(Bytes from, Optional<Bytes> to, int limit) {
 
-    /** The longest {@code from} or {@code to}: the successor of the longest key. */
+    /** The maximum length of {@code from} and {@code to}, which allows for the successor of the longest key. */
     public static final int MAX_BOUND_BYTES = StateMap.MAX_KEY_BYTES + 1;
 
     /** @throws IllegalArgumentException if a bound is too long, the range is empty, or the limit is below 1 */
@@ -26,22 +26,26 @@ public record ProofQuery(Bytes from, Optional<Bytes> to, int limit) {
         to = to.map(Bytes::compact);
     }
 
-    /** Asks for the value of one key, or for its absence. */
+    /** Returns a query for the value of one key, or for its absence. */
     public static ProofQuery key(Bytes key) {
         return new ProofQuery(key, Optional.of(KeyRange.successor(key)), 1);
     }
 
-    /** Asks for as many entries of a range as fit into one proof. */
+    /** Returns a query for as many entries of a range as fit into one proof. */
     public static ProofQuery range(Bytes from, Optional<Bytes> to) {
         return new ProofQuery(from, to, Integer.MAX_VALUE);
     }
 
-    /** Whether the range holds no key but {@link #from}. */
+    /** Returns whether the range holds no key but {@link #from}. */
     public boolean isSingleKey() {
         return to.equals(Optional.of(KeyRange.successor(from)));
     }
 
-    /** This query for the keys after {@code key}. Throws {@link IllegalArgumentException} if its range has none. */
+    /**
+     * Returns this query restricted to the keys after {@code key}.
+     *
+     * @throws IllegalArgumentException if the remaining range is empty
+     */
     public ProofQuery after(Bytes key) {
         return new ProofQuery(KeyRange.successor(key), to, limit);
     }

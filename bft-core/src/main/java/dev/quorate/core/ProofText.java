@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /** The text form of a proof or a receipt: its bytes in Base64, between two markers. It survives wrapping and quoting, and other text around it. */
 public final class ProofText {
-    /** Room for the largest proof in UTF-16, quoted a few times. */
+    /** The maximum size of the text form: enough for the largest proof in UTF-16, quoted a few times. */
     public static final int MAX_BYTES = 16 << 20;
 
     private static final String NOUN = "proof";
@@ -16,12 +16,12 @@ public final class ProofText {
 
     private ProofText() {}
 
-    /** It has no padding, because mail programs escape equals signs. */
+    /** Returns the text form of a proof. It has no Base64 padding, because mail programs escape equals signs. */
     public static String write(Bytes proof) {
         return write(proof, NOUN);
     }
 
-    /** Writes between the markers for a noun, such as "receipt". */
+    /** Returns the text form with markers for the given noun, such as "receipt". */
     public static String write(Bytes proof, String noun) {
         String body =
                 Base64.getMimeEncoder(LINE, new byte[] {'\n'}).withoutPadding().encodeToString(proof.unsafeArray());
@@ -29,15 +29,18 @@ public final class ProofText {
     }
 
     /**
-     * The bytes of a proof that comes in either form.
+     * Returns the binary form of a proof given in binary or text form.
      *
-     * @param magic how the binary form begins. Such a proof may hold a text form as one of its values
+     * @param magic the prefix of the binary form, needed because a binary proof may contain a text form among its values
      */
     public static Bytes read(Bytes given, String magic) throws InvalidProofException {
         return read(given, magic, NOUN, MAX_BYTES);
     }
 
-    /** Reads between the markers for a noun. More than {@code maxBytes} are returned as they are. */
+    /**
+     * Like {@link #read(Bytes, String)}, with markers for the given noun. Input longer than {@code maxBytes} is returned
+     * unchanged.
+     */
     public static Bytes read(Bytes given, String magic, String noun, int maxBytes) throws InvalidProofException {
         String start = new String(
                 given.unsafeArray(), 0, Math.min(magic.length(), given.length()), StandardCharsets.ISO_8859_1);

@@ -1,6 +1,6 @@
 package dev.quorate.core;
 
-/** The replication protocols, and how many faulty replicas each tolerates. */
+/** The consensus protocols, and how many faulty replicas each tolerates. */
 public enum Protocol {
     /** Castro and Liskov, OSDI 1999: {@code n ≥ 3f+1}, no trusted hardware. */
     PBFT("pbft", 3),
@@ -15,19 +15,19 @@ public enum Protocol {
         this.replicasForEachFault = replicasForEachFault;
     }
 
-    /** Its name in a configuration and on a command line. */
+    /** Returns the name used in configurations and on command lines. */
     public String configName() {
         return configName;
     }
 
-    /** The largest {@code f} that {@code n} replicas tolerate. */
+    /** Returns the largest {@code f} that {@code n} replicas tolerate. */
     public int maxFaulty(int n) {
         return (n - 1) / replicasForEachFault;
     }
 
     /**
-     * How many of {@code n} replicas decide together. Any two such quorums share a replica that does not equivocate: in
-     * PBFT a correct one, in MinBFT one whose USIG prevents it.
+     * Returns the quorum size for {@code n} replicas. Any two quorums share a replica that does not equivocate: in PBFT a correct
+     * one, in MinBFT one whose USIG prevents it.
      */
     public int quorum(int n) {
         return switch (this) {
@@ -36,7 +36,11 @@ public enum Protocol {
         };
     }
 
-    /** The protocol of that name, ignoring case; throws {@link IllegalArgumentException} that lists the names. */
+    /**
+     * Returns the protocol with the given name, ignoring case.
+     *
+     * @throws IllegalArgumentException if there is none; the message lists the valid names
+     */
     public static Protocol named(String name) {
         for (Protocol protocol : values()) {
             if (protocol.configName.equalsIgnoreCase(name)) {

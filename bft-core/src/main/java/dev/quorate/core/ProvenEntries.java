@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a {@link StateProof} has shown. The state at {@code position} had these entries, and no others from the query's first key up
- * to {@link #completeUpTo}. It may have changed since. Immutable.
+ * The verified content of a {@link StateProof}. The state at {@code position} had these entries, and no others from the query's
+ * first key up to {@link #completeUpTo}. It may have changed since. Immutable.
  *
  * @param epoch the epoch whose replicas vouch for the state
  * @param position the checkpoint: the state after the batch with this sequence number
- * @param query what was asked. Compare it with what you want to know: a valid proof may answer another question
- * @param entries in the order of their keys
- * @param rest the query for the remainder of the range, if a limit has cut the proof short
+ * @param query the query that the proof answers. Compare it with yours, because a valid proof may answer a different one
+ * @param entries in key order
+ * @param rest the query for the remainder of the range, if a limit has truncated the proof
  * @param firstKey the smallest key of the whole map, which every proof shows. A service can mark a state with it, for example one
  *     whose data is not all in the map yet
  * @param serviceVersion the version whose format the entries have. Check it before you read them: a migration may have moved keys
@@ -30,7 +30,7 @@ public record ProvenEntries(
         entries = List.copyOf(entries);
     }
 
-    /** Of the first version of a service. */
+    /** Creates an instance for service version 0. */
     public ProvenEntries(
             Epoch epoch,
             SequenceNumber position,
@@ -41,15 +41,15 @@ public record ProvenEntries(
         this(epoch, position, query, entries, rest, firstKey, 0);
     }
 
-    /** The end of the range that is proven, exclusive; empty for the end of the map. */
+    /** Returns the exclusive end of the proven range, or empty for the end of the map. */
     public Optional<Bytes> completeUpTo() {
         return rest.map(ProofQuery::from).or(query::to);
     }
 
     /**
-     * The value of a key; empty if the key is proven to be absent.
+     * Returns the value of a key, or empty if the key is proven to be absent.
      *
-     * @throws IllegalArgumentException if the key is outside the range that is proven
+     * @throws IllegalArgumentException if the key is outside the proven range
      */
     public Optional<Bytes> get(Bytes key) {
         if (key.compareTo(query.from()) < 0

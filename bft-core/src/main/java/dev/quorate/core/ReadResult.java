@@ -4,7 +4,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What {@link ReplicatedService#read} found.
+ * The result of {@link ReplicatedService#read}.
  *
  * @param value not null; at most {@code maxResultBytes} long; the service must not change it afterwards
  * @param lastChanged the {@link Operation#sequenceNumber()} at which the value last changed, if the service knows it:
@@ -17,12 +17,12 @@ public record ReadResult(byte[] value, Optional<SequenceNumber> lastChanged) {
         Objects.requireNonNull(lastChanged, "lastChanged");
     }
 
-    /** A result whose last change is unknown. */
+    /** Returns a result whose last change is unknown. */
     public static ReadResult of(byte[] value) {
         return new ReadResult(value, Optional.empty());
     }
 
-    /** A result that last changed at {@code lastChanged}. */
+    /** Returns a result that last changed at {@code lastChanged}. */
     public static ReadResult of(byte[] value, SequenceNumber lastChanged) {
         return new ReadResult(value, Optional.of(lastChanged));
     }

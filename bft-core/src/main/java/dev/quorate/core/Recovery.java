@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The way out for a cluster whose replicas halt, hang or disagree. Each party stops its replica, and reads its store into a backup.
- * From the same backups, terms and service, all parties get the same {@link Decision}:
+ * Recovers a cluster whose replicas halt, hang or diverge without a quorum. Each party stops its replica, and reads its store
+ * into a backup. From the same backups, terms and service, all parties get the same {@link Decision}:
  *
  * <pre>{@code
  * try (Recovery recovery = Recovery.of(folder, backups, new Ledger(), step -> {})) {
@@ -30,8 +30,8 @@ import java.util.stream.Stream;
  * }
  * }</pre>
  *
- * <p>The cluster goes on in its next epoch once a quorum of replicas has carried out the decision and was started. It keeps its id, its
- * keys and its sessions, so clients notice only a pause. For one thread, except {@link #runningCall}.
+ * <p>The cluster resumes in its next epoch once a quorum of replicas has applied the decision and restarted. It keeps its id, its
+ * keys and its sessions, so clients notice only a pause. Not thread-safe, except for {@link #runningCall}.
  */
 public final class Recovery implements Closeable {
 
@@ -58,14 +58,14 @@ public final class Recovery implements Closeable {
     }
 
     /**
-     * Reads and verifies the backups. The folder needs room for a copy of the state until this is closed.
+     * Reads and verifies the backups. The directory needs space for a copy of the state until this is closed.
      *
-     * @param folder has the current {@code cluster.yaml}. Its replicas must be stopped
-     * @param service in its initial state, and not to be used afterwards
-     * @param progress gets a line for people after each small step, on the caller's thread
-     * @throws InvalidBackupException if a file is cut short, damaged, or not proven by that configuration, or if it has
-     *     settings that the folder lacks
-     * @throws ConfigException if the trusted counters are volatile
+     * @param folder the cluster directory with the current {@code cluster.yaml}. Its replicas must be stopped
+     * @param service the service in its initial state; do not use it afterwards
+     * @param progress receives a progress message after each small step, on the caller's thread
+     * @throws InvalidBackupException if a file is truncated, damaged, or not proven by that configuration, or if it has settings
+     *     that the directory lacks
+     * @throws ConfigException if the USIGs are volatile
      */
     public static Recovery of(
             ClusterFolder folder, List<Path> backups, ReplicatedService service, Consumer<String> progress)
@@ -73,7 +73,7 @@ public final class Recovery implements Closeable {
         return of(folder, backups, service, progress, Machine.LOCAL);
     }
 
-    /** How the simulator runs a recovery. Not for programs. */
+    /** Creates a recovery on the given machine, for the simulator. For internal use only. */
     public static Recovery of(
             ClusterFolder folder,
             List<Path> backups,
@@ -106,9 +106,9 @@ public final class Recovery implements Closeable {
     }
 
     /**
-     * Executes the log, and returns the decision, which nobody has signed. Changes no store. Call either this or {@link #check}, once.
+     * Executes the log, and returns the unsigned decision. Changes no store. Call either this or {@link #check}, once.
      *
-     * @throws ConfigException if a store in the folder has more than the backups, or if a refusal hits no call
+     * @throws ConfigException if a store in the directory holds more than the backups, or if a refusal matches no call
      */
     public Decision propose(Decision.Terms terms) throws IOException {
         terms.refusals().forEach(this::requireAfterCheckpoint);
@@ -139,10 +139,11 @@ public final class Recovery implements Closeable {
     }
 
     /**
-     * After {@link #check}: whether {@link #propose} would have made that decision from these terms, apart from comments. If not, the
-     * decision does something that this party has not chosen, such as moving a replica.
+     * Returns whether {@link #propose} would have produced the {@linkplain #check checked} decision from these terms, apart from
+     * comments. If not, the decision does something that this party has not chosen, such as moving a replica. Call {@link #check}
+     * first.
      *
-     * @throws ConfigException if one of these refusals hits no call
+     * @throws ConfigException if one of these refusals matches no call
      */
     public boolean followsFrom(Decision.Terms terms) {
         requireHits(terms);
@@ -155,9 +156,10 @@ public final class Recovery implements Closeable {
     }
 
     /**
-     * Executes the log as another party's decision says. Changes no store.
+     * Executes the log according to another party's decision. Changes no store.
      *
-     * @throws ConfigException if that gives another state or other results, or if a store in the folder has more than the backups
+     * @throws ConfigException if that produces a different state or different results, or if a store in the directory holds more
+     *     than the backups
      */
     public void check(Decision given) throws IOException {
         given.next(inForce);
@@ -208,7 +210,10 @@ public final class Recovery implements Closeable {
         return reached;
     }
 
-    /** A change that the log has ordered takes effect with the decision. A renewal does not: its replica rejoins again. */
+    /**
+     * A reconfiguration that the log has ordered takes effect with the decision. A rejoin epoch does not: its replica rejoins
+     * again.
+     */
     private ClusterConfig next(ClusterConfig afterLog, NumberRanges revoked) {
         boolean isChanged = afterLog.epoch().number() > inForce.epoch().number();
         ClusterConfig base =
@@ -230,43 +235,43 @@ public final class Recovery implements Closeable {
         }
     }
 
-    /** The newest stable checkpoint. No call up to this position can be refused. */
+    /** Returns the newest stable checkpoint. No call up to this position can be refused. */
     public SequenceNumber checkpoint() {
         return backups.stable();
     }
 
-    /** The calls that the decision refuses or gives up, once the log has been executed. */
+    /** Returns the calls that the decision refuses or discards, once the log has been executed. */
     public List<NamedCall> refused() {
         return log.refused();
     }
 
-    /** Those of the {@link #refused} calls whose key already had an outcome. That outcome stays. */
+    /** Returns the {@link #refused} calls whose idempotency key already had an outcome. That outcome is preserved. */
     public List<NamedCall> repeated() {
         return log.repeated();
     }
 
-    /** The results that the decision changes, once the log has been executed. */
+    /** Returns the results that the decision changes, once the log has been executed. */
     public ChangedResults changes() {
         return log.changes();
     }
 
-    /** The positions that {@link #changes} cannot judge, because no backup records their results. */
+    /** Returns the positions that {@link #changes} cannot compare, because no backup records their results. */
     public NumberRanges unrecorded() {
         return log.unrecorded();
     }
 
-    /** The call that the service is executing, for a program that shows where it hangs. On any thread. */
+    /** Returns the call that the service is executing, to help diagnose a hang. May be called from any thread. */
     public Optional<NamedCall> runningCall() {
         return log.runningCall();
     }
 
     /**
-     * Puts the decided state into the stores in the folder. Their replicas never again take part in this epoch, and accept no other
-     * decision for it. If this is interrupted, repeat it.
+     * Applies the decision to the stores in the directory. Their replicas never again take part in this epoch, and accept no
+     * other decision for it. If this is interrupted, call it again.
      *
-     * @param decision the one that was proposed or checked, with the administrators' signatures
-     * @return the numbers of these replicas, without those that have lost their memory
-     * @throws ConfigException if a signature is missing or wrong
+     * @param decision the decision that was proposed or checked, with the administrators' signatures
+     * @return the numbers of these replicas, excluding any whose stores have lost votes
+     * @throws ConfigException if a signature is missing or invalid
      */
     public List<Integer> carryOut(Decision decision) throws IOException {
         if (reached == null || !reached.fingerprint().equals(decision.fingerprint())) {

@@ -1,25 +1,22 @@
 package dev.quorate.core;
 
-/**
- * Why incoming data was rejected. Each rejection is counted, and logged at a bounded rate; none of them disturbs
- * anything else.
- */
+/** Why incoming data was rejected. Each rejection is counted, and logged at a bounded rate, but has no other effect. */
 public enum RejectionReason {
-    /** Not the wire format: damaged, truncated, unknown fields, too many elements, an index out of range. */
+    /** Not in the wire format: damaged or truncated, or with unknown fields, too many elements or an index out of range. */
     MALFORMED,
     /** Larger than the limit for its type; refused before anything is allocated for it. */
     OVERSIZE,
     /** A message type that this version does not know. */
     UNKNOWN_TYPE,
-    /** Made for another cluster. */
+    /** Intended for another cluster. */
     FOREIGN_CLUSTER,
-    /** Made under another membership of this cluster. */
+    /** From another epoch of this cluster. */
     WRONG_EPOCH,
     /** The sender is not in the cluster configuration. */
     UNKNOWN_SENDER,
     /** An unsigned message that names somebody other than the peer at the end of the channel. */
     WRONG_SENDER,
-    /** A message type that this kind of peer has no business sending. */
+    /** A message type that this kind of peer may not send. */
     NOT_PERMITTED,
     /** The signature does not verify. */
     BAD_SIGNATURE,
@@ -43,8 +40,8 @@ public enum RejectionReason {
     CONFLICTING,
     /** A proposal whose time is too far from this replica's clock, or whose prediction the service refuses. */
     UNACCEPTABLE_VALUES,
-    /** Nobody asked, or nobody is waiting any more. */
+    /** A response that was never requested, or is no longer awaited. */
     UNEXPECTED,
-    /** The sender has used up what it is allowed to have in flight. */
+    /** The sender has exceeded its in-flight quota. */
     QUOTA_EXCEEDED
 }

@@ -12,14 +12,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Lets replicas that have forgotten what they sent take part again, in a new epoch. The configuration stays the same,
- * apart from their trusted counters, if any. A renewal holds everything new since the administrators' last change, so a
- * member that was away needs only the newest one.
+ * Describes a rejoin epoch, which readmits replicas that have lost their stores. The configuration stays the same, apart from
+ * their USIGs, if any. Each instance includes everything since the last reconfiguration, so a member that was offline needs only
+ * the latest.
  *
  * @param renewals see {@link Epoch}
- * @param nonces of the replicas whose rejoin ended the epoch: each nonce distinguishes the replica's new incarnation
- *     from earlier ones
- * @param usigs the identities of all replicas' USIGs, in the order of the ids; empty in PBFT
+ * @param nonces the nonces of the rejoining replicas, which distinguish their new incarnations from earlier ones
+ * @param usigs the identities of all replicas' USIGs, in id order; empty in PBFT
  */
 public record Renewal(long renewals, NavigableMap<ReplicaId, Bytes> nonces, List<UsigIdentity> usigs) {
     private static final int NONCE_BYTES = 32;
@@ -31,7 +30,7 @@ public record Renewal(long renewals, NavigableMap<ReplicaId, Bytes> nonces, List
         usigs = List.copyOf(usigs);
     }
 
-    /** Encodes this renewal, for use in place of the next configuration. */
+    /** Encodes this rejoin epoch for use in place of the next configuration. */
     public Bytes encode() {
         List<Bytes> identities = usigs.stream().map(UsigIdentity::encode).toList();
         int length = 1 + Long.BYTES + 2 * Integer.BYTES + nonces.size() * (Integer.BYTES + NONCE_BYTES);
@@ -46,7 +45,7 @@ public record Renewal(long renewals, NavigableMap<ReplicaId, Bytes> nonces, List
     }
 
     /**
-     * What {@link #encode} wrote; empty if these bytes are a configuration.
+     * Decodes the output of {@link #encode}. Returns empty if the bytes are a configuration.
      *
      * @throws IllegalArgumentException if they are neither
      */
@@ -72,9 +71,9 @@ public record Renewal(long renewals, NavigableMap<ReplicaId, Bytes> nonces, List
     }
 
     /**
-     * The next renewal of a configuration, with no rejoining replicas yet. Add them using {@link #with}.
+     * Returns the next rejoin epoch of a configuration, with no rejoining replicas yet. Add them using {@link #with}.
      *
-     * @param inForce of the epoch that ends
+     * @param inForce the configuration of the ending epoch
      */
     public static Renewal of(ClusterConfig inForce) {
         return new Renewal(
@@ -83,7 +82,7 @@ public record Renewal(long renewals, NavigableMap<ReplicaId, Bytes> nonces, List
                 inForce.usig().map(UsigConfig::identities).orElse(List.of()));
     }
 
-    /** The renewal that led to the configuration in force, if the configuration was renewed. */
+    /** Returns the description of the current epoch, provided that it is a rejoin epoch. */
     public static Renewal inForce(ClusterConfig config) {
         return new Renewal(
                 config.epoch().renewals(),
@@ -92,7 +91,7 @@ public record Renewal(long renewals, NavigableMap<ReplicaId, Bytes> nonces, List
     }
 
     /**
-     * A copy with one more rejoining replica.
+     * Returns a copy with one more rejoining replica.
      *
      * @param usig the identity of its new USIG, as {@link UsigIdentity#encode} writes it; empty in PBFT
      * @throws IllegalArgumentException if that identity is not a valid successor of the replica's current USIG

@@ -13,49 +13,48 @@ import java.util.Optional;
 /**
  * A running replica of one cluster. Thread-safe.
  *
- * <p>It takes part from the moment that {@link Builder#start()} returns, whether or not its peers can be reached yet.
- * It keeps its process alive until it is closed or has stopped, unless the process is terminated explicitly.
+ * <p>It participates as soon as {@link Builder#start()} returns, whether or not its peers can be reached yet. It keeps its
+ * process alive until it is closed or has stopped, unless the process is terminated explicitly.
  */
 public interface Replica extends AutoCloseable {
-    /** This replica's id. It may change when the cluster's configuration changes. */
+    /** Returns this replica's id, which may change in a reconfiguration. */
     ReplicaId id();
 
-    /** The configuration in force, as far as this replica knows. */
+    /** Returns the latest configuration known to this replica. */
     default ClusterConfig cluster() {
         throw new UnsupportedOperationException("this runtime does not expose the configuration");
     }
 
-    /** Whether the replica has stopped because it is no longer a member of the cluster. */
+    /** Returns whether the replica has stopped because it is no longer a member of the cluster. */
     default boolean isRemoved() {
         return false;
     }
 
     /**
-     * The current status, or the last known one if the replica does not answer within a second, as after it has
-     * stopped.
+     * Returns the current status, or the last known one if the replica does not answer within a second, for example because it
+     * has stopped.
      */
     ReplicaStatus status();
 
     /**
-     * The status without waiting for the replica, for probes and metrics. Its positions are at most about a second old, unless its
-     * {@linkplain ReplicaStatus#health health} says that the replica is blocked or has stopped.
+     * Returns the status without waiting for the replica, for probes and metrics. Its positions are at most about a second old,
+     * unless its {@linkplain ReplicaStatus#health health} says that the replica is blocked or has stopped.
      */
     default ReplicaStatus recentStatus() {
         return status();
     }
 
     /**
-     * Whether it still runs. A replica stops by itself if it finds that its own state is wrong, or if it can no longer
-     * store its binding records; the log says why.
+     * Returns whether the replica is still running. A replica stops itself, and logs why, if it finds its state to be wrong or
+     * can no longer persist its votes.
      */
     boolean isRunning();
 
     /**
-     * Stops the replica. It first waits up to 10 seconds for a checkpoint, if a quorum is connected and the calling
-     * thread is not interrupted, so that its next start
-     * has nothing to replay. Then it waits up to 30 seconds for its threads. If the service or the listener has not returned by
-     * then, this method logs a warning and returns; a thread that still uses the store or the USIG keeps them locked
-     * until the process ends. Further calls do nothing.
+     * Shuts the replica down gracefully. It first waits up to 10 seconds for a checkpoint, if a quorum is connected and the
+     * calling thread is not interrupted, so that its next start has nothing to replay. Then it waits up to 30 seconds for its
+     * threads. If the service or the listener has not returned by then, this method logs a warning and returns; a thread that
+     * still uses the store or the USIG keeps them locked until the process ends. Further calls do nothing.
      */
     @Override
     void close();
@@ -64,7 +63,7 @@ public interface Replica extends AutoCloseable {
         return new Builder();
     }
 
-    /** Collects what a replica needs. Not thread-safe. */
+    /** Configures and starts a replica. Not thread-safe. */
     final class Builder {
         private ClusterConfig cluster;
         private Identity identity;
@@ -79,29 +78,30 @@ public interface Replica extends AutoCloseable {
 
         private Builder() {}
 
-        /** The cluster to be part of. Required. */
+        /** Sets the cluster's configuration. Required. */
         public Builder cluster(ClusterConfig cluster) {
             this.cluster = Objects.requireNonNull(cluster);
             return this;
         }
 
-        /** The key of one of the cluster's replicas, which determines this replica's id. Required. */
+        /** Sets the replica's private key, which determines its id. Required. */
         public Builder identity(Identity identity) {
             this.identity = Objects.requireNonNull(identity);
             return this;
         }
 
-        /** The service to replicate, in its initial state; from now on only the replica may touch it. Required. */
+        /**
+         * Sets the service to replicate, which must be in its initial state. From now on, only the replica may access it.
+         * Required.
+         */
         public Builder service(ReplicatedService service) {
             this.service = Objects.requireNonNull(service);
             return this;
         }
 
         /**
-         * The directory of this replica's own USIG, its trusted counter. Required for MinBFT, and unused until the
-         * cluster runs that protocol. The replica opens it with the provider and the settings of the cluster's
-         * configuration, and is the only one that may use it while it
-         * runs.
+         * Sets the directory of this replica's USIG. Required for MinBFT, and unused until the cluster runs that protocol. The
+         * replica opens the USIG with the configured provider and settings, and needs exclusive access while it runs.
          */
         public Builder usig(Path directory) {
             this.usig = Optional.of(directory);
@@ -109,12 +109,12 @@ public interface Replica extends AutoCloseable {
         }
 
         /**
-         * Where this replica records what it sent, so that it can resume after a restart:
-         * {@code FileStore.in(directory)} as a rule. Nobody else may use that store while it runs.
+         * Sets the store that lets this replica resume after a restart, usually {@code FileStore.in(directory)}. The replica
+         * needs exclusive access while it runs.
          *
-         * <p>Default: it keeps nothing, and every start counts as the first one. That is for tests: a replica that has
-         * forgotten what it sent may contradict itself, so each restarted replica counts among the <i>f</i> faulty
-         * ones, and if all are stopped, everything is lost.
+         * <p>By default nothing is stored, and every start counts as the first. Use that only in tests: a replica that has
+         * forgotten its votes may contradict them, so every restarted replica counts towards <i>f</i>, and stopping all replicas
+         * loses all data.
          */
         public Builder storage(StoreProvider store) {
             this.storage = Optional.of(store);
@@ -122,10 +122,9 @@ public interface Replica extends AutoCloseable {
         }
 
         /**
-         * Whether an empty store means that this replica never ran before, so that it may take part at once. Only the
-         * operator knows that: a store is empty after a disk was lost, too, and then the replica has forgotten what it
-         * sent and must not be taken for a new one. So set this at the first start of a cluster and never again.
-         * Ignored if the store is not empty. Default: false.
+         * Sets whether an empty store means that this replica has never run, so that it may vote at once. Only the operator can
+         * know this, because a store is also empty after a disk loss, when the replica has forgotten its votes and must rejoin.
+         * Set this for a cluster's first start and never again. Ignored if the store is not empty. Default: false.
          */
         public Builder bootstrap(boolean firstStart) {
             this.bootstrap = firstStart;
@@ -133,9 +132,9 @@ public interface Replica extends AutoCloseable {
         }
 
         /**
-         * Whether this start forgets which results the replica gave before. Otherwise a replica stops if replaying its log gives
-         * other ones. Clients may have been told those, so set this for one start only, when you have decided which version of
-         * the service is right. Default: false.
+         * Sets whether this start discards the record of earlier results. Normally a replica stops if replaying its log produces
+         * different results. Clients may have received the original ones, so set this for one start only, after deciding which
+         * version of the service is right. Default: false.
          */
         public Builder acceptChangedResults(boolean accept) {
             this.acceptChangedResults = accept;
@@ -143,7 +142,7 @@ public interface Replica extends AutoCloseable {
         }
 
         /**
-         * The files that this replica starts from, kept up to date for its next start. Default:
+         * Sets the files that this replica starts from and keeps up to date for its next start. Default:
          * {@link ReplicaFiles#NONE}.
          */
         public Builder files(ReplicaFiles startedFrom) {

@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The files from which a replica is started, for a cluster whose configuration changes while it runs. Without them its store
- * still knows the configuration, but a replica that has lost its store cannot start from files that are too old.
+ * The files from which a replica starts, which it updates after each reconfiguration. Its store also records the configuration,
+ * but a replica that has lost its store cannot start from files that are too old.
  *
  * <p>Called by one thread at a time. See {@link ClusterFolder#files} for a ready-made implementation.
  */
 public interface ReplicaFiles {
-    /** Nothing is kept, and the replica has one key only. */
+    /** Stores nothing, and offers no further keys. */
     ReplicaFiles NONE = new ReplicaFiles() {};
 
     /**
-     * Other keys that the cluster may have given this replica (see {@link ClusterChange#replicaKey}), or may give it
+     * Returns other keys that the cluster may have given this replica (see {@link ClusterChange#replicaKey}), or may give it
      * soon. Unneeded keys do no harm. A replica that lacks its key stops.
      */
     default List<Identity> nextIdentities() {
@@ -27,22 +27,29 @@ public interface ReplicaFiles {
     default void keep(ClusterConfig inForce) {}
 
     /**
-     * Called, possibly more than once, for each change that the replica's store records. The store forgets all but the last 16.
+     * Called, possibly more than once, for each reconfiguration that the replica's store records. The store retains only the last
+     * 16.
      *
-     * @param epoch the number of the epoch that the change began
-     * @param configuration that epoch's, in YAML
+     * @param epoch the number of the epoch that the reconfiguration began
+     * @param configuration that epoch's configuration, in YAML
      * @param handover the content of the file {@code epoch-N.handover} of a {@linkplain ClusterFolder#historyDirectory history}
      */
     default void keepHandover(long epoch, Bytes configuration, Bytes handover) throws IOException {}
 
-    /** Called when an epoch begins with a change that this replica has executed. */
+    /** Called when an epoch begins with a reconfiguration that this replica has executed. */
     default void keepChange(long epoch, SignedChange change) throws IOException {}
 
-    /** The configuration of an epoch, in YAML, if it was kept. It lets the replica leave a change out of receipts if no key has changed. */
+    /**
+     * Returns the configuration of an epoch, in YAML, if it was kept. It lets the replica omit a reconfiguration from receipts if
+     * no key has changed.
+     */
     default Optional<Bytes> configuration(long epoch) {
         return Optional.empty();
     }
 
-    /** Called on any thread when the replica stops because of its service or its state. Nobody can ask it for the reason afterwards. */
+    /**
+     * Called on any thread when the replica stops because of its service or its state. The replica cannot be queried for the
+     * reason afterwards.
+     */
     default void halted(String reason) {}
 }

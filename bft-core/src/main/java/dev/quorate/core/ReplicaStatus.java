@@ -11,27 +11,27 @@ import java.util.OptionalInt;
  * A replica's status, as reported by the replica itself.
  *
  * @param ordered the highest sequence number for which it holds an accepted proposal
- * @param executed the last one executed
+ * @param executed the last executed position
  * @param stable the last stable checkpoint that it knows
- * @param pendingRequests how many requests wait at it to be ordered or executed
- * @param connectedReplicas the other replicas to which it has a channel, in the order of their ids
+ * @param pendingRequests how many requests are waiting to be ordered or executed
+ * @param connectedReplicas the other replicas to which it has a channel, in id order
  * @param connectedClients how many clients are connected to it
  * @param rejectedMessages how many messages it has rejected since it started, excluding surplus messages
- * @param surplusMessages how many it dropped because they were repeated, early, late or too many, as is normal after a
- *     loss, or under load
- * @param rejoining empty if it takes part. Otherwise it has lost its memory, only listens, and counts among the faulty
- *     ones, until a checkpoint at or above this is stable; 0 as long as its REJOIN has not been executed
- * @param durability what its store promises, and so which of its data survives; empty if it has no store
- * @param faulty the replicas that it has caught lying within the last hour: they signed two conflicting messages, or
+ * @param surplusMessages how many it dropped because they were duplicated, early, late or too many, as is normal after message
+ *     loss or under load
+ * @param rejoining empty if it votes. Otherwise it has lost its store, only listens, and counts as faulty until a checkpoint at
+ *     or above this position is stable; 0 until its REJOIN has been executed
+ * @param durability its store's durability guarantee; empty if it has no store
+ * @param faulty the replicas that it has detected misbehaving within the last hour: they signed two conflicting messages, or
  *     vouched for a state that differs from the one that a quorum vouches for
  * @param fetchingState whether a state transfer to it is running
  * @param map empty unless its service is a {@link MapService}
  * @param epoch the {@linkplain Epoch#code code} of the epoch that it is in
  * @param supported the levels and service versions that its code can run
- * @param health its own judgement; {@link ClusterHealth} checks it against the other replicas'
- * @param workingPeers the other replicas that it hears, that vote, and that keep up with it, in the order of their ids
- * @param trouble what keeps it from serving until somebody acts
- * @param details all further facts
+ * @param health its own assessment; {@link ClusterHealth} checks it against the other replicas'
+ * @param workingPeers the other replicas that it hears, that vote, and that keep up with it, in id order
+ * @param trouble a problem that keeps it from serving until an operator intervenes
+ * @param details further details
  */
 public record ReplicaStatus(
         ReplicaId replica,
@@ -56,7 +56,7 @@ public record ReplicaStatus(
         List<ReplicaId> workingPeers,
         Optional<Trouble> trouble,
         Details details) {
-    /** Further facts about a replica. Later versions add methods here, so that the status needs no further constructor. Immutable. */
+    /** Further details of a replica's status. Later releases add methods here rather than constructors to the status. Immutable. */
     public static final class Details {
         /** The details of a replica that reports none. */
         public static final Details NONE = new Details(0, OptionalInt.empty(), Optional.empty());
@@ -71,32 +71,38 @@ public record ReplicaStatus(
             this.javaVersion = javaVersion;
         }
 
-        /** The feature release of the Java that the replica runs on, such as 17; 0 if the replica does not report it. */
+        /** Returns the replica's Java feature release, such as 17, or 0 if the replica does not report it. */
         public int javaVersion() {
             return javaVersion;
         }
 
-        /** A copy of these details with another {@link #javaVersion()}. */
+        /** Returns a copy of these details with another {@link #javaVersion()}. */
         public Details withJavaVersion(int version) {
             return new Details(version, linkedPeers, clockOffset);
         }
 
-        /** How many of the replica's working peers all hear each other, without those that were caught lying; empty below level 4. */
+        /**
+         * Returns how many of the replica's working peers all hear each other, excluding those detected misbehaving. Empty below
+         * feature level 4.
+         */
         public OptionalInt linkedPeers() {
             return linkedPeers;
         }
 
-        /** A copy of these details with other {@link #linkedPeers()}. */
+        /** Returns a copy of these details with other {@link #linkedPeers()}. */
         public Details withLinkedPeers(int peers) {
             return new Details(javaVersion, OptionalInt.of(peers), clockOffset);
         }
 
-        /** How far the replica's clock is ahead of its peers' clocks; negative if it is behind. Empty below level 5, or if it hears too few peers. */
+        /**
+         * Returns how far the replica's clock is ahead of its peers' clocks; negative if it is behind. Empty below feature level
+         * 5, or if it hears too few peers.
+         */
         public Optional<Duration> clockOffset() {
             return clockOffset;
         }
 
-        /** A copy of these details with another {@link #clockOffset()}. */
+        /** Returns a copy of these details with another {@link #clockOffset()}. */
         public Details withClockOffset(Duration offset) {
             return new Details(javaVersion, linkedPeers, Optional.of(offset));
         }
@@ -130,7 +136,7 @@ public record ReplicaStatus(
         workingPeers = List.copyOf(workingPeers);
     }
 
-    /** The status of a replica that reports no details. */
+    /** Creates the status of a replica that reports no details. */
     public ReplicaStatus(
             ReplicaId replica,
             View view,
@@ -178,7 +184,7 @@ public record ReplicaStatus(
                 Details.NONE);
     }
 
-    /** The status of a replica that names no trouble. */
+    /** Creates the status of a replica that reports no trouble. */
     public ReplicaStatus(
             ReplicaId replica,
             View view,
@@ -224,7 +230,10 @@ public record ReplicaStatus(
                 Optional.empty());
     }
 
-    /** The status of a replica in the first epoch that does not judge itself. It is ready unless these values contradict that. */
+    /**
+     * Creates the status of a replica in the first epoch that does not assess its own health. It is ready unless these values
+     * contradict that.
+     */
     public ReplicaStatus(
             ReplicaId replica,
             View view,
@@ -275,7 +284,7 @@ public record ReplicaStatus(
         return isBehind ? ReplicaHealth.CATCHING_UP : ReplicaHealth.READY;
     }
 
-    /** The status of a replica that has no map, and fetches no state. */
+    /** Creates the status of a replica that has no map and no state transfer in progress. */
     public ReplicaStatus(
             ReplicaId replica,
             View view,
@@ -310,7 +319,7 @@ public record ReplicaStatus(
                 Optional.empty());
     }
 
-    /** The status of a replica that has caught no peer lying. */
+    /** Creates the status of a replica that has detected no misbehaving peers. */
     public ReplicaStatus(
             ReplicaId replica,
             View view,

@@ -7,113 +7,119 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The one class to write: a service that Quorate replicates.
+ * A service that Quorate replicates: the state machine in state machine replication.
  *
- * <p>All replicas execute the same operations in the same order, so the service has to be <em>deterministic</em>: its
- * results and its state may depend on its state and on the {@link Operation} only. Not on the clock or on randomness (the
- * operation has both), on the iteration order of hash maps, on threads of its own, or on anything outside (see {@link
- * PredictingService}).
+ * <p>All replicas execute the same operations in the same order, so the service must be <em>deterministic</em>: its results and
+ * its state may depend only on its previous state and the {@link Operation}. They must not depend on the clock or randomness (the
+ * operation provides both), the iteration order of hash maps, other threads, or external input (see {@link PredictingService}).
  *
- * <p>Threading: one thread at a time calls, always the same one while a replica runs. The methods may take their time,
- * but the replica executes nothing else meanwhile.
+ * <p>A running replica calls the service from a single thread, unless a method states otherwise. Methods may be slow, but the
+ * replica executes nothing else meanwhile.
  */
 public interface ReplicatedService {
     /**
      * Executes one operation and returns its result (not null, at most {@code maxResultBytes} long).
      *
-     * <p>To refuse an operation, throw an {@link OperationRefusedException}: its reason reaches the client. Any other
-     * exception does no harm to the replica either, but the client gets an error reply without the message, because
-     * messages tend to differ from machine to machine. What the service changed before it threw stays changed, so those
-     * changes have to be the same everywhere.
+     * <p>To refuse an operation, throw an {@link OperationRefusedException}: its reason reaches the client. Any other exception
+     * does no harm to the replica either, but the client gets an error reply without the message, because messages tend to differ
+     * from machine to machine. Changes made before the exception are not rolled back, so they must be the same on every replica.
      */
     byte[] execute(Operation operation) throws Exception;
 
     /**
-     * The name of the method or command that an operation calls, for the log of a replica that halts or hangs in it, or
-     * whose result differs. Empty by default. This runs for each operation, and on any thread: look only at its first bytes, and not at the state.
+     * Returns the name of the method or command that an operation calls, for the log of a replica that halts or hangs in it, or
+     * whose result differs. Empty by default. This runs for every operation and on any thread, so inspect only the operation's
+     * first bytes, and never the state.
      */
     default Optional<String> methodOf(Operation operation) {
         return Optional.empty();
     }
 
-    /** What a key of the service's map stands for, for the log of a replica whose writes differ. Empty by default. This runs on any thread, so it must not read the state. */
+    /**
+     * Describes a key of the service's map, for the log of a replica whose writes differ. Empty by default. This runs on any
+     * thread, so it must not read the state.
+     */
     default Optional<String> describeKey(Bytes key) {
         return Optional.empty();
     }
 
-    /** The service's timers; none by default. A replica asks once, when it starts. A {@linkplain dev.quorate.core.wrapper wrapper} has to pass this method on. */
+    /**
+     * Returns the service's timers; none by default. A replica calls this once, at startup. A
+     * {@linkplain dev.quorate.core.wrapper wrapper} must forward this method.
+     */
     default Optional<TimerSource> timerSource() {
         return Optional.empty();
     }
 
-    /** Writes the whole state. Equal states have to write equal bytes: iterate over sorted collections. */
+    /** Writes the whole state. Equal states must produce equal bytes, so iterate over sorted collections. */
     void snapshot(SnapshotWriter out) throws IOException;
 
     /**
-     * Hands out the present state quickly, so that it can be written while the service goes on. Returns empty (the
-     * default) if the service cannot: then {@link #snapshot} is called, and execution waits until it has finished.
+     * Quickly captures the current state, so that it can be written while execution continues. If this returns empty, as it does
+     * by default, {@link #snapshot} is called, and execution waits until it has finished.
      *
-     * <p>There is at most one view at a time: the next is asked for once this one is closed.
+     * <p>At most one view is open at a time.
      *
-     * <p>Worth it for large states. Use persistent data structures, or copy on write while a view is open.
+     * <p>Override this for large states. Use persistent data structures, or copy on write while a view is open.
      */
     default Optional<StateView> freeze() throws IOException {
         return Optional.empty();
     }
 
     /**
-     * Reads without changing anything: for {@link BftClient#read} in a cluster with {@code fastReads}. The operation is
-     * the same as one for {@link #execute}, which has to give the same result, because a read on which not enough
-     * replicas agree is ordered. If this method throws, as it does by default, the read is ordered at once.
+     * Executes a fast read, for {@link BftClient#read} in a cluster with {@code fastReads}. It must not change the state.
+     * {@link #execute} must accept the same operation and give the same result, because the read falls back to consensus if too
+     * few replicas agree. If this method throws, as it does by default, the read falls back at once.
      */
     default ReadResult read(Operation operation) throws Exception {
         throw new UnsupportedOperationException("this service supports only ordered reads");
     }
 
-    /** Replaces the whole state by one that {@link #snapshot} wrote, perhaps on another machine. */
+    /** Replaces the whole state with one that {@link #snapshot} wrote, perhaps on another machine. */
     void restore(SnapshotReader in) throws IOException;
 
     /**
-     * The newest version that this code can run. Raise it by one whenever results or states change.
+     * Returns the newest service version that this code can run. Raise it by one whenever results or states change.
      *
-     * <p>The cluster's configuration says which version is in force, and {@link Operation#serviceVersion}, {@link
-     * SnapshotWriter#serviceVersion} and {@link SnapshotReader#serviceVersion} repeat it. In each version, the code must give the
-     * same results and write the same states as the code that introduced it. So replicas can get new code one at a time.
+     * <p>The cluster's configuration says which version is in effect, and {@link Operation#serviceVersion},
+     * {@link SnapshotWriter#serviceVersion} and {@link SnapshotReader#serviceVersion} report it. In each version, the code must
+     * give the same results and write the same states as the code that introduced it. This is what makes rolling upgrades
+     * possible.
      */
     default int newestServiceVersion() {
         return 0;
     }
 
-    /** The oldest version that this code can still run. A replica refuses to start in a cluster at an older one. */
+    /** Returns the oldest service version that this code can still run. A replica refuses to start in a cluster at an older one. */
     default int oldestServiceVersion() {
         return 0;
     }
 
     /**
-     * Converts the state from {@code version - 1} to {@code version}. It runs once, at the same position in every replica, when
+     * Migrates the state from {@code version - 1} to {@code version}. It runs once, at the same position in every replica, when
      * administrators have {@linkplain ClusterChange#raiseServiceVersion raised the version}. It must be deterministic. A cluster
      * that begins at a version does not run the migrations up to it.
      *
-     * <p>Clients wait meanwhile. If it throws, the earlier state is {@linkplain #restore restored}, and the version is not raised. Below
-     * level 3 the replica stops instead, and runs it again at its next start.
+     * <p>Clients wait meanwhile. If the migration throws, the earlier state is {@linkplain #restore restored}, and the version is
+     * not raised. Below feature level 3 the replica stops instead, and runs it again at its next start.
      */
     default void migrateToVersion(int version) throws Exception {}
 
     /**
-     * What all replicas must have in common to give the same results in a version of the service: its settings and types, each under a
-     * name for the log. From level 3 on, two replicas do not work together if they have different texts under one name. A name that
-     * only one of them has does not count. None by default. This runs on any thread, so it must not read the state.
+     * Returns the settings and types that all replicas must share to produce the same results in a service version, keyed by a
+     * name that appears in logs. From feature level 3 on, two replicas refuse to work together if their values for a name differ.
+     * Names that only one of them declares are ignored. Empty by default. This runs on any thread, so it must not read the state.
      */
     default Map<String, String> declarations(int version) {
         return Map.of();
     }
 
     /**
-     * Ends a call that a {@link Decision} refuses, in place of {@link #execute}. The call must not run. A {@link MapService} with {@link
-     * KeyedCalls} keeps the refusal as the outcome of the call's key, or repeats the outcome that the key has. A service that wraps such a
-     * service has to pass this method on. All others leave it alone.
+     * Answers a call that a {@link Decision} refuses, in place of {@link #execute}. The call must not run. A {@link MapService}
+     * with {@link KeyedCalls} stores the refusal as the outcome of the call's idempotency key, or returns the key's existing
+     * outcome. A wrapper around such a service must forward this method; other services should not override it.
      *
-     * @param refusal is thrown, unless the call's key has another outcome
+     * @param refusal the exception to throw, unless the call's key has another outcome
      */
     default byte[] answerRefused(Operation operation, OperationRefusedException refusal) throws Exception {
         KeyedCalls.warnOfLostOutcome(operation);

@@ -21,22 +21,23 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /**
- * Founds a new cluster from the backups of an old one:
+ * Creates a new cluster from the backups of an old one:
  *
  * <pre>{@code
  * Restore restore = Restore.of(backups, old, progress);
  * Restore.Outcome outcome = restore.withKeysOf(old, Path.of("restored"), new Ledger());
  * }</pre>
  *
- * <p>The new cluster has another {@code clusterId}, so nothing that was signed for the old one counts in it. It keeps the old one's
- * state, time, versions, limits and clients. Its positions begin far beyond the old ones. Not thread-safe; each option returns this object.
+ * <p>The new cluster has a different {@code clusterId}, so nothing that was signed for the old one is valid in it. It keeps the
+ * old one's state, time, versions, limits and clients. Its positions begin far beyond the old ones. Not thread-safe; calls can be
+ * chained.
  */
 public final class Restore {
     /**
      * A restored cluster.
      *
-     * @param position the last position of the old cluster whose data it has
-     * @param replicas the numbers of the replicas whose stores are in the folder
+     * @param position the last position of the old cluster that was restored
+     * @param replicas the numbers of the replicas whose stores are in the directory
      */
     public record Outcome(ClusterConfig config, SequenceNumber position, List<Integer> replicas) {
         public Outcome {
@@ -61,10 +62,10 @@ public final class Restore {
     /**
      * Reads, verifies and merges backups.
      *
-     * @param old has a {@code cluster.yaml} and the settings of the old cluster, which you trust.
-     *     With the USIG {@code hmac}, it needs a USIG, too
-     * @param progress gets a line for people after each small step, on the caller's thread
-     * @throws InvalidBackupException if a file is cut short, damaged, or not proven by that configuration
+     * @param old a trusted directory with the old cluster's {@code cluster.yaml} and settings. With the {@code hmac} provider, it
+     *     must also contain a USIG
+     * @param progress receives a progress message after each small step, on the caller's thread
+     * @throws InvalidBackupException if a file is truncated, damaged, or not proven by that configuration
      */
     public static Restore of(List<Path> backups, ClusterFolder old, Consumer<String> progress) throws IOException {
         ClusterConfig trusted = old.config();
@@ -82,8 +83,8 @@ public final class Restore {
     }
 
     /**
-     * Puts a backup's state into the empty store of a replica of the <em>same</em> cluster, so that it fetches only what has changed
-     * since. The replica may be about to be added. If it has run before, it still rejoins.
+     * Seeds the empty store of a replica in the <em>same</em> cluster from a backup, so that the replica fetches only what has
+     * changed since. The replica may be about to be added. If it has run before, it still rejoins.
      *
      * @return the position of the state
      * @throws ConfigException if the store is not empty
@@ -93,38 +94,41 @@ public final class Restore {
         return Seeding.seed(folder, replica, backup, progress, Machine.LOCAL);
     }
 
-    /** The old cluster's configuration in the newest epoch of the backups. */
+    /** Returns the old cluster's configuration in the newest epoch of the backups. */
     public ClusterConfig oldConfig() {
         return backups.config();
     }
 
-    /** The service's settings, by name: those in the old cluster's folder, or those that the fingerprint proves. */
+    /** Returns the service's settings, by name: those in the old cluster's directory, or those that the fingerprint proves. */
     public SortedMap<String, Bytes> serviceFiles() {
         return serviceFiles;
     }
 
-    /** Leaves out the batches after this position, and accepts that they may have been acknowledged. */
+    /** Omits the batches after the given position, even though they may have been acknowledged. */
     public Restore upTo(SequenceNumber last) {
         upTo = Optional.of(last);
         backups = backups.reaching(last);
         return this;
     }
 
-    /** The position of the state from which the restore starts. It cannot end before that. */
+    /** Returns the position of the state from which the restore starts. No earlier position can be restored. */
     public SequenceNumber checkpoint() {
         return backups.checkpoint();
     }
 
     /**
-     * Accepts that the service gives other results at these positions than clients may have been told. Otherwise such a restore
-     * throws a {@link ChangedResultsException}, which lists them.
+     * Accepts that the service produces results at these positions that differ from those clients may have received. Otherwise
+     * such a restore throws a {@link ChangedResultsException}, which lists them.
      */
     public Restore acceptChanges(NumberRanges positions) {
         accepted = positions;
         return this;
     }
 
-    /** The client with this key, which is on a card, takes over the id of an old client, and so what the service keeps for that. */
+    /**
+     * Lets the client with the given key, which must be on a card, take over an old client's id, and with it the data that the
+     * service holds for that client.
+     */
     public Restore replaceClient(ClientId old, PublicKey successor) {
         if (successors.containsValue(old) || successors.putIfAbsent(successor, old) != null) {
             throw new ConfigException(
@@ -134,14 +138,16 @@ public final class Restore {
     }
 
     /**
-     * Founds the cluster with the replicas and administrators of cards. Every party gets the same configuration from the same backups,
-     * cards and service. The cards' clients get new ids, unless they {@linkplain #replaceClient replace} old ones.
+     * Creates the cluster with the replicas and administrators on the given cards. Every party gets the same configuration from
+     * the same backups, cards and service. The cards' clients get new ids, unless they {@linkplain #replaceClient replace} old
+     * ones.
      *
-     * @param folder has the party's {@linkplain NewCard new card}, and the service's settings. Gets {@code cluster.yaml} and the store
-     * @param old the party's folder of the old cluster. Its keys of clients and administrators are copied if they still count. If its
-     *     configuration is newer than that of the backups, the clients are taken from it
-     * @param service in its initial state, and not to be used afterwards
-     * @throws ConfigException if the folder holds a cluster already, or the cards do not fit
+     * @param folder the directory with the party's {@linkplain NewCard new card} and the service's settings, which receives
+     *     {@code cluster.yaml} and the store
+     * @param old the party's directory for the old cluster. Its client and administrator keys are copied if they are still valid.
+     *     If its configuration is newer than that of the backups, the clients are taken from it
+     * @param service the service in its initial state; do not use it afterwards
+     * @throws ConfigException if the directory already holds a cluster, or the cards are incompatible
      */
     public Outcome withCards(Founding cards, Path folder, Optional<ClusterFolder> old, ReplicatedService service)
             throws IOException {
@@ -162,11 +168,11 @@ public final class Restore {
     }
 
     /**
-     * Founds the cluster with the members of a folder that has all their keys, as {@link ClusterFolder#create} makes it. The keys are
-     * copied, and MinBFT gets new USIGs. This is for trying things out.
+     * Creates the cluster with the members of a directory that has all their keys, such as one from {@link ClusterFolder#create}.
+     * The keys are copied, and MinBFT gets new USIGs. Intended for experiments.
      *
-     * @param folder gets everything that {@code old} has, except for the service's own files
-     * @throws ConfigException if the folder holds a cluster already, or {@code old} lacks a replica's key
+     * @param folder the new directory, which receives everything in {@code old}, except for the service's own files
+     * @throws ConfigException if the directory already holds a cluster, or {@code old} lacks a replica's key
      */
     public Outcome withKeysOf(ClusterFolder old, Path folder, ReplicatedService service) throws IOException {
         SequenceNumber last = backups.last(upTo);
@@ -195,7 +201,7 @@ public final class Restore {
         });
     }
 
-    /** Makes the new configuration from the old cluster's last one. */
+    /** Creates the new configuration from the old cluster's last one. */
     @FunctionalInterface
     private interface Configurer {
         ClusterConfig of(ClusterConfig before, Epoch first) throws IOException;
@@ -232,8 +238,8 @@ public final class Restore {
     }
 
     /**
-     * Once the tail has been executed: the positions whose results no backup records, so that a change there goes unnoticed. A loss of power
-     * can cost a store its last records of results.
+     * Returns the positions whose results no backup records, so that changes there go unnoticed. Valid once the log tail has been
+     * executed. A store may lose its latest result records in a power failure.
      */
     public NumberRanges unrecorded() {
         return unrecorded;

@@ -14,13 +14,13 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What the configuration of a restored cluster takes from its founders, and what from the old cluster. */
+/** What the configuration of a restored cluster takes from the new cards, and what from the old cluster. */
 final class RestoredConfig {
     private static final byte[] DOMAIN = "quorate-restore\0".getBytes(StandardCharsets.US_ASCII);
 
     private RestoredConfig() {}
 
-    /** Throws a {@link ConfigException} if these founders cannot succeed the old cluster. */
+    /** Throws a {@link ConfigException} if these members cannot succeed the old cluster. */
     static void requireFit(ClusterConfig founded, ClusterConfig old) {
         if (!founded.signatureScheme().equals(old.signatureScheme())) {
             throw new ConfigException("the old cluster's clients stay, so the cards need its signature scheme "
@@ -36,7 +36,7 @@ final class RestoredConfig {
     }
 
     /**
-     * The restored cluster's id. It is the same for all parties, and different from that of a cluster that is founded with the
+     * The restored cluster's id. It is the same for all parties, and different from that of a cluster that is created with the
      * same cards.
      */
     static Bytes clusterId(ClusterConfig founded, ClusterConfig old, SequenceNumber last) {
@@ -48,7 +48,7 @@ final class RestoredConfig {
         return Bytes.wrap(Arrays.copyOf(digest.toArray(), ClusterConfig.CLUSTER_ID_BYTES));
     }
 
-    /** The service knows clients by their ids. So the old ones stay, and a founder gets an old id only if it is named for that. */
+    /** The service knows clients by their ids. So the old ones stay, and a new client gets an old id only if it is named for that. */
     static List<ClientInfo> clients(ClusterConfig old, ClusterConfig founded, Map<PublicKey, ClientId> successors) {
         NavigableMap<ClientId, ClientInfo> all = new TreeMap<>();
         old.clients().forEach(client -> all.put(client.id(), client));

@@ -21,11 +21,14 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The files of a restored cluster, except for its stores. {@code cluster.yaml} comes last, so nothing starts from half a folder. */
+/**
+ * The files of a restored cluster, except for its stores. {@code cluster.yaml} comes last, so nothing starts from half a
+ * directory.
+ */
 final class RestoredFolder {
     private final ClusterFolder folder;
 
-    /** The private keys in the old cluster's folder. */
+    /** The private keys in the old cluster's directory. */
     private final Map<PublicKey, PrivateKey> oldKeys = new HashMap<>();
 
     RestoredFolder(Path path, Optional<ClusterFolder> old) throws IOException {
@@ -52,8 +55,8 @@ final class RestoredFolder {
     }
 
     /**
-     * The number of the replica on the folder's card. A card joins a cluster only once, so a replica that has voted there cannot be
-     * given a second first start.
+     * The number of the replica on the directory's card. A card joins a cluster only once, so a replica that has voted there
+     * cannot be given a second first start.
      */
     int replicaOfCard(ClusterConfig members) throws IOException {
         Party party = new Party(folder.path());
@@ -69,12 +72,12 @@ final class RestoredFolder {
         return party.numbers(members).get(Card.Role.REPLICA);
     }
 
-    /** Whether the old folder has the keys of all these replicas. */
+    /** Whether the old directory has the keys of all these replicas. */
     boolean hasOldKeysOf(ClusterConfig members) {
         return members.replicas().stream().map(ReplicaInfo::key).allMatch(oldKeys::containsKey);
     }
 
-    /** Makes a USIG of the same kind for each of these members, if they have USIGs. */
+    /** Creates a USIG of the same kind for each of these members, if they have USIGs. */
     Optional<UsigConfig> newUsigs(ClusterConfig members) throws IOException {
         if (members.usig().isEmpty()) {
             return Optional.empty();
@@ -112,7 +115,7 @@ final class RestoredFolder {
         DurableWrite.FOLDER_FILE.replace(folder.configFile(), config.toYaml());
     }
 
-    /** Returns whether the old folder has that key. */
+    /** Returns whether the old directory has that key. */
     private boolean copy(PublicKey key, Path file) throws IOException {
         boolean isOwn = oldKeys.containsKey(key);
         if (isOwn && !PrivateFiles.exists(file)) {

@@ -16,14 +16,14 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * A change of a cluster's configuration, signed by administrators. It holds the whole next configuration, which names
- * the epoch that it is for: so it applies once, and for one cluster only.
+ * A reconfiguration signed by administrators. It contains the entire next configuration, including its epoch, so it applies only
+ * once and only to one cluster.
  *
  * @param configuration the next configuration in YAML
- * @param signatures of administrators, by their place in the configuration in force
+ * @param signatures the signatures, keyed by each administrator's index in the current configuration
  */
 public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> signatures) {
-    /** The longest configuration that a running cluster can be given. */
+    /** The maximum size of the configuration in a reconfiguration. */
     public static final int MAX_CONFIGURATION_BYTES = 384 << 10;
 
     private static final byte[] DOMAIN = "quorate-change\0".getBytes(StandardCharsets.US_ASCII);
@@ -33,8 +33,8 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
     }
 
     /**
-     * Signs the change from one configuration to the next. Administrators who do not share a machine sign separately,
-     * and {@link #with} puts their signatures together.
+     * Signs a reconfiguration. Administrators who do not share a machine sign separately, and {@link #with} merges their
+     * signatures.
      *
      * @param next what {@link ClusterChange#next} returned for {@code inForce}
      * @throws ConfigException if a key is not one of the administrators', or the configuration is too long
@@ -44,7 +44,7 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
         return new SignedChange(configuration, new TreeMap<>()).signedBy(inForce, administrators);
     }
 
-    /** A copy of this change with the signatures of these administrators only. Throws as {@link #of} does. */
+    /** Returns a copy signed only by the given administrators. Throws like {@link #of}. */
     public SignedChange signedBy(ClusterConfig inForce, List<Identity> administrators) {
         NavigableMap<Integer, Bytes> own = new TreeMap<>();
         byte[] content = signed(inForce, configuration);
@@ -67,8 +67,8 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
     }
 
     /**
-     * A copy of this change with one more signature. The signer's key may stay outside this process, for example in a hardware
-     * module. {@link #of} makes a change without signatures if it is given no administrators.
+     * Returns a copy with one more signature. The signer's key may stay outside this process, for example in a hardware module.
+     * {@link #of} creates an unsigned reconfiguration if it is given no administrators.
      *
      * @throws ConfigException if the signer is not one of the administrators
      */
@@ -76,13 +76,13 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
         return withSignature(inForce, Bytes.wrap(administrator.sign(signed(inForce, configuration))));
     }
 
-    /** What an administrator signs, as it is and without hashing it first. */
+    /** Returns the bytes that an administrator must sign, without hashing them first. */
     public Bytes bytesToSign(ClusterConfig inForce) {
         return Bytes.wrap(signed(inForce, configuration));
     }
 
     /**
-     * A copy of this change with a signature of {@link #bytesToSign} that another program has made.
+     * Returns a copy with an additional signature over {@link #bytesToSign}, created by another program.
      *
      * @throws ConfigException if no administrator's key verifies it
      */
@@ -105,7 +105,7 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
         }
     }
 
-    /** A copy of this change with the signatures of both. */
+    /** Returns a copy with the signatures of both instances. */
     public SignedChange with(SignedChange other) {
         if (!configuration.equals(other.configuration)) {
             throw new IllegalArgumentException("these are signatures of two different changes");
@@ -116,10 +116,10 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
     }
 
     /**
-     * The next configuration.
+     * Verifies this reconfiguration, and returns the next configuration.
      *
-     * @throws IllegalArgumentException if too few administrators have signed this, or the cluster cannot go on with it; the
-     *     message says why, and is the same at every replica
+     * @throws IllegalArgumentException if too few administrators have signed this, or the cluster cannot adopt it; the message
+     *     says why, and is the same at every replica
      */
     public ClusterConfig verify(ClusterConfig inForce) {
         requireSignatures(inForce);
@@ -138,7 +138,7 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
         return next;
     }
 
-    /** Whether {@code inForce} is the configuration to which this change leads. Rejoins since then do not count. */
+    /** Returns whether {@code inForce} is the result of this reconfiguration, ignoring any later rejoins. */
     public boolean isInForce(ClusterConfig inForce) {
         try {
             ClusterConfig next = NextConfigurations.parse(configuration);
@@ -161,9 +161,9 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
     }
 
     /**
-     * Verifies the signatures so far, however few they are.
+     * Verifies the signatures collected so far, even if there are too few.
      *
-     * @throws ConfigException if one is wrong
+     * @throws ConfigException if one is invalid
      */
     public void requireGenuine(ClusterConfig inForce) {
         try {
@@ -191,13 +191,13 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
         });
     }
 
-    /** How many signatures a change needs. */
+    /** Returns how many signatures a reconfiguration needs. */
     public static int needed(ClusterConfig inForce) {
         Administrators administrators = inForce.administrators();
         return administrators.keys().isEmpty() ? inForce.protocol().quorum(inForce.n()) : administrators.threshold();
     }
 
-    /** The keys that may sign a change. */
+    /** Returns the keys that may sign a reconfiguration. */
     public static List<PublicKey> signers(ClusterConfig inForce) {
         List<PublicKey> keys = inForce.administrators().keys();
         return keys.isEmpty()
@@ -215,7 +215,10 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
                 .array();
     }
 
-    /** As an operation for the replicas: the number of signatures, each with its place and length, and the configuration. */
+    /**
+     * Encodes this reconfiguration as an operation: the number of signatures, each signature with its index and length, and the
+     * configuration.
+     */
     public Bytes encode() {
         int length = Integer.BYTES + configuration.length();
         for (Bytes signature : signatures.values()) {
@@ -227,7 +230,11 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
         return Bytes.wrap(out.put(configuration.unsafeBuffer()).array());
     }
 
-    /** Throws {@link IllegalArgumentException} if the bytes were not written by {@link #encode}. */
+    /**
+     * Decodes the output of {@link #encode}.
+     *
+     * @throws IllegalArgumentException if the bytes are malformed
+     */
     public static SignedChange decode(Bytes encoded) {
         try {
             ByteBuffer in = ByteBuffer.wrap(encoded.toArray());

@@ -8,15 +8,14 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A section of a service's state that many snapshots contain unchanged. A service that keeps its parts, and gives each
- * snapshot those that have not changed, pays for what has changed only: a part is hashed when it is made, and all
- * snapshots that contain it share its memory. Immutable, safe for use by several threads.
+ * A section of a service's state that successive snapshots can share. A service that reuses its unchanged parts pays only for
+ * what has changed, because a part is hashed once, on creation, and held in memory once. Immutable and thread-safe.
  *
- * <p>How a state is divided belongs to the state: equal states have to be divided equally at every replica, also at one
- * that was restored. So the division has to follow from the operations, or be part of what is written.
+ * <p>The division into parts is itself state: every replica, including a restored one, must divide equal states identically. The
+ * division must therefore follow from the operations, or be written to the snapshot.
  *
- * <p>A part costs a file, and 32 bytes in the table of contents of a state: a few tens of kilobytes is a good size.
- * After the first million parts and pieces of parts, the rest of a state is written as if it had none.
+ * <p>Each part costs a file and 32 bytes in the state's manifest, so a few tens of kilobytes is a good size. Beyond the first
+ * million parts and pieces, the rest of a state is written as if it had no parts.
  */
 public final class SnapshotPart {
     /** Longer parts are cut into pieces of this size, in bytes. */
@@ -34,7 +33,7 @@ public final class SnapshotPart {
         this.digests = pieces.stream().map(Digest::sha256).toList();
     }
 
-    /** A part with a copy of {@code content}, which may have any length. */
+    /** Creates a part with a copy of {@code content}, which may have any length. */
     public static SnapshotPart of(byte[] content) {
         List<Bytes> pieces = new ArrayList<>();
         for (int at = 0; at < content.length; at += MAX_PIECE_BYTES) {
@@ -44,18 +43,18 @@ public final class SnapshotPart {
         return new SnapshotPart(pieces);
     }
 
-    /** A part with this content. A content that is a single piece is not copied. */
+    /** Creates a part with the given content, which is not copied if it fits into one piece. */
     public static SnapshotPart of(Bytes content) {
         boolean isPiece = !content.isEmpty() && content.length() <= MAX_PIECE_BYTES;
         return isPiece ? new SnapshotPart(List.of(content)) : of(content.unsafeArray());
     }
 
-    /** The content in pieces, none empty and none longer than {@link #MAX_PIECE_BYTES}. */
+    /** Returns the content in pieces, none empty and none longer than {@link #MAX_PIECE_BYTES}. */
     public List<Bytes> pieces() {
         return pieces;
     }
 
-    /** The SHA-256 of each piece. */
+    /** Returns the SHA-256 of each piece. */
     public List<Digest> digests() {
         return digests;
     }
@@ -65,7 +64,7 @@ public final class SnapshotPart {
      * restored from. Only the first call does anything, since from then on the part's pieces are the ones that the
      * replica holds.
      *
-     * @param known gives the piece with a digest; null if there is none
+     * @param known returns the piece with a given digest, or null if there is none
      */
     public void share(Function<Digest, Bytes> known) {
         if (shared) {

@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 
-/** Where a service reads a state that a {@link SnapshotWriter} wrote. */
+/** The stream from which a service reads a state written to a {@link SnapshotWriter}. */
 public final class SnapshotReader extends DataInputStream {
     private final int serviceVersion;
 
-    /** For a state of version 0. */
+    /** Creates a reader for service version 0. */
     public SnapshotReader(InputStream in) {
         this(in, 0);
     }
@@ -19,12 +19,12 @@ public final class SnapshotReader extends DataInputStream {
         this.serviceVersion = serviceVersion;
     }
 
-    /** The {@linkplain ReplicatedService#newestServiceVersion version} of the service in which the state was written. */
+    /** Returns the {@linkplain ReplicatedService#newestServiceVersion service version} in which the state was written. */
     public int serviceVersion() {
         return serviceVersion;
     }
 
-    /** Reads what {@link SnapshotWriter#writeByteArray} wrote. A state is verified before it gets here. */
+    /** Reads what {@link SnapshotWriter#writeByteArray} wrote. The state has already been verified. */
     public byte[] readByteArray() throws IOException {
         int length = readInt();
         if (length < 0) {

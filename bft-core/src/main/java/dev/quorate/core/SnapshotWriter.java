@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** Where a service writes its state. The primitive writes are big-endian, as in {@link java.io.DataOutput}. */
+/** The stream to which a service writes its state. The primitive writes are big-endian, as in {@link java.io.DataOutput}. */
 public class SnapshotWriter extends DataOutputStream {
     private final int serviceVersion;
 
-    /** For a state of version 0. */
+    /** Creates a writer for service version 0. */
     public SnapshotWriter(OutputStream out) {
         this(out, 0);
     }
@@ -20,7 +20,7 @@ public class SnapshotWriter extends DataOutputStream {
         this.serviceVersion = serviceVersion;
     }
 
-    /** The {@linkplain ReplicatedService#newestServiceVersion version} of the service in whose format the state must be written. */
+    /** Returns the {@linkplain ReplicatedService#newestServiceVersion service version} in whose format the state must be written. */
     public final int serviceVersion() {
         return serviceVersion;
     }
@@ -32,8 +32,8 @@ public class SnapshotWriter extends DataOutputStream {
     }
 
     /**
-     * Writes a text of any length in UTF-8, for {@link SnapshotReader#readString()}. {@link #writeUTF} fails beyond 65 535
-     * bytes, and a service that cannot write its state stops its replica: so one long name would stop them all.
+     * Writes a string of any length in UTF-8, for {@link SnapshotReader#readString()}. {@link #writeUTF} fails beyond 65,535
+     * bytes, and a service that cannot write its state stops its replica, so one long name would stop them all.
      */
     public void writeString(String text) throws IOException {
         writeByteArray(text.getBytes(StandardCharsets.UTF_8));

@@ -6,16 +6,17 @@ import java.util.Deque;
 import java.util.Optional;
 
 /**
- * The state of a {@link MapService}: a map of bytes, ordered by key, byte by byte and unsigned. It may be larger than the heap.
+ * The state of a {@link MapService}: a map of byte strings, in unsigned lexicographic key order. It may be larger than the heap.
  *
- * <p>An operation sees its own writes. If it throws, none of them happened. If it exceeds one of the limits here or its budget, it is refused,
- * and its client gets the reason. No argument may be null. Use the map only during the call that received it, on that thread.
+ * <p>An operation sees its own writes. If it throws, they are all rolled back. If it exceeds one of the limits here or its
+ * budget, it is refused, and its client gets the reason. No argument may be null. Use the map only during the call that received
+ * it, on that thread.
  */
 public interface StateMap {
-    /** The longest key. The empty key is allowed. */
+    /** The maximum length of a key. The empty key is allowed. */
     int MAX_KEY_BYTES = 2 << 10;
 
-    /** The longest value. */
+    /** The maximum length of a value. */
     int MAX_VALUE_BYTES = 1 << 20;
 
     /** How many puts and deletes one operation may make. */
@@ -27,7 +28,7 @@ public interface StateMap {
     /** A key with its value. */
     record Entry(Bytes key, Bytes value) {}
 
-    /** The value of a key; empty if the key is absent. */
+    /** Returns the value of a key, or empty if the key is absent. */
     Optional<Bytes> get(Bytes key);
 
     /**
@@ -45,29 +46,32 @@ public interface StateMap {
     boolean delete(Bytes key);
 
     /**
-     * The entries of a range in the order of their keys, as they are now: later writes do not show. Entries are read as the loop
-     * reaches them, so a loop that ends early costs only what it has seen.
+     * Returns the entries of a range in key order. Later writes are not visible. Entries are read lazily, so a loop that ends
+     * early pays only for those it has seen.
      *
      * @param from the first key, inclusive
      * @param to the end, exclusive; empty for the end of the map
      */
     Iterable<Entry> range(Bytes from, Optional<Bytes> to);
 
-    /** The entries of {@link #range}, the last one first. A replica's map reads them as the loop reaches them; this default reads all. */
+    /**
+     * Returns the entries of {@link #range} in reverse order. A replica's map reads them lazily, whereas this default
+     * implementation reads them all.
+     */
     default Iterable<Entry> descending(Bytes from, Optional<Bytes> to) {
         Deque<Entry> reversed = new ArrayDeque<>();
         range(from, to).forEach(reversed::push);
         return reversed;
     }
 
-    /** The entries whose keys begin with {@code prefix}: see {@link #range}. */
+    /** Returns the entries whose keys begin with {@code prefix}: see {@link #range}. */
     default Iterable<Entry> withPrefix(Bytes prefix) {
         return range(prefix, KeyRange.endOfPrefix(prefix));
     }
 
-    /** The number of entries. Takes constant time. */
+    /** Returns the number of entries. Takes constant time. */
     long size();
 
-    /** The total length of all keys and values. Takes constant time. */
+    /** Returns the total length of all keys and values. Takes constant time. */
     long bytes();
 }

@@ -12,11 +12,11 @@ import java.nio.file.Path;
  * Evidence of what a range of a {@link StateMap} held at a stable checkpoint. Anybody who has the cluster's configuration can
  * check it, without a key or a connection. Immutable.
  *
- * <p>A proof does not show that its entries are the newest. It reveals entries near its range, too.
+ * <p>A proof does not show that its entries are still current. It reveals entries near its range, too.
  */
 public final class StateProof {
 
-    /** The length of the largest proof. */
+    /** The maximum length of a proof. */
     public static final int MAX_BYTES = 2 << 20;
 
     private final Bytes encoded;
@@ -28,7 +28,7 @@ public final class StateProof {
     }
 
     /**
-     * Reads what {@link #encode} or {@link #toText} wrote. This finds damage, but not forgery: call {@link #check}.
+     * Decodes the output of {@link #encode} or {@link #toText}. This detects damage but not forgery, so also call {@link #check}.
      *
      * @throws InvalidProofException if the bytes are not exactly one proof
      */
@@ -36,35 +36,38 @@ public final class StateProof {
         return new StateProof(ProofText.read(encoded, "quorate-proof\0"));
     }
 
-    /** Reads a proof from a file, as {@link #decode} does. Reads no more than {@link ProofText#MAX_BYTES} and one byte. */
+    /** Reads a proof from a file, as {@link #decode} does. Reads no more than {@link ProofText#MAX_BYTES} + 1 bytes. */
     public static StateProof read(Path file) throws IOException, InvalidProofException {
         try (InputStream in = Files.newInputStream(file)) {
             return decode(Bytes.wrap(in.readNBytes(ProofText.MAX_BYTES + 1)));
         }
     }
 
-    /** The proof as bytes, which later releases read, too. */
+    /** Returns the binary form, which later releases can also read. */
     public Bytes encode() {
         return encoded;
     }
 
-    /** The proof as {@linkplain ProofText text}, to be mailed or pasted. */
+    /** Returns the proof as {@linkplain ProofText text}, to be mailed or pasted. */
     public String toText() {
         return ProofText.write(encoded);
     }
 
     /**
-     * Verifies the proof, and returns what it shows.
+     * Verifies the proof, and returns the proven entries.
      *
-     * @param cluster a configuration that you trust: of the proof's epoch, or of an earlier one if the proof has the handovers
+     * @param cluster a trusted configuration from the proof's epoch, or from an earlier one if the proof includes the handovers
      *     since then
-     * @throws InvalidProofException if it proves nothing to somebody who trusts that configuration
+     * @throws InvalidProofException if the proof cannot be verified against that configuration
      */
     public ProvenEntries check(ClusterConfig cluster) throws InvalidProofException {
         return ProofChecker.check(content, cluster);
     }
 
-    /** The {@linkplain Epoch#code code} of the oldest epoch from which it claims to lead to its own. Not verified. */
+    /**
+     * Returns the {@linkplain Epoch#code code} of the oldest epoch that the proof claims to be verifiable from. The claim is not
+     * checked.
+     */
     public long oldestEpoch() {
         return content.oldestEpoch();
     }

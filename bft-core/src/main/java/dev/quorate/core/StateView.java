@@ -3,8 +3,8 @@ package dev.quorate.core;
 import java.io.IOException;
 
 /**
- * A service's state as it was at one moment, to be written by another thread while the service goes on. See {@link
- * ReplicatedService#freeze}. A replica has at most one open: the next is not asked for before this one is closed.
+ * A point-in-time view of a service's state, which another thread writes while execution continues. See
+ * {@link ReplicatedService#freeze}. A replica has at most one view open at a time.
  */
 public interface StateView extends AutoCloseable {
     /**

@@ -3,13 +3,13 @@ package dev.quorate.core;
 /**
  * The versions that a replica's code can run. A cluster can move to a version only when all its replicas support it.
  *
- * @param oldestLevel the oldest level of formats and rules that its release of Quorate speaks
+ * @param oldestLevel the oldest feature level that its release of Quorate supports
  * @param newestLevel the newest one
- * @param oldestService the oldest version of the service that its code can run
+ * @param oldestService the oldest service version that its code can run
  * @param newestService the newest one
  */
 public record SupportedVersions(int oldestLevel, int newestLevel, int oldestService, int newestService) {
-    /** Those of a replica that reports none. */
+    /** The versions assumed for a replica that reports none. */
     public static final SupportedVersions FIRST = new SupportedVersions(1, 1, 0, 0);
 
     public SupportedVersions {
@@ -19,7 +19,7 @@ public record SupportedVersions(int oldestLevel, int newestLevel, int oldestServ
         }
     }
 
-    /** Those of this release with this service. */
+    /** Returns the versions supported by this release and the given service. */
     public static SupportedVersions of(ReplicatedService service) {
         return new SupportedVersions(
                 Versions.oldestLevel(),
@@ -28,7 +28,7 @@ public record SupportedVersions(int oldestLevel, int newestLevel, int oldestServ
                 service.newestServiceVersion());
     }
 
-    /** Whether the replica can run these versions. */
+    /** Returns whether the replica can run these versions. */
     public boolean includes(Versions versions) {
         return oldestLevel <= versions.level()
                 && versions.level() <= newestLevel

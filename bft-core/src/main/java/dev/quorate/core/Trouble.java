@@ -3,27 +3,27 @@ package dev.quorate.core;
 import java.util.Optional;
 
 /**
- * What keeps a replica from serving until somebody acts, in its own words.
+ * A problem, reported by a replica itself, that keeps it from serving until an operator intervenes.
  *
  * @param position where it began; 0 if it has no position
  * @param call the call that has caused it, if that is known
- * @param name of the declaration that differs; otherwise empty
+ * @param name the name of the declaration that differs; otherwise empty
  */
 public record Trouble(Kind kind, SequenceNumber position, Optional<NamedCall> call, String name) {
-    /** Ends each message about a bad call. */
+    /** The advice appended to every message about a poison request. */
     public static final String ADVICE = "See docs/operate/bad-calls.md";
 
-    /** Later releases add constants. */
+    /** The kind of problem. Later releases may add constants. */
     public enum Kind {
-        /** The service has been in one call for longer than the grace period. */
+        /** The service has been stuck in one call for longer than the grace period. */
         HANG(1),
-        /** More than <i>f</i> peers have other results or writes. */
+        /** Divergence without a quorum: more than <i>f</i> peers have different results or writes. */
         SPLIT(2),
-        /** A checkpoint does not become stable, because more than <i>f</i> peers have other states. */
+        /** A checkpoint does not become stable, because more than <i>f</i> peers have different states. */
         STATES_DIFFER(3),
-        /** More than <i>f</i> peers have other {@linkplain ReplicatedService#declarations declarations}. */
+        /** More than <i>f</i> peers have different {@linkplain ReplicatedService#declarations declarations}. */
         DECLARATIONS_DIFFER(4),
-        /** The replica has carried out a {@link Decision}, and waits until a quorum has. */
+        /** The replica has applied a {@link Decision}, and is waiting for a quorum to do the same. */
         AWAITS_QUORUM(5);
 
         private final int code;
@@ -32,12 +32,12 @@ public record Trouble(Kind kind, SequenceNumber position, Optional<NamedCall> ca
             this.code = code;
         }
 
-        /** Its number in messages, which never changes. */
+        /** Returns the wire code, which never changes. */
         public int code() {
             return code;
         }
 
-        /** Names the guide that says what to do. */
+        /** Returns a reference to the guide that explains what to do. */
         public String advice() {
             return this == DECLARATIONS_DIFFER ? "See docs/operate/upgrading.md" : ADVICE;
         }
@@ -47,17 +47,17 @@ public record Trouble(Kind kind, SequenceNumber position, Optional<NamedCall> ca
         name = NamedCall.printable(name);
     }
 
-    /** One that a call has caused. */
+    /** Creates a problem caused by the given call. */
     public static Trouble in(Kind kind, NamedCall call) {
         return new Trouble(kind, call.position(), Optional.of(call), "");
     }
 
-    /** A trouble with a position, but no call. */
+    /** Creates a problem with a position but no known call. */
     public static Trouble at(Kind kind, SequenceNumber position) {
         return new Trouble(kind, position, Optional.empty(), "");
     }
 
-    /** A clause about the replica. */
+    /** Returns a human-readable description, phrased as a clause about the replica. */
     @Override
     public String toString() {
         String where = call.map(NamedCall::toString).orElse("the batch at position " + position.value());

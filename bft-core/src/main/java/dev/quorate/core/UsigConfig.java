@@ -9,16 +9,15 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The trusted counters of a MinBFT cluster. The provider is looked up only where a USIG is opened: clients need none on
- * their class path.
+ * The USIGs of a MinBFT cluster. The provider is looked up only where a USIG is opened: clients need none on their class path.
  *
  * @param provider the name of the {@link dev.quorate.usig.UsigProvider} that all replicas use
  * @param settings the provider's settings, the same for every replica; copied
- * @param identities those of the replicas, in the order of their ids, all of this provider
+ * @param identities the replicas' USIG identities in id order, all from this provider
  */
 public record UsigConfig(String provider, Map<String, String> settings, List<UsigIdentity> identities) {
     /**
-     * Throws {@link IllegalArgumentException} if an identity belongs to another provider, or if an identity of epoch 0
+     * Throws {@link IllegalArgumentException} if an identity belongs to another provider, or if an identity of generation 0
      * appears twice.
      */
     public UsigConfig {
@@ -38,7 +37,7 @@ public record UsigConfig(String provider, Map<String, String> settings, List<Usi
         }
     }
 
-    /** The USIG identity of one replica of the cluster. */
+    /** Returns the USIG identity of one replica of the cluster. */
     public UsigIdentity identity(ReplicaId replica) {
         return identities.get(replica.value());
     }

@@ -104,7 +104,7 @@ final class UsigYaml {
         return out.toString();
     }
 
-    /** A text in double quotes, in which YAML knows escapes. */
+    /** Quotes and escapes a string for YAML. */
     private static String quoted(String text) {
         StringBuilder out = new StringBuilder("\"");
         for (int i = 0; i < text.length(); i++) {

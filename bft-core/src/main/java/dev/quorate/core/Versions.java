@@ -1,52 +1,61 @@
 package dev.quorate.core;
 
 /**
- * The versions that are in force in a cluster. Replicas may run newer code, but act as these say. So they can be upgraded one at
- * a time, and can go back, until a {@linkplain ClusterChange#raiseLevel change} raises a version. None ever goes down.
+ * The versions in effect in a cluster. Replicas may run newer code but behave as these versions specify, which allows rolling
+ * upgrades and rollbacks until a {@linkplain ClusterChange#raiseLevel reconfiguration} raises a version. Versions never decrease.
  *
- * @param level of Quorate's formats and rules
- * @param service of the replicated service: see {@link ReplicatedService#newestServiceVersion}
+ * @param level the feature level, which selects Quorate's formats and rules
+ * @param service the service version: see {@link ReplicatedService#newestServiceVersion}
  */
 public record Versions(int level, int service) {
-    /** Those of a configuration that names none. */
+    /** The versions of a configuration that specifies none. */
     public static final Versions FIRST = new Versions(1, 0);
 
     private static final int OLDEST_LEVEL = 1;
     private static final int NEWEST_LEVEL = 5;
 
-    /** What a level adds. Later releases add constants. */
+    /** The features that each level adds. Later releases may add constants. */
     public enum Feature {
-        /** Level 2: the configuration names its level, which releases from before levels cannot read. */
+        /** Level 2: the configuration names its level, which releases that predate feature levels cannot read. */
         NAMED_LEVEL(2),
-        /** Level 2: the service has a version, which a change can raise. */
+        /** Level 2: the service has a version, which a reconfiguration can raise. */
         SERVICE_VERSIONS(2),
         /** Level 2: a client can take a backup of a running cluster. */
         BACKUPS(2),
-        /** Level 2: the result of a refused change holds no reason, so that releases may word it differently. */
+        /** Level 2: the result of a refused reconfiguration holds no reason, so that releases may word it differently. */
         REFUSALS_WITHOUT_REASON(2),
-        /** Level 3: the primary reaches the next checkpoint with one batch, the marker, instead of a null batch for each position. */
+        /** Level 3: the primary reaches the next checkpoint with one marker batch instead of a null batch for each position. */
         CHECKPOINTS_ON_DEMAND(3),
-        /** Level 3: a call may have a budget. One that exceeds it or fails an assertion is undone, and so is a failed migration. */
+        /**
+         * Level 3: a call may have a budget. One that exceeds it or fails an assertion is rolled back, and so is a failed
+         * migration.
+         */
         CONTAINED_CALLS(3),
         /** Level 3: replicas compare their services' declarations and results. */
         CROSS_CHECKS(3),
-        /** Level 3: a replica recognises a fast read that is sent again, so a client can wait for a slow one. */
+        /** Level 3: a replica recognises a retransmitted fast read, so a client can wait for a slow one. */
         REPEATED_READS(3),
         /** Level 3: the configuration lists the ids of revoked clients. */
         REVOKED_CLIENTS(3),
-        /** Level 3: a call may have a {@linkplain CallKey key}, which makes it safe to repeat. */
+        /** Level 3: a call may have an {@linkplain CallKey idempotency key}, which makes it safe to retry. */
         KEYED_CALLS(3),
         /** Level 4: a client that closes frees its session. */
         CLOSED_SESSIONS(4),
-        /** Level 4: a call that a decision refuses keeps its key's outcome, an outage does not age outcomes, and a client without rights has little room for them. */
+        /**
+         * Level 4: a call that a decision refuses keeps its key's outcome, an outage does not age outcomes, and a client without
+         * rights has only a small outcome quota.
+         */
         LASTING_OUTCOMES(4),
         /** Level 4: {@code maxCallNodeBytes} does not apply to a {@link MapService} that another service wraps. */
         WRAPPED_MAP_BUDGET(4),
-        /** Level 4: the configuration's text ends with a required key in every epoch, so that a text that was cut short is refused. */
+        /** Level 4: the configuration's text ends with a required key in every epoch, so that a truncated file is rejected. */
         REQUIRED_LAST_KEY(4),
         /** Level 4: clients compare a primary with its predecessors. */
         COMPARED_PRIMARIES(4),
-        /** Level 4: a record that binds nobody is synced with the next one that does. An earlier release would vote again after a crash. */
+        /**
+         * Level 4: a non-binding record is synced together with the next binding one. An earlier release would vote again after a
+         * crash.
+         */
         DEFERRED_SYNCS(4),
         /** Level 4: the primary of PBFT leaves the replies to its backups. */
         SPARED_REPLIES(4),
@@ -64,11 +73,17 @@ public record Versions(int level, int service) {
         COMPARED_CLOCKS(5),
         /** Level 5: the reply of a replicated object names the subclass of a declared exception. */
         THROWN_SUBCLASSES(5),
-        /** Level 5: the refusal of a call with other types gives the stored name of the part that differs, and mentions the service version. */
+        /**
+         * Level 5: the refusal of a call with mismatched types gives the stored name of the part that differs, and mentions the
+         * service version.
+         */
         EXPLAINED_MISMATCHES(5),
         /** Level 5: sessions get their large results from the replicas in different orders. */
         SCATTERED_RESULTS(5),
-        /** Level 5: a change ends with a line of the replicas' keys, which receipts quote in place of the whole configuration. */
+        /**
+         * Level 5: a reconfiguration ends with a line of the replicas' keys, which receipts quote in place of the whole
+         * configuration.
+         */
         EXCERPTS(5),
         /** Level 5: clients share the timers of a batch, and a full journal postpones no timer. */
         FAIR_TIMERS(5),
@@ -96,40 +111,44 @@ public record Versions(int level, int service) {
         }
     }
 
-    /** For a new cluster: this release's newest level, and the first version of the service. */
+    /** Returns the versions for a new cluster: this release's newest feature level, and service version 0. */
     public static Versions newest() {
         return new Versions(NEWEST_LEVEL, 0);
     }
 
-    /** For a new cluster: this release's newest level, and the newest version of the service. */
+    /** Returns the versions for a new cluster: this release's newest feature level, and the service's newest version. */
     public static Versions newest(ReplicatedService service) {
         return new Versions(NEWEST_LEVEL, service.newestServiceVersion());
     }
 
-    /** The oldest level that this release speaks. */
+    /** Returns the oldest feature level that this release supports. */
     public static int oldestLevel() {
         return OLDEST_LEVEL;
     }
 
-    /** The newest level that this release speaks. */
+    /** Returns the newest feature level that this release supports. */
     public static int newestLevel() {
         return NEWEST_LEVEL;
     }
 
-    /** Whether a feature is in force at this level. */
+    /** Returns whether a feature is in effect at this level. */
     public boolean has(Feature feature) {
         return level >= feature.level;
     }
 
     /**
-     * Whether the level is that of a later release. A client still works then. It cannot change the cluster or write its
-     * configuration, because it does not know all keys.
+     * Returns whether the feature level is newer than this release supports. A client still works at such a level, but cannot
+     * reconfigure the cluster or write its configuration, because it does not know all settings.
      */
     public boolean isOfLaterRelease() {
         return level > NEWEST_LEVEL;
     }
 
-    /** Throws {@link ConfigException}, which says what to do, unless this release and this service can run these versions. */
+    /**
+     * Checks that this release and the given service support these versions.
+     *
+     * @throws ConfigException if they do not; the message says what to do
+     */
     public void requireSupportedBy(ReplicatedService code) {
         if (isOfLaterRelease()) {
             throw new ConfigException("the cluster is at level " + level + ", and this release of Quorate speaks up to"

@@ -14,7 +14,7 @@ public record View(long number) implements Comparable<View> {
         }
     }
 
-    /** The primary of this view among {@code n} replicas: {@code v mod n}. */
+    /** Returns the primary of this view among {@code n} replicas: {@code v mod n}. */
     public ReplicaId primary(int n) {
         return new ReplicaId((int) (number % n));
     }

@@ -6,11 +6,11 @@
  * <ol>
  *   <li>Extend {@link MapService}: execute each {@link Operation} on a {@link StateMap}, which the library stores.
  *   <li>Create a {@link ClusterFolder}, which holds the cluster's configuration and private keys.
- *   <li>Start each {@link Replica} from that folder.
- *   <li>Connect a {@link BftClient} from that folder, and invoke operations.
+ *   <li>Start each {@link Replica} from that directory.
+ *   <li>Connect a {@link BftClient} from that directory, and invoke operations.
  * </ol>
  *
- * <p>To replicate a Java interface instead of handling bytes, take {@code ObjectService} and {@code ObjectClient} from the module
+ * <p>To replicate a Java interface instead of handling bytes, use {@code ObjectService} and {@code ObjectClient} from the module
  * {@code bft-objects}.
  *
  * <h2>All types, by task</h2>
@@ -30,24 +30,24 @@
  *   <dd>{@link ClusterFolder}, {@link ClusterConfig}, {@link Protocol}, {@link Limit}, {@link Limits},
  *       {@link MessageSizes}, {@link UsigConfig}, {@link Address}, {@link HostNames}, {@link Identity},
  *       {@link ConfigException}
- *   <dt>Founding a cluster among several parties
+ *   <dt>Creating a cluster with several parties
  *   <dd>{@link NewCard}, {@link Card}, {@link Founding}, {@link Party}, {@link Fingerprint}
  *   <dt>Running and monitoring a replica
  *   <dd>{@link Replica}, {@link ReplicaFiles}, {@link ReplicaListener}, {@link ReplicaStatus}, {@link ReplicaHealth},
  *       {@link ClusterHealth}, {@link Trouble}, {@link NamedCall}, {@link MapStatistics}, {@link RejectionReason}
- *   <dt>Changing and upgrading a cluster
+ *   <dt>Reconfiguring and upgrading a cluster
  *   <dd>{@link ClusterAdmin}, {@link ClusterChange}, {@link SignedChange}, {@link ChangeText}, {@link Administrators},
  *       {@link Renewal}, {@link Versions}, {@link SupportedVersions}
  *   <dt>Backing up, restoring and recovering
  *   <dd>{@link Backup}, {@link BackupListener}, {@link InvalidBackupException}, {@link Restore}, {@link Recovery},
  *       {@link Decision}, {@link ChangedResults}, {@link ChangedResultsException}
- *   <dt>Naming members and moments
+ *   <dt>Identifiers and positions
  *   <dd>{@link ReplicaId}, {@link ClientId}, {@link SequenceNumber}, {@link View}, {@link Epoch}, {@link NumberRanges}
  * </dl>
  *
  * <p>{@linkplain dev.quorate.core.receipt Receipts}, {@linkplain dev.quorate.core.timer timers},
- * {@linkplain dev.quorate.core.wrapper wrappers of services} and
- * {@linkplain dev.quorate.core.storage stores} have packages of their own.
+ * {@linkplain dev.quorate.core.wrapper service wrappers} and {@linkplain dev.quorate.core.storage stores} have packages of their
+ * own.
  *
  * <p>API level: stable.
  */

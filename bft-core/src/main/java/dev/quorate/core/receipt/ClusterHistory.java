@@ -22,8 +22,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The replicas' keys in each epoch, as far as they follow from what you trust. With it, receipts can be checked after any number of
- * rotations. Immutable.
+ * The replicas' keys in each epoch, derived from a trusted configuration. A history lets you verify receipts after any number of
+ * key rotations. Immutable.
  *
  * <pre>{@code
  * ClusterHistory history = ClusterHistory.of(ClusterConfig.load(firstClusterYaml)).following(historyDirectory);
@@ -41,12 +41,18 @@ public final class ClusterHistory {
         this.refusesOtherEpochs = refusesOtherEpochs;
     }
 
-    /** Trusts one configuration. Receipts of other epochs are checked as by {@link Receipt#check(ClusterConfig)}. */
+    /**
+     * Creates a history that trusts one configuration. Receipts of other epochs are checked as by
+     * {@link Receipt#check(ClusterConfig)}.
+     */
     public static ClusterHistory of(ClusterConfig trusted) {
         return new ClusterHistory(trusted, new TreeMap<>(Map.of(trusted.epoch().number(), Signers.of(trusted))), false);
     }
 
-    /** Trusts the configuration of your own folder, and the {@linkplain ClusterFolder#configurationsDirectory earlier ones} there. */
+    /**
+     * Creates a history that trusts the configuration in your own cluster directory, and the
+     * {@linkplain ClusterFolder#configurationsDirectory earlier ones} there.
+     */
     public static ClusterHistory of(ClusterFolder trusted) throws IOException {
         ClusterConfig current = trusted.config();
         NavigableMap<Long, Signers> epochs = new TreeMap<>(of(current).epochs);
@@ -64,9 +70,9 @@ public final class ClusterHistory {
     }
 
     /**
-     * Verifies the handovers in a copy of a {@linkplain ClusterFolder#historyDirectory history}, and adds their epochs. The copy may come
-     * from anybody. Trust never leads backwards, so epochs before your first one are ignored. The result refuses a receipt of an epoch
-     * that it lacks: otherwise a forger with replaced keys could simply withhold their replacement.
+     * Verifies the handovers in a copy of a {@linkplain ClusterFolder#historyDirectory history}, and adds their epochs. The copy
+     * may come from anybody. Trust only extends forwards, so epochs before your first one are ignored. The result rejects
+     * receipts from an epoch that it lacks: otherwise a forger with retired keys could simply withhold the rotation.
      *
      * @throws InvalidProofException if a handover is damaged or forged; the message names its file
      */
@@ -100,17 +106,20 @@ public final class ClusterHistory {
         }
     }
 
-    /** Whether the keys of this epoch are known. If so, no other keys can sign for it. */
+    /** Returns whether the keys of this epoch are known. If so, no other keys can sign for it. */
     public boolean hasEpoch(long number) {
         return epochs.containsKey(number);
     }
 
-    /** The number of the newest known epoch. The cluster may have changed since. */
+    /** Returns the number of the newest known epoch. The cluster may have been reconfigured since. */
     public long lastEpoch() {
         return epochs.lastKey();
     }
 
-    /** The signers of a checked call that later got a new key or were removed: by replica's number, the first known epoch without the key. */
+    /**
+     * Returns the signers of a verified call whose keys were later rotated or removed. Each replica number maps to the first
+     * known epoch without that key.
+     */
     public SortedMap<Integer, Long> replacedKeys(ExecutedCall call) {
         Map.Entry<Long, Signers> used = nearest(call.epoch());
         SortedMap<Integer, Long> replaced = new TreeMap<>();

@@ -10,18 +10,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a {@link Receipt} proves. Position and index identify one execution: two receipts that share them are about the same call.
+ * The verified content of a {@link Receipt}. Position and index identify one execution: two receipts that share them are about
+ * the same call.
  *
- * @param epoch the number of the configuration under which the replicas have signed
+ * @param epoch the number of the epoch in which the replicas signed
  * @param signers the numbers of the replicas whose signatures were verified
- * @param position that of the call's batch
- * @param index the call's place in its batch
+ * @param position the position of the call's batch
+ * @param index the call's index in its batch
  * @param time the agreed time at which the call ran
  * @param clientName the name that the client had then
- * @param key the SHA-256 of the text of the call's {@link CallKey}, if it had one
- * @param operation what the client has sent, without the key
+ * @param key the SHA-256 of the call's idempotency key ({@link CallKey}), if it had one
+ * @param operation the client's payload, without the key
  * @param outcome {@code RETURNED} means only that the service has replied, perhaps with a declared exception. {@code DecodedCall} tells these apart
- * @param value the result, or the reason of a refusal
+ * @param value the result, or the reason for a refusal
  */
 public record ExecutedCall(
         long epoch,

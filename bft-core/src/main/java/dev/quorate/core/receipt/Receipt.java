@@ -23,8 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * One call and its result, signed by more than {@code f} replicas. Anybody who has the cluster's configuration can check it, without a
- * key or a connection. It shows nothing else of the service's state. Immutable.
+ * One call and its result, signed by more than {@code f} replicas. Anybody who has the cluster's configuration can check it,
+ * without a key or a connection. It reveals nothing else about the service's state. Immutable.
  *
  * <pre>{@code
  * List<Receipt> receipts = new CopyOnWriteArrayList<>();
@@ -35,7 +35,7 @@ import java.util.function.Consumer;
  * }</pre>
  */
 public final class Receipt {
-    /** The length of the largest file that is read: the text form of the largest operation and result. */
+    /** The maximum size of a receipt file: enough for the text form of the largest operation and result. */
     public static final int MAX_BYTES = 256 << 20;
 
     private static final String NOUN = "receipt";
@@ -49,10 +49,11 @@ public final class Receipt {
     }
 
     /**
-     * A view of a client that asks for a receipt with each {@link BftClient#invoke} and {@link BftClient#read}, so reads are ordered.
-     * Closing the view does nothing.
+     * Returns a view of a client that asks for a receipt with each {@link BftClient#invoke} and {@link BftClient#read}, so reads
+     * are ordered. Closing the view does nothing.
      *
-     * @param receipts gets each receipt before its call ends, also that of a refused or failed call. It runs on a thread of the client
+     * @param receipts receives each receipt before its call completes, even if the call was refused or failed. It runs on a
+     *     client thread
      */
     public static BftClient collecting(BftClient client, Consumer<Receipt> receipts) {
         return new ClientView(client) {
@@ -86,7 +87,7 @@ public final class Receipt {
     }
 
     /**
-     * Reads what {@link #encode} or {@link #toText} wrote. This finds damage, but not forgery: call {@link #check}.
+     * Decodes the output of {@link #encode} or {@link #toText}. This detects damage but not forgery, so also call {@link #check}.
      *
      * @throws InvalidProofException if the bytes are not exactly one receipt
      */
@@ -95,7 +96,7 @@ public final class Receipt {
         return new Receipt(encoded, ReceiptContent.decode(encoded));
     }
 
-    /** Reads a receipt from a file, as {@link #decode} does. Reads no more than {@link #MAX_BYTES} and one byte. */
+    /** Reads a receipt from a file, as {@link #decode} does. Reads no more than {@link #MAX_BYTES} + 1 bytes. */
     public static Receipt read(Path file) throws IOException, InvalidProofException {
         if (Files.size(file) > MAX_BYTES) {
             throw new InvalidProofException(
@@ -106,19 +107,19 @@ public final class Receipt {
         }
     }
 
-    /** The receipt as bytes, which later releases read, too. */
+    /** Returns the binary form, which later releases can also read. */
     public Bytes encode() {
         return encoded;
     }
 
-    /** The receipt as {@linkplain ProofText text}, to be mailed or pasted. */
+    /** Returns the receipt as {@linkplain ProofText text}, to be mailed or pasted. */
     public String toText() {
         return ProofText.write(encoded, NOUN);
     }
 
     /**
-     * What {@link BftClient#invoke} would have returned. This is for the caller, whose client has verified the receipt. Anybody else
-     * has to use {@link #check}.
+     * Returns the result that {@link BftClient#invoke} would have returned. This is for the caller, whose client has verified the
+     * receipt. Anybody else must use {@link #check}.
      *
      * @throws dev.quorate.core.InvocationException if the call was refused, or has failed
      */
@@ -127,20 +128,21 @@ public final class Receipt {
     }
 
     /**
-     * Verifies the receipt, and returns what it shows.
+     * Verifies the receipt, and returns the proven call.
      *
-     * @param cluster a configuration that you trust: any in which the signers have the same keys, or an earlier one if the receipt has
-     *     the changes of keys since then
-     * @throws InvalidProofException if it proves nothing to somebody who trusts that configuration
+     * @param cluster a trusted configuration: any in which the signers have the same keys, or an earlier one if the receipt
+     *     includes the key rotations since then
+     * @throws InvalidProofException if the receipt cannot be verified against that configuration
      */
     public ExecutedCall check(ClusterConfig cluster) throws InvalidProofException {
         return check(ClusterHistory.of(cluster));
     }
 
     /**
-     * Verifies the receipt with the keys of its own epoch, and returns what it shows. See also {@link ClusterHistory#replacedKeys}.
+     * Verifies the receipt with the keys of its own epoch, and returns the proven call. See also
+     * {@link ClusterHistory#replacedKeys}.
      *
-     * @throws InvalidProofException if it proves nothing to somebody who has that history
+     * @throws InvalidProofException if the receipt cannot be verified against that history
      */
     public ExecutedCall check(ClusterHistory history) throws InvalidProofException {
         List<Integer> signers = history.check(content).signatures().stream()
@@ -165,7 +167,7 @@ public final class Receipt {
                 statement.result().value());
     }
 
-    /** The smallest receipt that convinces a checker with this configuration. Throws as {@link #check} does. */
+    /** Returns the smallest receipt that can be verified against the given configuration. Throws as {@link #check} does. */
     public Receipt forChecker(ClusterConfig cluster) throws InvalidProofException {
         ReceiptContent needed = ClusterHistory.of(cluster).check(content);
         return new Receipt(needed.encode(), needed);

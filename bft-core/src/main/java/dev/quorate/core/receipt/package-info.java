@@ -1,5 +1,5 @@
 /**
- * Files in which replicas sign the result of one call. Begin with {@link dev.quorate.core.receipt.Receipt}.
+ * Receipts, in which replicas sign the result of one call. Begin with {@link dev.quorate.core.receipt.Receipt}.
  *
  * <p>API level: stable.
  */

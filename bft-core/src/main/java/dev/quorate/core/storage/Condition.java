@@ -4,15 +4,13 @@ package dev.quorate.core.storage;
 public enum Condition {
     /** Nothing was ever stored in it. The replica may still have sent messages before, using another disk. */
     FRESH,
-    /** All that was ever reported durable is there. */
+    /** The store holds everything that was ever reported durable. */
     INTACT,
     /**
-     * The replica has lost its store: binding records are missing, or were never durable. Nothing can be written before
-     * {@link ReplicaStore#startOver}.
+     * The replica has lost its store: binding records, such as its votes, are missing, or were never durable. Nothing can be
+     * written before {@link ReplicaStore#startOver}.
      */
     LOST,
-    /**
-     * The store has started over, and {@link ReplicaStore#endRejoin} has not been called: the replica still has to rejoin.
-     */
+    /** The store has started over, and {@link ReplicaStore#endRejoin} has not been called: the replica must still rejoin. */
     REJOINING
 }

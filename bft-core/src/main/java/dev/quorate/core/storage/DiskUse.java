@@ -10,19 +10,19 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * The room that a store takes on its disk, and the room that is left there.
+ * A store's disk usage, and the free space on its disk.
  *
- * @param usedBytes the length of the store's files
- * @param freeBytes what this process may still write to their file system
+ * @param usedBytes the total size of the store's files
+ * @param freeBytes the space available to this process on their file system
  */
 public record DiskUse(long usedBytes, long freeBytes) {
     /** For the log, the engine's recent writes, and the replay of a window. */
     private static final long FOR_START_BYTES = 256L << 20;
 
-    /** An engine frees room by copying what is still needed, and at most so much at a time. */
+    /** An engine frees space by copying what is still needed, and at most so much at a time. */
     private static final long LARGEST_COPY_BYTES = 3L << 30;
 
-    /** Measures the store in a directory. Empty if that cannot be read. */
+    /** Measures the store in a directory. Returns empty if the directory cannot be read. */
     public static Optional<DiskUse> of(Path directory) {
         LongAdder used = new LongAdder();
         try {
@@ -33,7 +33,7 @@ public record DiskUse(long usedBytes, long freeBytes) {
                     return FileVisitResult.CONTINUE;
                 }
 
-                /** The file was deleted meanwhile, or is not the store's, like lost+found. */
+                /** Skips a file that was deleted meanwhile, or is not the store's, like lost+found. */
                 @Override
                 public FileVisitResult visitFileFailed(Path file, IOException e) {
                     return FileVisitResult.CONTINUE;
@@ -45,17 +45,17 @@ public record DiskUse(long usedBytes, long freeBytes) {
         return Optional.of(new DiskUse(used.sum(), directory.toFile().getUsableSpace()));
     }
 
-    /** With so much free room the replica starts, serves, and gives back the room of what is deleted. */
+    /** Returns the free space that the replica needs to start, serve calls, and reclaim the space of deleted data. */
     public long neededBytes() {
         return FOR_START_BYTES + Math.min(usedBytes, LARGEST_COPY_BYTES);
     }
 
-    /** Whether less is free than is {@linkplain #neededBytes needed}. */
+    /** Returns whether there is less free space than {@linkplain #neededBytes needed}. */
     public boolean isLow() {
         return freeBytes < neededBytes();
     }
 
-    /** What an operator has to do after a write to the store in this directory has failed. */
+    /** Returns advice for the operator after a failed write to the store in the given directory. */
     public static String advice(Path directory) {
         return of(directory)
                 .filter(DiskUse::isLow)

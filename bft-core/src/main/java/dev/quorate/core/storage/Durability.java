@@ -1,14 +1,14 @@
 package dev.quorate.core.storage;
 
-/** What {@link ReplicaStore#append} promises when it returns. */
+/** The guarantee that {@link ReplicaStore#append} gives when it returns. */
 public enum Durability {
-    /** Nothing: a replica that restarts has forgotten everything and has to rejoin. */
+    /** No guarantee: a replica that restarts has forgotten everything and must rejoin. */
     MEMORY,
     /**
-     * The operating system has the data, which survives a process crash but not a machine crash. A reboot without a
-     * clean shutdown is detected, and the replica has to rejoin.
+     * The operating system has the data, which survives a process crash but not a machine crash. A reboot without a graceful
+     * shutdown is detected, and the replica must rejoin.
      */
     ASYNC,
-    /** It survives a loss of power. */
+    /** The data survives a power failure. */
     SYNC
 }

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * The entries of one segment as bytes. What is not at the place where it was written, in the segment in which it was
- * written, does not pass for an entry: salt, segment and offset are part of the checksum.
+ * Encodes the entries of one segment. The checksum covers the salt, segment and offset, so an entry is valid only where it was
+ * written.
  */
 final class EntryFormat {
     static final int HEADER_BYTES = 32;

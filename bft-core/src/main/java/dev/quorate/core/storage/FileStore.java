@@ -20,8 +20,8 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A store in the files of one directory; docs/internals/storage-format.md describes them. A thread that uses it must not be interrupted:
- * that closes files, and the store fails.
+ * A store backed by the files in one directory, which docs/internals/storage-format.md describes. Never interrupt a thread that
+ * is using it, because that closes its files and fails the store.
  */
 public final class FileStore implements ReplicaStore {
     private final Disk disk;
@@ -32,10 +32,10 @@ public final class FileStore implements ReplicaStore {
     private final SnapshotFiles snapshots;
     private final Object logLock = new Object();
     private final Lock snapshotsLock = new ReentrantLock();
-    /** What {@link #discardBelow} was told last; the snapshots below it go as soon as nobody writes one. */
+    /** The last position passed to {@link #discardBelow}. Older snapshots are deleted once no snapshot is being written. */
     private final AtomicLong discardedBelow = new AtomicLong();
 
-    /** Made beforehand: whatever interrupts an attempt, there may be no memory left for it then. */
+    /** Preallocated, because the failure may be a lack of memory. */
     private final StoreException interrupted;
 
     private volatile LogFiles log;
@@ -61,35 +61,36 @@ public final class FileStore implements ReplicaStore {
     }
 
     /**
-     * A store in a directory, which need not exist: its records survive a loss of power. A directory is for one replica
-     * of one cluster; nobody else may write to it.
+     * Returns a provider for a store whose records survive a power failure. The directory need not exist. It belongs to one
+     * replica of one cluster, and nothing else may write to it.
      */
     public static StoreProvider in(Path directory) {
         return in(directory, Durability.SYNC);
     }
 
-    /** A store in a directory, with another durability, which may differ from opening to opening. */
+    /** Like {@link #in(Path)}, with the given durability, which may change each time the store is opened. */
     public static StoreProvider in(Path directory, Durability durability) {
         return in(directory, FileStoreSettings.of(durability));
     }
 
-    /** A store in a directory, with custom settings. */
+    /** Like {@link #in(Path)}, with custom settings. */
     public static StoreProvider in(Path directory, FileStoreSettings settings) {
         Disk disk = new DirectoryDisk(directory);
         return owner -> open(disk, owner, settings, Engines.ROCKSDB_IF_AVAILABLE);
     }
 
     /**
-     * Like {@link #in(Path, Durability)}, but a new map of a {@link dev.quorate.core.MapService} is held on the heap, with a journal
-     * on disk, even if RocksDB is available. A store that has a map already keeps its engine.
+     * Like {@link #in(Path, Durability)}, but a new map of a {@link dev.quorate.core.MapService} is held on the heap, with a
+     * journal on disk, even if RocksDB is available. A store that already has a map keeps its engine.
      */
     public static StoreProvider withHeapEngine(Path directory, Durability durability) {
         return on(new DirectoryDisk(directory), FileStoreSettings.of(durability));
     }
 
     /**
-     * A store on a custom {@link Disk}. A new map is held on the heap, with a journal on that disk. A custom disk cannot see RocksDB's
-     * directory, so never open an existing RocksDB store this way. A thread that serves connections may write and sync the log.
+     * Returns a provider for a store on a custom {@link Disk}. A new map is held on the heap, with a journal on that disk. A
+     * custom disk cannot see RocksDB's directory, so never open an existing RocksDB store this way. A thread that serves
+     * connections may write and sync the log.
      */
     public static StoreProvider on(Disk disk, FileStoreSettings settings) {
         return owner -> open(disk, owner, settings, Engines.HEAP);
@@ -248,7 +249,7 @@ public final class FileStore implements ReplicaStore {
         discardSnapshots();
     }
 
-    /** Not while one is being written, which may take long: then whoever writes it does this afterwards. */
+    /** Deletes old snapshots. If one is being written, which may be slow, the writer does this afterwards instead. */
     private void discardSnapshots() throws StoreException {
         boolean again = true;
         while (again && snapshotsLock.tryLock()) {
@@ -305,8 +306,8 @@ public final class FileStore implements ReplicaStore {
     }
 
     /**
-     * Opens the engine that the store began with. A new map goes into RocksDB if {@code bft-state-rocksdb} is on the class path and
-     * its native library loads. Otherwise it is held on the heap, with a journal on disk.
+     * Opens the engine that the store already uses. A new map goes into RocksDB if {@code bft-state-rocksdb} is on the class path
+     * and its native library loads. Otherwise it is held on the heap, with a journal on disk.
      */
     @Override
     public StateEngine openEngine() throws StoreException {
@@ -365,7 +366,7 @@ public final class FileStore implements ReplicaStore {
         void run() throws IOException;
     }
 
-    /** Whatever is interrupted may be half done, and nobody can know: then nothing more is done. */
+    /** Runs an action. A failure leaves the files in an unknown state, so the store then refuses further work. */
     private void attempt(Attempt attempt) throws StoreException {
         StoreException broken = interrupted;
         try {

@@ -1,10 +1,10 @@
 package dev.quorate.core.storage;
 
 /**
- * How a {@link FileStore} keeps things.
+ * The settings of a {@link FileStore}.
  *
- * @param segmentBytes the length of the files that the log consists of, from {@value #MIN_SEGMENT_BYTES} to
- *     {@value #MAX_SEGMENT_BYTES}; may differ from opening to opening
+ * @param segmentBytes the size of a log segment, from {@value #MIN_SEGMENT_BYTES} to {@value #MAX_SEGMENT_BYTES}; may change each
+ *     time the store is opened
  */
 public record FileStoreSettings(Durability durability, int segmentBytes) {
     public static final int MIN_SEGMENT_BYTES = 16 << 10;
@@ -17,7 +17,7 @@ public record FileStoreSettings(Durability durability, int segmentBytes) {
         }
     }
 
-    /** That durability, and segments of 16 MiB. */
+    /** Returns settings with the given durability and 16 MiB segments. */
     public static FileStoreSettings of(Durability durability) {
         return new FileStoreSettings(durability, 16 << 20);
     }

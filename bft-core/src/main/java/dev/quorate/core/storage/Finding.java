@@ -7,13 +7,13 @@ package dev.quorate.core.storage;
  * @param what a human-readable description of the problem and its consequences
  */
 public record Finding(Category category, String where, String what) {
-    /** How bad it is. */
+    /** The severity of a problem. */
     public enum Category {
-        /** The end of the log was being written when the crash came, and was never reported durable. Harmless. */
+        /** A crash interrupted a write at the end of the log. This is harmless, because the write was never reported durable. */
         CUT,
         /** No binding record is lost. The damage is repaired from the remaining local data, or from other replicas. */
         REPAIRABLE,
-        /** Binding records are lost: the replica has to start over and rejoin. */
+        /** Binding records are lost: the replica must start over and rejoin. */
         AMNESIA
     }
 

@@ -4,9 +4,9 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.crypto.Bytes;
 import java.util.regex.Pattern;
 
-/** What is appended to the log. */
+/** An entry in the log. */
 public sealed interface LogEntry {
-    /** Recovered as it is, in its place among the others, until it is discarded by its sequence number. */
+    /** A record, which is recovered unchanged and in append order until its sequence number is discarded. */
     record Logged(SequenceNumber sequenceNumber, Bytes bytes) implements LogEntry {
         public Logged {
             if (bytes.length() > ReplicaStore.MAX_RECORD_BYTES) {

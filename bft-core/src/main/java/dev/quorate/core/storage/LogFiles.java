@@ -20,7 +20,7 @@ record LogFiles(LogWriter writer, MarkFile mark) implements Closeable {
     /** {@link #open} replaces the segment with which a log begins, so nothing is ever appended to that segment. */
     private static final int UNUSED_SEGMENT_BYTES = 64 << 10;
 
-    /** Makes the files of an empty store, in the place of whatever an interrupted attempt left. */
+    /** Creates the files of an empty store, in the place of whatever an interrupted attempt left. */
     static void create(Disk disk, StoreOwner owner, FileStoreSettings settings) throws IOException {
         IdentityFile identity = IdentityFile.of(owner, disk);
         Mark mark = Mark.making(settings.durability(), disk);
@@ -37,8 +37,8 @@ record LogFiles(LogWriter writer, MarkFile mark) implements Closeable {
     }
 
     /**
-     * Empties a log, and sets its records aside. Whatever crash comes, the store either is as it was, or says that this has to be done again, or is
-     * {@link Mark.Status#REJOINING}.
+     * Empties a log, and sets its records aside. Whatever crash comes, the store either is as it was, or says that this must be
+     * done again, or is {@link Mark.Status#REJOINING}.
      *
      * @param newestSnapshot the sequence number of the newest snapshot, which stays; or {@link Mark#NO_SNAPSHOT}
      */
@@ -89,14 +89,14 @@ record LogFiles(LogWriter writer, MarkFile mark) implements Closeable {
         }
     }
 
-    /** Frees the room behind the end of a segment that nothing is appended to any more. */
+    /** Frees the space behind the end of a segment that nothing is appended to any more. */
     private static void shorten(Disk disk, long number, int end) throws IOException {
         try (DiskFile file = disk.open(Layout.segment(number))) {
             file.truncate(end);
         }
     }
 
-    /** Closes in good order, if {@code clean}, or else just lets go. */
+    /** Closes the log, first syncing it and recording a graceful shutdown if {@code clean}. */
     void close(boolean clean) throws IOException {
         try (mark;
                 writer) {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What a log adds up to, without its records. */
+/** The result of replaying a log, apart from its records. */
 final class LogState {
     private final SortedMap<String, Bytes> cells = new TreeMap<>();
     /** Records below this sequence number are discarded. */

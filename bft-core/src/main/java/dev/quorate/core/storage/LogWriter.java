@@ -139,7 +139,7 @@ final class LogWriter implements Closeable {
         }
     }
 
-    /** The next segment's header says where this one ends, so this one has to be durable first. */
+    /** The next segment's header says where this one ends, so this one must be durable first. */
     private void rotate(int room) throws IOException {
         if (!syncing || reported < end) {
             file.sync();

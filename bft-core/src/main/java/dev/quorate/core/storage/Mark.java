@@ -8,11 +8,11 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * What is kept beside the log about it.
+ * Metadata stored beside the log.
  *
  * @param durability the mode in which it was opened last
  * @param clean whether it was closed since
- * @param boot stands for the start of the machine, and the mounting of the disk, during which that was
+ * @param boot identifies the boot and the mount during which it was last opened
  * @param segment with {@code end}: how far the log was reported durable
  * @param newestSnapshot the sequence number of the newest snapshot; {@value #NO_SNAPSHOT} for none
  */
@@ -20,17 +20,17 @@ record Mark(
         Status status, Durability durability, boolean clean, Digest boot, long segment, int end, long newestSnapshot) {
     static final long NO_SNAPSHOT = -1;
 
-    /** What the log is worth. */
+    /** Whether the log is complete. */
     enum Status {
-        /** The store is being made. */
+        /** The store is being created. */
         NEW(1),
-        /** It is all that the replica ever said. */
+        /** The log holds all of the replica's votes. */
         SOUND(2),
-        /** It is all that the replica said since it began to rejoin. */
+        /** The log holds all of the replica's votes since it began to rejoin. */
         REJOINING(3),
         /** The log is being replaced by an empty one. */
         STARTING_OVER(4),
-        /** The replica said things in mode {@code memory} that are not in the log. */
+        /** The replica has run in {@code memory} mode, so the log lacks some of its votes. */
         VOLATILE(5);
 
         private final int code;
@@ -103,7 +103,7 @@ record Mark(
         return new Mark(status, durability, clean, boot, segment, end, Math.max(newestSnapshot, newest));
     }
 
-    /** Whether what the system had not written yet may be gone. */
+    /** Whether unsynced writes may have been lost. */
     boolean mayHaveForgotten(Disk disk) {
         // Earlier versions noted the start of the machine alone.
         boolean sameStart =

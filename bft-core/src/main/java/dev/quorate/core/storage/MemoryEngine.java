@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** An engine on the heap that keeps nothing beyond the process: for the mode {@code memory}, and for tests. Thread-safe. */
+/** A non-persistent engine on the heap, for {@code memory} mode and for tests. Thread-safe. */
 public final class MemoryEngine implements StateEngine {
     private Map<Bytes, Bytes> records = new HashMap<>();
     private long bytes;
@@ -36,7 +36,7 @@ public final class MemoryEngine implements StateEngine {
         }
     }
 
-    /** A copy of the records, in the order of their keys. */
+    /** A copy of the records, in key order. */
     List<Change> records() {
         List<Change> all = new ArrayList<>();
         synchronized (this) {

@@ -12,11 +12,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A store that keeps nothing: the mode {@code memory}. A running replica holds everything it needs in its own state.
+ * A store that persists nothing, for {@code memory} mode. A running replica holds everything it needs in its own state.
  * Thread-safe.
  */
 public final class MemoryStore implements ReplicaStore {
-    /** Leaves word that from now on something was said that is not kept. */
+    /** Records on disk that the replica's votes are no longer persisted. */
     private interface Witness extends Closeable {
         void somethingIsSaid() throws IOException;
     }

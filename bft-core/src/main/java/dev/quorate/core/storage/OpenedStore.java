@@ -1,9 +1,9 @@
 package dev.quorate.core.storage;
 
 /**
- * A store that was opened.
+ * An open store and its recovered contents.
  *
- * @param store to be closed by whoever opened it
- * @param recovered what was in it; not kept by the store
+ * @param store the store, which the caller must close
+ * @param recovered the contents found on opening; the store keeps no reference to them
  */
 public record OpenedStore(ReplicaStore store, Recovered recovered) {}

@@ -7,11 +7,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What was in a store when it was opened, and is durable now.
+ * The contents of a store when it was opened, all of which are now durable.
  *
- * @param records in the order of appending, without what was discarded; empty if binding ones were lost
+ * @param records the records that were not discarded, in append order; empty if binding records were lost
  * @param cells empty if binding records were lost
- * @param snapshots the newest first
+ * @param snapshots newest first
  * @param findings descriptions of the problems found
  */
 public record Recovered(

@@ -7,55 +7,58 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one replica remembers: a log of records in the order in which they were appended, a few named cells of which the
- * last value counts, and snapshots. Opened by a {@link StoreProvider}.
+ * A replica's persistent storage: an append-only log of records, a few named cells that each hold their latest value, and
+ * snapshots. A {@link StoreProvider} opens it.
  *
- * <p>Every method returns when what it did is as durable as the store's {@link Durability} promises. If one throws a
- * {@link StoreException} with {@link StoreException.Reason#FAILED}, no part of that call can be assumed done, and the
- * store refuses further work: stop the replica, fix the cause and open the store again.
+ * <p>Every method returns once its effects are as durable as the store's {@link Durability} promises. If one throws a
+ * {@link StoreException} with {@link StoreException.Reason#FAILED}, no part of that call can be assumed done, and the store
+ * refuses further work: stop the replica, fix the cause and open the store again.
  *
- * <p>{@link #keep} may be called by one thread while another calls the other methods; those are for one thread at a time.
+ * <p>{@link #keep} may run concurrently with the other methods, which are called by one thread at a time.
  */
 public interface ReplicaStore extends Closeable {
-    /** The longest record, in bytes: no valid cluster configuration allows a longer one. */
+    /** The maximum length of a record, in bytes: no valid cluster configuration allows a longer one. */
     int MAX_RECORD_BYTES = MessageSizes.MAX_RECORD_BYTES;
-    /** The longest value of a cell, in bytes. */
+    /** The maximum length of a cell's value, in bytes. */
     int MAX_CELL_BYTES = 8 << 20;
-    /** How many cells there may be. */
+    /** The maximum number of cells. */
     int MAX_CELLS = 128;
 
-    /** What {@link #append} promises. */
+    /** Returns the guarantee that {@link #append} gives. */
     Durability durability();
 
     /**
-     * Appends to the log, with one sync for the whole group. After a crash that came before this returned, any prefix of
-     * the group may be there. Records below what was last discarded are left out: nobody needs them.
+     * Appends to the log, with one sync for the whole group. After a crash during this call, any prefix of the group may be
+     * present. Records below the last discarded position are no longer needed, and are skipped.
      *
      * @throws IllegalArgumentException if an entry is too long or there are too many cells; then nothing is appended
      */
     void append(List<LogEntry> group) throws StoreException;
 
-    /** This store's log, for appending without a sync. By default there is none, and a replica {@linkplain #append appends} every record. */
+    /**
+     * Returns this store's log, for appending without a sync. By default there is none, and a replica
+     * {@linkplain #append appends} every record.
+     */
     default Optional<DeferredLog> deferredLog() {
         return Optional.empty();
     }
 
     /**
-     * Keeps a snapshot, replacing any with the same sequence number. Chunks that an earlier snapshot has, too, are not
-     * written again. After a crash that came before this returned, the snapshot is there whole or not at all.
+     * Stores a snapshot atomically, even across a crash, replacing any with the same sequence number. Chunks shared with an
+     * earlier snapshot are not rewritten.
      */
     void keep(Snapshot snapshot) throws StoreException;
 
     /**
-     * Forgets the records and snapshots below a stable checkpoint. Once this has returned they are never recovered again.
-     * The newest snapshot stays in any case, because parts of it may be of use for getting a newer one. Cells stay.
+     * Discards the records and snapshots below a stable checkpoint. Once this returns, they are never recovered again. Cells are
+     * retained, and so is the newest snapshot, because a state transfer may reuse parts of it.
      */
     void discardBelow(SequenceNumber stable) throws StoreException;
 
     /**
-     * Starts over after binding records were lost, or so that a replica without memory may rejoin: the log becomes
-     * empty and the cells are deleted; snapshots stay. From now on the store is {@link Condition#REJOINING}, even
-     * across crashes, until {@link #endRejoin}.
+     * Resets the store after binding records were lost, or so that a replica that has forgotten its votes can rejoin. Clears the
+     * log and the cells, but retains the snapshots. From now on the store is {@link Condition#REJOINING}, even across crashes,
+     * until {@link #endRejoin}.
      */
     void startOver() throws StoreException;
 
@@ -63,8 +66,8 @@ public interface ReplicaStore extends Closeable {
     void endRejoin() throws StoreException;
 
     /**
-     * Opens the engine for the map of a {@link dev.quorate.core.MapService}. Called at most once, and only for such a service. The
-     * caller closes the engine before the store. {@link #startOver} leaves the engine as it is.
+     * Opens the engine for the map of a {@link dev.quorate.core.MapService}. Called at most once, and only for such a service.
+     * The caller closes the engine before the store. {@link #startOver} leaves the engine unchanged.
      *
      * <p>By default the engine is empty, and stops the replica at the first checkpoint that has entries.
      */
@@ -73,16 +76,17 @@ public interface ReplicaStore extends Closeable {
     }
 
     /**
-     * Checks that the store's files are still there, and measures them. A replica calls this every few seconds, on a thread of its own.
+     * Checks that the store's files still exist, and measures them. A replica calls this every few seconds, on a dedicated
+     * thread.
      *
-     * @return empty if the store cannot tell, as by default
+     * @return the disk usage, or empty (the default) if it is unknown
      * @throws StoreException if the store is gone. That stops the replica
      */
     default Optional<DiskUse> inspect() throws StoreException {
         return Optional.empty();
     }
 
-    /** Makes everything durable and gives up the right to use the store. Closing again does nothing. */
+    /** Syncs everything and releases the store. Further calls do nothing. */
     @Override
     void close() throws StoreException;
 }

@@ -103,10 +103,7 @@ final class SegmentReader {
         return true;
     }
 
-    /**
-     * What was cut off is the end of the log only if nothing was written after it had been reported durable. Whatever was
-     * says so.
-     */
+    /** Scans past the readable end for entries which prove that more of the segment was reported durable. */
     private void findProofs(int from) throws IOException {
         int offset = from;
         while (move(offset)) {

@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Makes segments. They get their whole length beforehand, because syncing a file that grows takes half as long again;
- * and a segment that is not needed any more becomes a new one, because writing its length once more takes longest.
+ * Creates segments. They get their whole length beforehand, because syncing a file that grows takes half as long again; and a
+ * segment that is not needed any more becomes a new one, because writing its length once more takes longest.
  */
 final class Segments {
     /** Linux caches a file in the pieces in which it was written, and charges a whole piece for each later write to it. */

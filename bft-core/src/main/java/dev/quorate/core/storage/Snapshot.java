@@ -6,17 +6,17 @@ import dev.quorate.crypto.Digest;
 import java.util.List;
 
 /**
- * A state to be kept. The store does not look into certificate and manifest.
+ * A state to be stored. The certificate and manifest are opaque to the store.
  *
  * @param certificate proves the state to other replicas; empty if that is not known yet
  * @param manifest lets a replica check the chunks that it receives from others
  */
 public record Snapshot(SequenceNumber sequenceNumber, Bytes certificate, Bytes manifest, List<Chunk> chunks) {
-    /** The longest certificate or manifest, in bytes; enough for a manifest of two million chunks. */
+    /** The maximum length of a certificate or manifest, in bytes; enough for a manifest of two million chunks. */
     public static final int MAX_PART_BYTES = 64 << 20;
     /** The maximum number of chunks. */
     public static final int MAX_CHUNKS = MAX_PART_BYTES / Digest.LENGTH;
-    /** The longest chunk, in bytes. */
+    /** The maximum length of a chunk, in bytes. */
     public static final int MAX_CHUNK_BYTES = 16 << 20;
 
     public Snapshot {
@@ -40,7 +40,7 @@ public record Snapshot(SequenceNumber sequenceNumber, Bytes certificate, Bytes m
             }
         }
 
-        /** A chunk whose digest is not known yet. */
+        /** Creates a chunk, computing its digest. */
         public static Chunk of(Bytes content) {
             return new Chunk(Digest.sha256(content), content);
         }

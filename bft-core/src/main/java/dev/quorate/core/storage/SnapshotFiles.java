@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The snapshots of a store. A chunk is a file that is named by its digest, so that consecutive snapshots share what is
- * equal in them. Every method of an instance has to be called with its lock held by the caller.
+ * The snapshots of a store. A chunk is a file that is named by its digest, so that consecutive snapshots share what is equal in
+ * them. Every method of an instance must be called with its lock held by the caller.
  */
 final class SnapshotFiles {
     private final Disk disk;
@@ -50,7 +50,7 @@ final class SnapshotFiles {
         return kept.isEmpty() ? Mark.NO_SNAPSHOT : kept.lastKey().value();
     }
 
-    /** Nothing is discarded any more but what will be from now on. */
+    /** Resets the position below which snapshots are discarded. */
     void startOver() {
         floor = SequenceNumber.ZERO;
     }

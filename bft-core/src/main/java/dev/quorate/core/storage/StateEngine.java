@@ -6,17 +6,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where a replica keeps the map of a {@link dev.quorate.core.MapService}: a durable table of records. The replica checks what it
- * reads against digests, so an engine needs no order, no versions and no transactions beyond {@link #write}.
+ * The storage engine for the map of a {@link dev.quorate.core.MapService}: a durable table of records. The replica checks what it
+ * reads against digests, so an engine needs no ordering, versioning or transactions beyond {@link #write}.
  *
- * <p>Nearly all records are nodes of a tree. A node's key has 45 bytes and begins with the position at which the node was made.
- * Its value has a few KiB, seldom up to 1 MiB and 3 KiB, and never changes. Most nodes are written once and deleted once.
+ * <p>Nearly all records are nodes of a tree. A node's key has 45 bytes and begins with the position at which the node was
+ * created. Its value is usually a few KiB long, rarely up to 1 MiB + 3 KiB, and never changes. Most nodes are written once and
+ * deleted once.
  *
  * <p>An engine that finds its own files corrupt throws a {@link StoreException} with {@link StoreException.Reason#DAMAGED}. The
  * replica then calls {@link #setAside}, and rebuilds the map. Any other exception stops the replica.
  *
- * <p>{@link #get} and {@link #salvage} may be called by any thread at any time, even during {@link #setAside} and
- * {@link #close}. Once a durable engine is closed, {@code get} throws and {@code salvage} finds nothing. The other methods are for one thread at a time.
+ * <p>{@link #get} and {@link #salvage} may be called by any thread at any time, even during {@link #setAside} and {@link #close}.
+ * Once a durable engine is closed, {@code get} throws and {@code salvage} finds nothing. The other methods are called by one
+ * thread at a time.
  */
 public interface StateEngine extends Closeable {
     /**
@@ -34,27 +36,27 @@ public interface StateEngine extends Closeable {
         }
     }
 
-    /** The value of a record; empty if there is none. */
+    /** Returns the value of a record, or empty if there is none. */
     Optional<Bytes> get(Bytes key) throws StoreException;
 
     /**
-     * Applies changes in their order, all or none. If only the process ends, every write that has returned survives. A loss of
-     * power may undo the last writes, but none up to the last synced one, and never an earlier one without all later ones.
+     * Applies changes atomically and in order. Every completed write survives a process crash. A power failure may undo the last
+     * writes, but none up to the last synced one, and never an earlier one without all later ones.
      *
-     * @param sync whether to return only when this write and all before it would survive a loss of power
+     * @param sync whether to return only when this write and all before it would survive a power failure
      */
     void write(List<Change> changes, boolean sync) throws StoreException;
 
     /**
-     * Durably empties the engine, and keeps the old records for {@link #salvage}. If records are set aside already, those stay, and
-     * the present ones are deleted. An engine that is too damaged to be opened does this by itself.
+     * Durably empties the engine, and keeps the old records for {@link #salvage}. If records have already been set aside, they
+     * are retained and the current ones are deleted. An engine that is too damaged to be opened does this automatically.
      */
     void setAside() throws StoreException;
 
-    /** A record that was set aside, also before a restart; empty if there is none, or if it cannot be read. It may be wrong. */
+    /** Returns a record that was set aside, even before a restart, or empty if it is absent or unreadable. Its value may be wrong. */
     Optional<Bytes> salvage(Bytes key);
 
-    /** Deletes what was set aside, if there is anything. */
+    /** Deletes any records that were set aside. */
     void dropSalvage() throws StoreException;
 
     /** Releases the engine. Closing again does nothing. */

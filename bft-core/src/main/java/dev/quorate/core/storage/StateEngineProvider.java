@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * How {@link FileStore} finds {@code bft-state-rocksdb}, through {@link java.util.ServiceLoader}. To use an engine of your own,
- * implement {@link ReplicaStore#openEngine} instead.
+ * The {@link java.util.ServiceLoader} interface through which {@link FileStore} finds {@code bft-state-rocksdb}. To use an engine
+ * of your own, implement {@link ReplicaStore#openEngine} instead.
  */
 public interface StateEngineProvider {
     /**
-     * Loads the native library, unless it is loaded already.
+     * Loads the native library, unless it is already loaded.
      *
      * @throws IOException if the library does not run on this machine; the message says why
      */
@@ -18,7 +18,7 @@ public interface StateEngineProvider {
     /**
      * Loads the native library as {@link #load()} does.
      *
-     * @param spare a directory into which the library may be unpacked for a moment, if the temporary one does not do
+     * @param spare a fallback directory for unpacking the library briefly, if the temporary directory is unusable
      */
     default void load(Path spare) throws IOException {
         load();

@@ -13,7 +13,7 @@ import java.util.SortedMap;
 
 /**
  * The {@link FileStore} of a replica that is not running, opened read-only. It changes no file, and no replica can open the store
- * until this is closed. For one thread.
+ * until this is closed. Not thread-safe.
  */
 public final class StoppedStore implements Closeable {
     private final Disk disk;
@@ -64,18 +64,20 @@ public final class StoppedStore implements Closeable {
         }
     }
 
-    /** Whose store it is; empty if there is no store, or if that cannot be read. */
+    /** Returns the store's owner, or empty if there is no store or its identity is unreadable. */
     public Optional<StoreOwner> owner() {
         return owner;
     }
 
-    /** What the store holds. Unlike a replica, the caller also gets the readable records and cells of a {@link Condition#LOST} store,
-     * and the records that a rejoining replica had before it started over. */
+    /**
+     * Returns the store's contents. Unlike a replica, the caller also gets the readable records and cells of a
+     * {@link Condition#LOST} store, and the records that a rejoining replica had before it started over.
+     */
     public Recovered contents() {
         return contents;
     }
 
-    /** The engine of the map, which must not be written. It is empty if the store has no map, and is closed with the store. */
+    /** Returns the map's engine, which must not be written to. It is empty if the store has no map, and is closed with the store. */
     public StateEngine engine() throws StoreException {
         try {
             engine = engine == null ? Engines.openToRead(disk) : engine;

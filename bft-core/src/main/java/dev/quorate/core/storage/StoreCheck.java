@@ -15,10 +15,10 @@ import java.util.Optional;
  */
 public final class StoreCheck {
     /**
-     * What was found.
+     * The result of a check.
      *
-     * @param owner empty if that cannot be read
-     * @param contents what is there, a line each
+     * @param owner the store's owner; empty if unreadable
+     * @param contents a description of the contents, one line per item
      * @param findings the problems found; none in a sound store
      */
     public record Report(
@@ -28,12 +28,12 @@ public final class StoreCheck {
             findings = List.copyOf(findings);
         }
 
-        /** Whether the store needs no repair. A truncated tail does not count as damage. */
+        /** Returns whether the store needs no repair. A truncated tail does not count as damage. */
         public boolean isSound() {
             return findings.stream().allMatch(finding -> finding.category() == Category.CUT);
         }
 
-        /** The whole report in human-readable form, one item per line. */
+        /** Returns the whole report in human-readable form, one item per line. */
         @Override
         public String toString() {
             List<String> lines = new ArrayList<>();
@@ -63,7 +63,7 @@ public final class StoreCheck {
     /**
      * Checks a store.
      *
-     * @throws StoreException if a replica has it open, if a later version wrote it, or if it cannot be read
+     * @throws StoreException if a replica has it open, if a later release wrote it, or if it cannot be read
      */
     public static Report check(Disk disk) throws StoreException {
         try {

@@ -2,21 +2,21 @@ package dev.quorate.core.storage;
 
 import java.io.IOException;
 
-/** A store cannot be opened or used. The message says what to do about it. */
+/** Thrown if a store cannot be opened or used. The message says what to do about it. */
 public final class StoreException extends IOException {
     private static final long serialVersionUID = 1;
 
-    /** What is wrong, for callers that can do something about it. */
+    /** The kind of failure. */
     public enum Reason {
-        /** Another process, or this one, has it open. */
+        /** The store is already open, in this process or another. */
         IN_USE,
-        /** It belongs to another cluster or replica. */
+        /** The store belongs to another cluster or replica. */
         FOREIGN,
-        /** A later version of this program wrote it. */
+        /** The store was written by a later release. */
         UNKNOWN_VERSION,
-        /** The disk failed or is full. The store does nothing any more. */
+        /** The disk failed or is full. The store refuses further work. */
         FAILED,
-        /** Binding records were lost: {@link ReplicaStore#startOver} has to come first. */
+        /** Binding records were lost: {@link ReplicaStore#startOver} must be called first. */
         LOST,
         CLOSED,
         /** The files of a {@link StateEngine} are corrupt. The replica repairs its state from its peers. */

@@ -5,7 +5,7 @@ import dev.quorate.core.storage.disk.DiskInUseException;
 import java.io.Closeable;
 import java.io.IOException;
 
-/** The right to use a store: two replicas with one memory would contradict each other. */
+/** Locks a store, because two replicas sharing one would contradict each other. */
 final class StoreLock {
     private StoreLock() {}
 

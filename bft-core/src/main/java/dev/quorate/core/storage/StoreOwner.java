@@ -4,7 +4,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.crypto.Bytes;
 
 /**
- * Whose store it is.
+ * The cluster and replica that a store belongs to.
  *
  * @param cluster the cluster's id, of {@value #CLUSTER_ID_BYTES} bytes
  */

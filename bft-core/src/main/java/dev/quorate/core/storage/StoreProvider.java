@@ -4,7 +4,7 @@ package dev.quorate.core.storage;
 @FunctionalInterface
 public interface StoreProvider {
     /**
-     * Opens the store, making an empty one if there is none. Damage does not make this fail: it is in the result.
+     * Opens the store, creating an empty one if there is none. Damage is reported in the result rather than thrown.
      *
      * @throws StoreException if the store is already open, belongs to another owner, or cannot be read or written
      */

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Reads a store's files and judges what they are worth. Writes nothing. */
+/** Reads a store's files and determines its condition. Writes nothing. */
 final class StoreReader {
     private static final String ONE_COPY =
             "one of the two copies is unreadable; the other one counts, and both are written again";

@@ -1,22 +1,22 @@
 /**
- * Where a replica keeps its log and its snapshots: {@link dev.quorate.core.storage.ReplicaStore}, a store in files, and
- * one that keeps nothing. The rest of this text is about the files of {@link dev.quorate.core.storage.FileStore}. {@code
- * docs/internals/storage-format.md} lists the versions of their format.
+ * Storage for a replica's log and snapshots: the {@link dev.quorate.core.storage.ReplicaStore} interface, a file-based
+ * implementation, and one that persists nothing. The rest of this page describes the files of
+ * {@link dev.quorate.core.storage.FileStore}. {@code docs/internals/storage-format.md} lists the versions of their format.
  *
- * <p>The store has a <em>log</em> of records, named <em>cells</em> of which the last value counts, and
- * <em>snapshots</em>. Numbers are big-endian. A <em>block</em> has 4096 bytes; its last 4 are the CRC32C of the others.
+ * <p>The store has a <em>log</em> of records, named <em>cells</em> that each hold their latest value, and <em>snapshots</em>.
+ * Numbers are big-endian. A <em>block</em> has 4096 bytes; its last 4 are the CRC32C of the others.
  *
  * <h2>Files</h2>
  *
  * <ul>
- *   <li>{@code identity} says whose store it is
+ *   <li>{@code identity} identifies the store's owner
  *   <li>{@code mark} says how far the log was reported durable
  *   <li>{@code log-<19 digits>} is a segment of the log, numbered from 1
  *   <li>{@code snapshot-<19 digits>} is a snapshot, by its sequence number
  *   <li>{@code chunk-<64 hex digits>} is a chunk of snapshots, by its SHA-256
  *   <li>{@code lost-log} is a segment with the records from before the replica started over. Only {@link
  *       dev.quorate.core.storage.StoppedStore} reads it. The first checkpoint after the rejoin deletes it
- *   <li>{@code spare} becomes the next segment; its content means nothing
+ *   <li>{@code spare} becomes the next segment; its content is irrelevant
  *   <li>{@code lock} is locked by the process that uses the store
  *   <li>{@code map-*} hold the map of a service; {@code docs/internals/storage-format.md} describes them
  *   <li>{@code *.new} is unfinished, and deleted at the next start
@@ -72,9 +72,9 @@
  * <h2>How files are written</h2>
  *
  * <ul>
- *   <li><em>Append</em>: write the group and the zeros, sync, write the mark. A {@link dev.quorate.core.storage.DeferredLog} writes
- *       several groups before one sync; until then, no entry and no mark reports them durable. The mark is synced after 64 syncs, and with
- *       every snapshot, deletion, new segment and clean shutdown.
+ *   <li><em>Append</em>: write the group and the zeros, sync, write the mark. A {@link dev.quorate.core.storage.DeferredLog}
+ *       writes several groups before one sync; until then, no entry and no mark reports them durable. The mark is synced after 64
+ *       syncs, and with every snapshot, deletion, new segment and graceful shutdown.
  *   <li><em>New segment</em>, also at every start: fill {@code spare} to its full length, sync, rename, sync the directory.
  *   <li><em>Discard</em>: append and sync a floor, then delete or reuse the segments below it.
  *   <li><em>Snapshot</em>: write, sync and rename each new chunk; sync the directory; then the same for the snapshot's file.
@@ -85,7 +85,7 @@
  * <p>This assumes that syncs reach the disk, that a write changes only its blocks, and that a rename is atomic.
  *
  * <ol>
- *   <li>Groups share no block, so a torn write spoils nothing earlier.
+ *   <li>Groups share no block, so a torn write cannot damage earlier groups.
  *   <li>Recovered entries that were not reported are copied to the new segment and synced before use.
  *   <li>What was cut off stays cut off: each segment says where the previous one ends, and in a reused file old entries
  *       fail their checksums.

@@ -17,7 +17,8 @@ import java.util.function.Predicate;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a {@link MapService} timers, and keeps them in its map. Each fires once, never before its deadline, and without any client.
+ * Adds timers to a {@link MapService}, storing them in its map. A timer fires once, never before its deadline, and needs no
+ * client to trigger it.
  *
  * <pre>{@code
  * private final MapTimers timers = new MapTimers(this, Bytes.fromHex("fe"), (timer, state) -> state.delete(timer.bytes()));
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p>A timer is two entries, so it counts against the limits of the call that sets it, and is undone with that call:
+ * <p>A timer takes two entries, so it counts against the limits of the call that sets it, and is rolled back with that call:
  *
  * <pre>
  * prefix, 0, key                        deadline in ms (8)
@@ -40,7 +41,7 @@ public final class MapTimers implements TimerSource {
     private static final byte BY_KEY = 0;
     private static final byte BY_DEADLINE = 1;
 
-    /** What a timer does. It runs as a transaction, with the budget of a call. */
+    /** Handles a due timer. It runs as a transaction, within the call budget. */
     @FunctionalInterface
     public interface Handler {
         /** Runs at the deadline. The operation has the timer's key as its bytes. */
@@ -72,9 +73,9 @@ public final class MapTimers implements TimerSource {
     }
 
     /**
-     * Make at most one for a service, before its replica starts.
+     * Creates a service's timers. Call this at most once per service, before its replica starts.
      *
-     * @param prefix no other key of the service begins with it, and it never changes
+     * @param prefix a map key prefix reserved for timers; must never change
      */
     public MapTimers(MapService service, Bytes prefix, Handler handler) {
         this.service = service;
@@ -91,11 +92,11 @@ public final class MapTimers implements TimerSource {
     }
 
     /**
-     * Sets a timer, or moves the one with this key. A deadline in the past counts as the operation's time. If the operation is itself a
-     * timer, the deadline is at least a millisecond later, so a timer that sets itself starves no other. Do not catch an exception
-     * from this method: a half-moved timer is undone only if the call fails.
+     * Sets a timer, or reschedules the one with this key. A deadline in the past counts as the operation's time. If the operation
+     * is itself a timer, the deadline is at least a millisecond later, so a timer that reschedules itself cannot starve others.
+     * Do not catch an exception from this method: a partially updated timer is rolled back only if the call fails.
      *
-     * @throws OperationRefusedException below level 4
+     * @throws OperationRefusedException below feature level 4
      */
     public void set(Operation operation, StateMap state, Bytes key, Instant deadline) throws OperationRefusedException {
         if (!operation.rules().has(Versions.Feature.TIMERS)) {
@@ -128,7 +129,7 @@ public final class MapTimers implements TimerSource {
         return state.get(byDeadline(deadline.toEpochMilli(), key)).map(DueIndex::ownerIn);
     }
 
-    /** Sets or moves a timer in a migration, which has no operation. */
+    /** Sets or reschedules a timer in a migration, which has no operation. */
     public void put(StateMap state, Timer timer) {
         put(state, timer, timer.client());
     }
@@ -150,7 +151,7 @@ public final class MapTimers implements TimerSource {
                 Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(millis).array()));
     }
 
-    /** Returns whether a timer with this key was waiting. */
+    /** Cancels the timer with the given key, and returns whether one was pending. */
     public boolean cancel(StateMap state, Bytes key) {
         Optional<Instant> deadline = deadline(state, key);
         if (deadline.isPresent()) {
@@ -160,7 +161,7 @@ public final class MapTimers implements TimerSource {
         return deadline.isPresent();
     }
 
-    /** The deadline of the timer with this key; empty if none waits. */
+    /** Returns the deadline of the timer with this key, or empty if none is pending. */
     public Optional<Instant> deadline(StateMap state, Bytes key) {
         return state.get(byKey(key))
                 .map(millis -> Instant.ofEpochMilli(millis.unsafeBuffer().getLong()));

@@ -7,12 +7,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 
 /**
- * A timer that waits.
+ * A pending timer.
  *
  * @param key identifies the timer in its service
- * @param deadline the earliest agreed time at which the timer fires. It is rounded up to a millisecond, and moved into the years from
+ * @param deadline the earliest agreed time at which the timer fires. It is rounded up to a millisecond, and clamped to the years
  *     1970 to 9999
- * @param client the one whose call has set the timer last. The timer runs in this client's name
+ * @param client the client whose call last set the timer. The timer runs on this client's behalf
  */
 public record Timer(Bytes key, Instant deadline, ClientId client) {
     private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59.999Z");

@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * A wrapper without replicated state of its own. It passes on every call that a subclass does not override. The replica stores the wrapped service as if
- * there were no wrapper, so a {@link MapService} keeps its map on disk, its proofs and its watches.
+ * A wrapper without replicated state of its own. It forwards every call that a subclass does not override. The replica stores the
+ * wrapped service as if there were no wrapper, so a {@link MapService} keeps its map on disk, its proofs and its watches.
  *
  * <p>A wrapper that checks calls overrides both {@link #execute} and {@link #read}. Timers, proofs and watches bypass it. An exception that it throws
  * after the wrapped service has returned does not undo that service's writes.
@@ -20,7 +20,7 @@ public abstract class ForwardingService extends ServiceWrapper {
         super(wrapped);
     }
 
-    /** The service that holds the state: {@code service} without the forwarding services around it. */
+    /** Returns the service that holds the state: {@code service} without the forwarding services around it. */
     public static ReplicatedService unwrap(ReplicatedService service) {
         return service instanceof ForwardingService forwarding ? unwrap(forwarding.wrapped()) : service;
     }

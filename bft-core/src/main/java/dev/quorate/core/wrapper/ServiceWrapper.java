@@ -15,11 +15,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A service around another one, with replicated state of its own. Implement {@link #snapshot} and {@link #restore} for both states. All other calls are
- * passed on, including those of methods that later releases add. A wrapped {@link PredictingService} still predicts.
+ * A wrapper with replicated state of its own. Implement {@link #snapshot} and {@link #restore} for both states. All other calls
+ * are forwarded, including those of methods that later releases add. A wrapped {@link PredictingService} still predicts.
  *
- * <p>The map of a wrapped {@link MapService} becomes part of the snapshot, so it stays on the heap and has neither proofs nor watches. A {@link
- * ForwardingService} avoids that.
+ * <p>The map of a wrapped {@link MapService} becomes part of the snapshot, so it stays on the heap and supports neither proofs
+ * nor watches. A {@link ForwardingService} avoids that.
  */
 public abstract class ServiceWrapper implements ReplicatedService {
     private final ReplicatedService wrapped;
@@ -28,7 +28,7 @@ public abstract class ServiceWrapper implements ReplicatedService {
         this.wrapped = Objects.requireNonNull(wrapped);
     }
 
-    /** The outermost service of a type, among {@code service} and those inside its wrappers. */
+    /** Returns the outermost service of a type, among {@code service} and those inside its wrappers. */
     public static <T> Optional<T> find(ReplicatedService service, Class<T> type) {
         if (type.isInstance(service)) {
             return Optional.of(type.cast(service));
@@ -36,12 +36,12 @@ public abstract class ServiceWrapper implements ReplicatedService {
         return service instanceof ServiceWrapper wrapper ? find(wrapper.wrapped, type) : Optional.empty();
     }
 
-    /** The service that gets the calls. */
+    /** Returns the wrapped service. */
     public final ReplicatedService wrapped() {
         return wrapped;
     }
 
-    /** Empty, because the wrapped service's view would lack the wrapper's state. */
+    /** Returns empty, because the wrapped service's view would lack the wrapper's state. */
     @Override
     public Optional<StateView> freeze() throws IOException {
         return Optional.empty();

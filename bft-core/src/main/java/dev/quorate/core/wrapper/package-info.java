@@ -1,6 +1,6 @@
 /**
- * Base classes for a service around another one, for example to check or count its calls. Extend {@link ForwardingService}, or {@link
- * ServiceWrapper} if the wrapper adds to the replicated state.
+ * Base classes for wrapping a service, for example to check or count its calls. Extend {@link ForwardingService}, or
+ * {@link ServiceWrapper} if the wrapper adds to the replicated state.
  *
  * <p>API level: stable.
  */

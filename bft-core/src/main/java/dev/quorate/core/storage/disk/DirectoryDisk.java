@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** A directory of the machine's own file system. Only the owner can read the files it creates. Thread-safe. */
+/** A directory on the local file system. Only the owner can read the files it creates. Thread-safe. */
 public final class DirectoryDisk implements Disk {
     private static final Path LINUX_BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
@@ -37,7 +37,7 @@ public final class DirectoryDisk implements Disk {
         this.directory = directory.toAbsolutePath();
     }
 
-    /** The directory, as an absolute path. */
+    /** Returns the directory, as an absolute path. */
     public Path directory() {
         return directory;
     }

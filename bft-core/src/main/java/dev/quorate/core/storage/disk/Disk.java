@@ -5,14 +5,14 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * One directory without subdirectories, and what a store has to know about the machine it is on. Names are file names,
- * without separators. Files may be used by several threads at once, each file by one.
+ * A flat directory, plus the facts that a store needs about its machine. Names are plain file names, without separators. Several
+ * threads may use different files concurrently.
  *
- * <p>Only synced data is guaranteed to survive a loss of power: contents by {@link DiskFile#sync}, names (new, changed
- * and deleted ones) by {@link #syncNames}. If only the process ends, everything written so far stays.
+ * <p>Only synced data is guaranteed to survive a power failure: contents by {@link DiskFile#sync}, names (new, changed and
+ * deleted ones) by {@link #syncNames}. Everything written survives a process crash.
  */
 public interface Disk {
-    /** The names of all files, sorted; none if there is no such directory. */
+    /** Returns the names of all files, sorted; none if there is no such directory. */
     List<String> list() throws IOException;
 
     /** Opens a file for reading and writing; throws {@link java.nio.file.NoSuchFileException} if there is none. */
@@ -23,7 +23,7 @@ public interface Disk {
         return open(name);
     }
 
-    /** Makes an empty file, replacing any of that name, and opens it. Makes the directory, too, if there is none and it is not locked. */
+    /** Creates and opens an empty file, replacing any with that name. Also creates the directory if it is missing and not locked. */
     DiskFile create(String name) throws IOException;
 
     /** Renames a file atomically, replacing any file with the new name. */
@@ -32,11 +32,11 @@ public interface Disk {
     /** Deletes a file, if there is one. */
     void delete(String name) throws IOException;
 
-    /** Returns once the file names would survive a loss of power. */
+    /** Returns once the file names would survive a power failure. */
     void syncNames() throws IOException;
 
     /**
-     * Locks this directory until the result is closed or the process ends. Makes the directory if there is none.
+     * Locks this directory until the result is closed or the process ends. Creates the directory if there is none.
      *
      * @throws DiskInUseException if it is already locked
      */
@@ -45,24 +45,24 @@ public interface Disk {
     /**
      * Locks writers out of this directory until the result is closed. Writes nothing.
      *
-     * @throws DiskInUseException if somebody uses it
+     * @throws DiskInUseException if it is in use
      */
     default Closeable lockToRead(String name) throws IOException {
         return lock(name);
     }
 
     /**
-     * Throws a {@link java.nio.file.NoSuchFileException} if a file was deleted, or the directory that was {@linkplain #lock locked} is
-     * gone. Writes to an open file do not notice that. By default, this cannot tell.
+     * Throws a {@link java.nio.file.NoSuchFileException} if a file was deleted, or the directory that was
+     * {@linkplain #lock locked} is gone. Writes to an open file do not notice that. By default, nothing is checked.
      */
     default void requirePresent(String name) throws IOException {}
 
-    /** An id that changes with every boot of the machine, and only then; empty if unknown. */
+    /** Returns an id that changes with every boot of the machine, and only then, or empty if unknown. */
     String bootId();
 
     /**
-     * An id that changes each time the disk is mounted, and only then; empty if unknown. A file system that fails and
-     * is mounted again has lost what was written and not synced, as after a loss of power.
+     * Returns an id that changes each time the disk is mounted, and only then, or empty if unknown. A file system that fails and
+     * is mounted again has lost its unsynced writes, as after a power failure.
      */
     default String mountId() {
         return "";

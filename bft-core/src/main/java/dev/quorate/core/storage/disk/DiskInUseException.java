@@ -2,7 +2,7 @@ package dev.quorate.core.storage.disk;
 
 import java.io.IOException;
 
-/** Somebody else has a directory's lock. */
+/** Thrown if a directory is already locked. */
 public final class DiskInUseException extends IOException {
     private static final long serialVersionUID = 1;
 

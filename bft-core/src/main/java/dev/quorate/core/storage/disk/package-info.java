@@ -1,5 +1,5 @@
 /**
- * The few things that a store asks of a file system, so that it can be run on a simulated one.
+ * The file system operations that a store needs, abstracted so that they can be simulated.
  *
  * <p>API level: stable.
  */
