@@ -32,7 +32,7 @@ final class ServeCommand implements Callable<Integer> {
             names = "--socket",
             paramLabel = "FILE",
             description = "The socket to listen on (default: " + IsolatedUsigProvider.SOCKET_FILE
-                    + " in DIR). Its directory must exist," + " and the path is limited to about 80 characters.")
+                    + " in DIR). Its directory must exist, and the path is limited to about 80 characters.")
     private Path socket;
 
     @Option(names = "--group", description = "Let the socket's group connect as well, not only this user.")

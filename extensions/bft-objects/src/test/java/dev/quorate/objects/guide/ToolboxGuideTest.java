@@ -48,7 +48,7 @@ class ToolboxGuideTest {
         try (WorkItem<Job> job = jobs.take(Duration.ofMinutes(1));
                 Lease lock = tools.lock("billing/archive").acquire(Duration.ofSeconds(30))) {
             long invoice = tools.counters().add("billing/invoices", 1);
-            archive.add(invoice + " for " + job.value().customer() + ", fencing number " + lock.fencing());
+            archive.add(invoice + " for " + job.value().customer() + ", fencing token " + lock.fencing());
             job.done();
         }
     }
@@ -58,7 +58,7 @@ class ToolboxGuideTest {
         order(cluster.as(1));
         bill(cluster.as(2));
 
-        assertThat(archive).singleElement().asString().startsWith("1 for ann, fencing number");
+        assertThat(archive).singleElement().asString().startsWith("1 for ann, fencing token");
         assertThatThrownBy(() -> order(cluster.as(3))).hasMessageContaining("lacks the permission WRITE");
     }
 
