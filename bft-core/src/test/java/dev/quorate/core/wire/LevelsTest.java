@@ -20,15 +20,20 @@ import dev.quorate.core.TestCluster;
 import dev.quorate.core.Versions;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.Origin;
+import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Reservation;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Statement;
+import dev.quorate.core.proof.Excerpt;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.SessionTable;
+import dev.quorate.core.smr.stripe.Striper;
 import dev.quorate.core.timer.MapTimers;
 import dev.quorate.core.timer.Timer;
 import dev.quorate.crypto.Bytes;
@@ -48,6 +53,7 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -59,13 +65,15 @@ import org.junit.jupiter.api.Test;
 class LevelsTest {
     private static final Path LEVELS = Path.of("src/test/resources/levels");
     private static final SequenceNumber AT = new SequenceNumber(64);
+    private static final Versions LEVEL_5 = new Versions(5, 0);
 
     /** The SHA-256 of each level's lines, from level 1 on. A level that was released never changes. */
     private static final List<String> SEALED = List.of(
             "5701d871934ac05fe2dcba07739cca5d95878dbf2355e0a32b75abbe47c72a6c",
             "77c0ed88504c85fe471d0a0175eab9f8f25ee09892e24cc3ce378626474f1f52",
             "8d1208a689028bec7f535b23ef20c2a5a5c5401a96b48c5a2e2431a2525c7406",
-            "5a4bc37573d4f30576f967fc10ad4ec848b6f4f00915d5135038691f9e98733e");
+            "5a4bc37573d4f30576f967fc10ad4ec848b6f4f00915d5135038691f9e98733e",
+            "07e3b76c82f5951e60b624a34fed761a69d8efdb113b1d9bb28164db998ddac1");
 
     private static final String ADVICE =
             "A format has changed, and a cluster of two releases would break. Keep the old format,"
@@ -84,7 +92,11 @@ class LevelsTest {
                         states(),
                         closedSessions(),
                         receiptsAndTimers(),
-                        shortNewViews())
+                        shortNewViews(),
+                        stripes(),
+                        signersLines(),
+                        scatteredResults(),
+                        hints())
                 .forEach(present::addAll);
         Files.write(Path.of("target/formats.txt"), present);
 
@@ -140,9 +152,55 @@ class LevelsTest {
     }
 
     private static List<String> shortNewViews() {
-        Sealer primary = WireFixture.CLUSTER.at(new Versions(5, 0)).replicaSealer(1);
+        Sealer primary = WireFixture.CLUSTER.at(LEVEL_5).replicaSealer(1);
         return List.of("short NEW_VIEW: "
                 + Digest.sha256(primary.seal(WireFixture.newView(5)).frame()).toHex());
+    }
+
+    /** Covers the erasure code, the shared signature, and who relays which stripe. */
+    private static List<String> stripes() {
+        Batch batch = WireFixture.batch(WireFixture.request(1, 1, "striped"));
+        return new Striper(WireFixture.STRIPING, WireFixture.CLUSTER.replicaSealer(1))
+                .stripesOf(seal(WireFixture.proposal(1, 5, 9, batch))).stream()
+                        .map(stripe -> "stripe for relay "
+                                + stripe.message()
+                                        .relay(WireFixture.STRIPING.n())
+                                        .value() + ": "
+                                + Digest.sha256(stripe.frame()).toHex())
+                        .toList();
+    }
+
+    private static List<String> signersLines() {
+        ClusterConfig config = WireFixture.CONFIG.withVersions(LEVEL_5);
+        Bytes text = Excerpt.quotable(config, config);
+        Bytes line = text.last(text.length() - config.toYaml().getBytes(StandardCharsets.UTF_8).length);
+        return List.of(
+                "signers line: " + Digest.sha256(line).toHex(),
+                "renewal that ends with a signers line: "
+                        + Digest.sha256(Excerpt.unquotable(config, line)).toHex());
+    }
+
+    private static List<String> scatteredResults() {
+        ClusterConfig config = WireFixture.CONFIG.withVersions(LEVEL_5);
+        return List.of("senders of large results: "
+                + IntStream.rangeClosed(1, 32)
+                        .mapToObj(number -> Reply.chosen(new RequestId(new ClientId(1), 7, number), config)
+                                .value())
+                        .toList());
+    }
+
+    /** These travel inside older messages, whose receivers need not understand them. */
+    private static List<String> hints() {
+
+        return List.of(
+                "reservation: "
+                        + new Reservation(WireFixture.REQUEST_ID, 9, true)
+                                .encode()
+                                .toHex(),
+                "position of a probe: "
+                        + FetchCommitted.probe(WireFixture.replica(2), 1)
+                                .after()
+                                .value());
     }
 
     private static List<String> batches() {
@@ -219,7 +277,13 @@ class LevelsTest {
             ClusterConfig named = ClusterChange.of(fourth)
                     .clientName(new ClientId(1), Optional.of("ann"))
                     .next();
-            for (ClusterConfig config : List.of(first, second, third, fourth, named)) {
+            ClusterConfig fifth = first.withVersions(LEVEL_5)
+                    .withLimits(first.limits()
+                            .with(Limit.STRIPE_BYTES, 1500)
+                            .with(Limit.TIMERS_PER_BATCH, 8)
+                            .with(Limit.JOURNAL_MIB, 64)
+                            .with(Limit.TOOLBOX_QUOTA_PERCENT, 200));
+            for (ClusterConfig config : List.of(first, second, third, fourth, named, fifth)) {
                 String settings = config.toYaml().replaceAll("#.*", "").replaceAll("\\s+\n", "\n");
                 facts.add("configuration of " + protocol + " at level "
                         + config.versions().level() + (config.equals(named) ? " with a name" : "") + ": fingerprint "

@@ -9,6 +9,7 @@ import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SupportedVersions;
 import dev.quorate.core.message.Inspection;
 import dev.quorate.core.wire.proto.Wire;
+import java.time.Duration;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,13 @@ class StatusFiguresTest {
         assertThat(status.workingPeers()).containsExactly(new ReplicaId(0), new ReplicaId(3));
         assertThat(status.supported()).isEqualTo(new SupportedVersions(1, 2, 3, 4));
         assertThat(status.fetchingState()).isTrue();
+    }
+
+    @Test
+    void theFiguresOfClocksAndAbstentionKeepTheirMeaning() {
+        assertThat(decode(KNOWN + " 24 -3").details().clockOffset()).contains(Duration.ofMillis(-3));
+        assertThat(decode(KNOWN.replace("2 6", "2 14")).health()).isEqualTo(ReplicaHealth.WRONG_CLOCK);
+        assertThat(decode(KNOWN.replace("2 6", "2 15")).health()).isEqualTo(ReplicaHealth.ABSTAINING);
     }
 
     @Test

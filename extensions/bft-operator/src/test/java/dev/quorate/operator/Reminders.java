@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** The service that wrote the samples of {@link Level4SamplesTest}. Do not change it. */
+/** The service that wrote the samples of {@link ClusterSamplesTest}. Do not change it. */
 public interface Reminders {
     /** So long that nothing in a sample expires by the machine's clock. */
     Duration CENTURY = Duration.ofDays(36_500);

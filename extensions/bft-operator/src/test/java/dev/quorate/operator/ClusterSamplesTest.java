@@ -2,28 +2,43 @@ package dev.quorate.operator;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Epoch;
+import dev.quorate.core.SignedChange;
 import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.core.receipt.Receipt;
+import dev.quorate.core.timer.Timer;
+import dev.quorate.core.timer.TimerSource;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.ObjectClient;
+import dev.quorate.objects.ObjectService;
+import dev.quorate.objects.journal.Journal;
+import dev.quorate.operator.Parcels.Parcel;
 import dev.quorate.operator.cli.OneLineErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
+import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -31,25 +46,38 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /**
- * What releases with level 4 have written opens whole. Never write these samples again.
+ * Clusters that were stored at levels 4 and 5 open whole. Never write these samples again.
  *
  * <p>Each sample is the folder of a cluster of {@link Reminders}. Client 1, named acme, had two sessions. In each session it set a timer
  * that a pulse fired; set two timers for a century, in a call with a call key and a receipt; and closed the session. The session
  * "state" came before the checkpoint of {@code sample.backup}, and the session "log" is in the log only. Then the journal was exported,
  * and the process was killed. {@code stores.backup} and {@code sample.decision} were made from a copy of the folder.
+ *
+ * <p>A sample of level 5 also has {@link Parcels}, and sets that level's limits. It began with {@code first.yaml} in service version 1,
+ * stored the parcel "early", raised the version, began the export, and rotated the keys of all clients and replicas. Each session then
+ * replaced a parcel of client 0, caught a subclass of a declared exception, and sent a long unreadable call. The log also holds refusals
+ * of mismatched types and of an oversized exception, and in PBFT a short NEW-VIEW.
  */
 @Tag("long")
-class Level4SamplesTest {
+class ClusterSamplesTest {
     private static final int TIMERS = 6;
 
     @TempDir
     private Path directory;
 
-    static List<String> samples() {
-        return List.of("level-4-pbft", "level-4-minbft", "84570080-pbft", "84570080-minbft");
+    private Supplier<ObjectService> service;
+
+    static List<String> level5() {
+        return List.of("level-5-pbft", "level-5-minbft");
+    }
+
+    static Stream<String> samples() {
+        return Stream.concat(
+                Stream.of("level-4-pbft", "level-4-minbft", "84570080-pbft", "84570080-minbft"), level5().stream());
     }
 
     @ParameterizedTest
@@ -65,11 +93,15 @@ class Level4SamplesTest {
 
             Path export = directory.resolve("journal.jsonl");
             Path again = directory.resolve("again.jsonl");
+            int exported = Files.readAllLines(export).size();
             assertThat(reminders.remind(Set.of(), Duration.ZERO)).isEqualTo(5);
-            assertThat(run("export-journal", directory, export)).contains(": 1. The next number is 7.");
+            assertThat(run("export-journal", directory, export))
+                    .contains(": 1. The next number is " + (exported + 1) + ".");
             run("export-journal", directory, again);
             assertThat(ExportJournalTest.readable(Files.readString(again)))
-                    .isEqualTo(ExportJournalTest.readable(Files.readString(export)));
+                    .isEqualTo(ExportJournalTest.readable(Files.readString(export))
+                            // The stored export began in epoch 1.
+                            .replace("\"exportEpoch\":\"1\"", "\"exportEpoch\":\"" + stored.number() + "\""));
             run("check-journal", directory, again);
 
             assertThat(fireAll(cluster)).endsWith("state aa for 1", "state b for 1", "log aa for 1", "log b for 1");
@@ -110,6 +142,73 @@ class Level4SamplesTest {
                 .contains("The decision is carried out");
     }
 
+    @ParameterizedTest
+    @MethodSource("level5")
+    void grownTypesTimerOwnersAndJournalBoundsAreKept(String sample) throws Exception {
+        unpack(sample);
+        Parcel plain = new Parcel(Parcels.Size.LARGE, Optional.empty(), new Parcels.Shop("corner"));
+        Parcel grown = new Parcel(Parcels.Size.MEDIUM, Optional.of(9L), new Parcels.Locker(7));
+        try (TestCluster cluster = open(directory)) {
+            Parcels parcels = ObjectClient.of(Parcels.class, cluster.client(0));
+            assertThat(parcels.find("early")).contains(plain);
+            for (String session : List.of("state", "log")) {
+                assertThat(parcels.find(session)).contains(grown);
+                assertThat(repeating(cluster, session + " send").send(session, grown))
+                        .isEqualTo(grown);
+                assertThatExceptionOfType(Parcels.Lost.class)
+                        .isThrownBy(() -> repeating(cluster, session + " trace").trace(3))
+                        .satisfies(lost -> assertThat(lost.report).hasSize(3));
+            }
+            assertThat(parcels.sent()).containsExactly(plain, plain, plain, grown, plain, grown);
+
+            cluster.awaitCaughtUp();
+            TimerSource timers = cluster.service(0).timerSource().orElseThrow();
+            Timer moved = timers.earliest().orElseThrow();
+            assertThat(moved.client()).isEqualTo(new ClientId(1));
+            assertThat(timers.ownerOf(moved)).isEqualTo(new ClientId(0));
+
+            cluster.advance(Reminders.CENTURY.dividedBy(2));
+            parcels.send("late", plain); // With the default bounds, this call would remove old entries.
+            assertThat(Journal.read(cluster.client(0), 0).get().missed()).isZero();
+        }
+    }
+
+    /** Replicas compare only the names that both have, so a later release may add some. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void theDeclarationsStayTheSame(int version) throws IOException {
+        unpack("level-5-pbft");
+        Properties stored = new Properties();
+        stored.load(new StringReader(Files.readString(directory.resolve("declarations-" + version + ".properties"))));
+        assertThat(Map.<Object, Object>copyOf(service.get().declarations(version)))
+                .containsAllEntriesOf(stored);
+    }
+
+    @ParameterizedTest
+    @MethodSource("level5")
+    void allEvidenceFollowsFromTheFirstConfiguration(String sample) throws Exception {
+        unpack(sample);
+        ClusterFolder folder = new ClusterFolder(directory);
+        Path first = directory.resolve("first.yaml");
+        Path export = directory.resolve("journal.jsonl");
+        Path history = folder.historyDirectory();
+        assertThat(run("check-receipt", first, directory.resolve("log.receipt")))
+                .contains("log aa");
+        assertThat(run("check-journal", first, export, "--history", history)).contains("\"verified\": \"22\"");
+        assertThat(run("check-journal", directory, export)).contains("\"verified\": \"22\"");
+
+        ClusterConfig config = ClusterConfig.load(first);
+        for (int epoch = 1; epoch <= folder.config().epoch().number(); epoch++) {
+            byte[] change = Files.readAllBytes(history.resolve("epoch-" + epoch + ".change"));
+            config = SignedChange.decode(Bytes.wrap(change)).verify(config);
+        }
+        assertThat(config.replicas()).isEqualTo(folder.config().replicas());
+    }
+
+    private static Parcels repeating(TestCluster cluster, String key) {
+        return ObjectClient.of(Parcels.class, new CallKey(key).on(cluster.client(1)));
+    }
+
     /** Repeats a session's call: with its set in another form, and then exactly, which yields the first receipt. */
     private void requireFirstOutcome(TestCluster cluster, String session, int result) throws Exception {
         Set<String> subjects = Set.of(session + " aa", session + " b");
@@ -135,15 +234,15 @@ class Level4SamplesTest {
         return reminders.fired();
     }
 
-    private static TestCluster open(Path folder) {
-        return TestCluster.of(Reminders::service).folder(folder).open();
+    private TestCluster open(Path folder) {
+        return TestCluster.of(service).folder(folder).open();
     }
 
-    private static String run(Object... args) {
+    private String run(Object... args) {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text, true);
-        int ended = OneLineErrors.in(OperatorCommand.addTo(
-                        new CommandLine(CommandLine.Model.CommandSpec.create()), Reminders::service))
+        int ended = OneLineErrors.in(
+                        OperatorCommand.addTo(new CommandLine(CommandLine.Model.CommandSpec.create()), service))
                 .setOut(out)
                 .setErr(out)
                 .execute(Stream.of(args).map(String::valueOf).toArray(String[]::new));
@@ -152,6 +251,7 @@ class Level4SamplesTest {
     }
 
     private void unpack(String sample) throws IOException {
+        service = level5().contains(sample) ? Parcels::service : Reminders::service;
         try (InputStream resource = getClass().getResourceAsStream("/clusters/" + sample + ".zip");
                 ZipInputStream in = new ZipInputStream(resource)) {
             for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
