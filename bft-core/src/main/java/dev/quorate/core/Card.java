@@ -69,7 +69,7 @@ public record Card(String name, Map<Role, PublicKey> keys, Optional<Address> add
         static void requireNoSharedSecret(String provider) {
             if (provider.equals("hmac")) {
                 throw new IllegalArgumentException("the USIG hmac cannot be on a card: all its replicas share one"
-                        + " secret, which one party would have to make for all. Use ed25519 or isolated");
+                        + " secret, which one party would have to create for all. Use ed25519 or isolated");
             }
         }
 

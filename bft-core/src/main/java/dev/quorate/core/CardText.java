@@ -122,7 +122,7 @@ final class CardText {
     private static SignedCard signedCard(Map<String, String> fields) {
         require(
                 FORMAT.equals(required(fields, "format")),
-                "this release reads only cards of format " + FORMAT + "; use the release that made the card");
+                "this release reads only cards of format " + FORMAT + "; use the release that created the card");
         String name = required(fields, "name");
         String scheme = SignatureScheme.named(required(fields, "signatures")).name();
         Map<Role, PublicKey> keys = new EnumMap<>(Role.class);

@@ -24,7 +24,7 @@ public final class ChangeText {
         List<String> lines = new ArrayList<>();
         versions(before.versions(), next.versions(), lines);
         if (before.protocol() != next.protocol()) {
-            lines.add("the cluster goes on with " + next.protocol().configName() + " instead of "
+            lines.add("the cluster switches to " + next.protocol().configName() + " instead of "
                     + before.protocol().configName());
         }
         for (ReplicaInfo replica : before.replicas()) {
@@ -59,7 +59,7 @@ public final class ChangeText {
             }
         }
         if (!before.administrators().equals(next.administrators())) {
-            lines.add("the next change needs " + signatures(next));
+            lines.add("the next reconfiguration needs " + signatures(next));
         }
         if (before.n() != next.n() || before.f() != next.f()) {
             lines.add(next.n() + " replicas tolerate " + next.f() + " faulty; now " + before.n() + " tolerate "
@@ -88,7 +88,7 @@ public final class ChangeText {
             lines.add(key("replica " + replica.number(), replica.key().encoded()));
             config.usig()
                     .ifPresent(usigs -> lines.add(key(
-                            "the trusted counter of replica " + replica.number(),
+                            "the USIG of replica " + replica.number(),
                             usigs.identity(replica.id()).encode())));
         }
         config.clients()
@@ -128,14 +128,14 @@ public final class ChangeText {
     private static void versions(Versions before, Versions next, List<String> lines) {
         if (before.level() != next.level()) {
             lines.add("the level is " + next.level() + " instead of " + before.level()
-                    + ": releases that do not speak it cannot come back");
+                    + ": you cannot roll back to a release that does not support it");
             if (!before.has(Versions.Feature.NAMED_LEVEL)) {
-                lines.add("clients whose release is from before levels stop working");
+                lines.add("clients whose release predates feature levels stop working");
             }
         }
         if (before.service() != next.service()) {
             lines.add("the service migrates from version " + before.service() + " to " + next.service()
-                    + ": code that does not run it cannot come back");
+                    + ": you cannot roll back to code that does not support it");
         }
     }
 
@@ -144,14 +144,14 @@ public final class ChangeText {
         Optional<String> was = before.usig().map(kind);
         Optional<String> willBe = next.usig().map(kind);
         if (willBe.isPresent() && !willBe.equals(was)) {
-            lines.add("the trusted counters are of the kind " + willBe.get());
+            lines.add("the USIG provider is " + willBe.get());
         } else if (willBe.isPresent()) {
             for (ReplicaInfo replica : next.replicas()) {
                 long generation = next.usig().get().identity(replica.id()).epoch();
                 before.replicaNumbered(replica.number())
                         .filter(known ->
                                 before.usig().get().identity(known.id()).epoch() < generation)
-                        .ifPresent(known -> lines.add("replica " + known.number() + " gets another trusted counter"));
+                        .ifPresent(known -> lines.add("replica " + known.number() + " gets a new USIG"));
             }
         }
     }
@@ -200,7 +200,7 @@ public final class ChangeText {
             }
         }
         if (!hadNames && hasNames(next)) {
-            lines.add("with names, backups need a release that speaks level 4");
+            lines.add("with names, backups need a release that supports level 4");
         }
     }
 

@@ -66,7 +66,7 @@ public final class ClusterChange {
         require(
                 !inForce.versions().isOfLaterRelease(),
                 "the cluster is at level " + inForce.versions().level()
-                        + ": change it with a release that speaks that level");
+                        + ": reconfigure it with a release that supports that level");
         return new ClusterChange(inForce);
     }
 
@@ -180,7 +180,7 @@ public final class ClusterChange {
      * @throws IllegalArgumentException unless the next configuration uses MinBFT
      */
     public ClusterChange usigSetting(String name, String value) {
-        require(protocol == Protocol.MINBFT, "only minbft has trusted counters, and so settings for them");
+        require(protocol == Protocol.MINBFT, "only minbft has USIG settings");
         usigSettings = new TreeMap<>(usigSettings);
         usigSettings.put(name, value);
         return this;
@@ -311,7 +311,9 @@ public final class ClusterChange {
                 .revokedClients(revokedClients())
                 .build();
         requireSuccessor(inForce, next);
-        require(!clients.isEmpty(), "at least one client has to stay: only clients can send the next change");
+        require(
+                !clients.isEmpty(),
+                "at least one client has to stay: only clients can submit the next reconfiguration");
         members.forEach(replica -> requireFreeAddress(replica, next));
         next.usig().ifPresent(named -> members.forEach(replica -> requireUnused(replica, named)));
         if (clients.size() > inForce.clients().size()) {
@@ -344,7 +346,7 @@ public final class ClusterChange {
                         || (!identities(inForce).contains(named)
                                 && Collections.frequency(next.identities(), named) == 1),
                 "replica " + replica.number()
-                        + " cannot have the same USIG as another replica has or had: make a new one for it");
+                        + " cannot have the same USIG as another replica has or had: create a new one for it");
     }
 
     private static List<UsigIdentity> identities(ClusterConfig config) {
@@ -384,8 +386,8 @@ public final class ClusterChange {
                 usigSettings,
                 members.stream()
                         .map(replica -> Optional.ofNullable(usigs.get(replica.number()))
-                                .orElseThrow(() -> new IllegalArgumentException("minbft needs a trusted counter for"
-                                        + " the replica with the number " + replica.number())))
+                                .orElseThrow(() -> new IllegalArgumentException(
+                                        "minbft needs a USIG for replica number " + replica.number())))
                         .toList());
     }
 

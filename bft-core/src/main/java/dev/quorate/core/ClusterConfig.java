@@ -53,8 +53,8 @@ public record ClusterConfig(
     public static final int MAX_REPLICAS = 100;
 
     /**
-     * The most clients in a configuration that can be loaded. Only about 4,000 fit into {@link SignedChange#MAX_CONFIGURATION_BYTES}, and
-     * a cluster with more cannot be reconfigured.
+     * The maximum number of clients in a configuration that can be loaded. Only about 4,000 fit into
+     * {@link SignedChange#MAX_CONFIGURATION_BYTES}, and a cluster with more cannot be reconfigured.
      */
     public static final int MAX_CLIENTS = 1_000_000;
 

@@ -163,7 +163,7 @@ public record ClusterFolder(Path path) {
             Path path, Choices choices, List<String> addresses, int clients, Versions versions) throws IOException {
         ClusterFolder folder = new ClusterFolder(path);
         if (PrivateFiles.exists(folder.configFile())) {
-            throw new ConfigException(path + " holds a cluster already; nothing has been changed");
+            throw new ConfigException(path + " already holds a cluster; nothing has been changed");
         }
         SecureRandom random = new SecureRandom();
         SignatureScheme scheme = SignatureScheme.named(choices.signatures());
@@ -426,7 +426,7 @@ public record ClusterFolder(Path path) {
         }
         requireJoined();
         Identity.load(file); // Says so if it is missing.
-        throw new ConfigException(file + " does not belong to the key that " + configFile() + " has for it");
+        throw new ConfigException(file + " does not match the public key that " + configFile() + " has for it");
     }
 
     // --- while the cluster changes

@@ -240,7 +240,7 @@ public final class Decision {
      */
     public ClusterConfig next(ClusterConfig inForce) {
         if (epoch != inForce.epoch().code()) {
-            throw new ConfigException("the decision is for " + Epoch.nameOf(epoch) + ", but cluster.yaml is of "
+            throw new ConfigException("the decision is for " + Epoch.nameOf(epoch) + ", but cluster.yaml is from "
                     + inForce.epoch() + ". A decision applies once, and to one epoch only");
         }
         try {

@@ -111,7 +111,7 @@ public final class Founding {
         ConfigurationSize.requireReconfigurable(config); // Not in config(), which also serves to restore a cluster.
         Path file = new ClusterFolder(folder).configFile();
         if (PrivateFiles.exists(file)) {
-            throw new ConfigException(folder + " holds a cluster already; nothing has been changed");
+            throw new ConfigException(folder + " already holds a cluster; nothing has been changed");
         }
         Files.createDirectories(folder);
         DurableWrite.FOLDER_FILE.replace(file, config.toYaml());
@@ -197,7 +197,9 @@ public final class Founding {
 
     private void requireCompatible() {
         require(!cards(Role.REPLICA).isEmpty(), "no card has a replica");
-        require(!cards(Role.CLIENT).isEmpty(), "no card has a client, and only clients can use or change a cluster");
+        require(
+                !cards(Role.CLIENT).isEmpty(),
+                "no card has a client, and only clients can use or reconfigure a cluster");
         for (int later = 1; later < cards.size(); later++) {
             for (Card earlier : cards.subList(0, later)) {
                 requireCompatible(earlier, cards.get(later));

@@ -146,7 +146,7 @@ public final class KeyedCalls {
         if (hasKey(refused)) {
             LoggerFactory.getLogger(KeyedCalls.class)
                     .warn(
-                            "The refused call of {} at {} has a key, but the service keeps no outcome, so a repetition may run. A service that wraps another one has to pass on answerRefused",
+                            "The refused call of {} at {} has an idempotency key, but the service stores no outcome, so a retry may run it. A wrapper must forward answerRefused",
                             refused.client(),
                             refused.sequenceNumber());
         }

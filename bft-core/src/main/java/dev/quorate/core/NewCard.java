@@ -195,7 +195,7 @@ public final class NewCard {
         try (FolderAttempt attempt =
                 new FolderAttempt(party.path(), PrivateFiles.ownerOnly(party.path(), "rwx------"))) {
             if (!attempt.isAlone()) {
-                throw new ConfigException(party.path() + " is not empty; make each card in a new folder");
+                throw new ConfigException(party.path() + " is not empty; create each card in a new directory");
             }
             attempt.claim(undone);
             return write(party, withUsig(card, party), scheme, secrets);

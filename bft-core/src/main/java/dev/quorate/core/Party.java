@@ -89,8 +89,9 @@ public record Party(Path path) {
             List<String> earlier =
                     TextFiles.read(receipt(), MAX_RECEIPT_BYTES).lines().toList();
             if (!earlier.contains(config.clusterId().toHex())) {
-                throw new ConfigException(path + " has joined another cluster than that in its cluster.yaml; restore"
-                        + " the file, or make a new card in a new folder");
+                throw new ConfigException(
+                        path
+                                + " has joined another cluster, not the one in its cluster.yaml; restore the file, or create a new card in a new directory");
             }
             if (earlier.equals(receipt) && hasRun(folder)) {
                 return folder;
@@ -191,7 +192,7 @@ public record Party(Path path) {
             Path numbered = folder.key(number.getKey(), number.getValue());
             if (PrivateFiles.exists(numbered) && PrivateFiles.exists(unnumberedKey(number.getKey()))) {
                 throw new ConfigException(numbered + " shows that this party has joined before: delete "
-                        + unnumberedKey(number.getKey()) + ", which is from an earlier copy of the folder");
+                        + unnumberedKey(number.getKey()) + ", which is from an earlier copy of the directory");
             }
         }
         if (numbers.containsKey(Role.REPLICA) && PrivateFiles.exists(unnumberedKey(Role.REPLICA))) {

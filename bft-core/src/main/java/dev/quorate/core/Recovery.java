@@ -86,14 +86,14 @@ public final class Recovery implements Closeable {
                 .filter(usigs -> "volatile".equals(usigs.settings().get("counter")))
                 .isPresent()) {
             throw new ConfigException(
-                    "the cluster's trusted counters are volatile, so its replicas cannot go on after they have all stopped. Restore it from the same backups instead: see docs/operate/restoring.md");
+                    "the cluster's USIGs are volatile, so its replicas cannot resume after they have all stopped. Restore it from the same backups instead: see docs/operate/restoring.md");
         }
         BackupSet merged = BackupSet.read(
                         backups, Trust.in(inForce).withUsigOf(folder.path()), Optional.of(inForce), progress)
                 .on(machine);
         if (!merged.config().fingerprint().equals(inForce.fingerprint())) {
-            throw new ConfigException("the backups are of " + merged.config().epoch() + ", and " + folder.configFile()
-                    + " is of " + inForce.epoch() + ": use the current cluster.yaml, and new backups of the stores");
+            throw new ConfigException("the backups are from " + merged.config().epoch() + ", and " + folder.configFile()
+                    + " is from " + inForce.epoch() + ": use the current cluster.yaml, and new backups of the stores");
         }
         merged.requireServiceFilesIn(folder.path());
         List<Integer> replicas = new ArrayList<>();
@@ -130,7 +130,7 @@ public final class Recovery implements Closeable {
         for (Decision.Refusal refusal : terms.refusals()) {
             if (refused.stream().noneMatch(call -> refusal.covers(call.client(), call.position()))) {
                 throw new ConfigException(
-                        "the refusal " + refusal + " hits no call between the stable checkpoint at position "
+                        "the refusal " + refusal + " matches no call between the stable checkpoint at position "
                                 + checkpoint().value() + " and the log's end at position "
                                 + backups.position().value()
                                 + ". Name the client and then the position, as 'status' shows them");
@@ -183,7 +183,7 @@ public final class Recovery implements Closeable {
         SequenceNumber last = backups.last(terms.upTo());
         if (backups.stable().isAfter(last)) {
             // Stores discard their results up to there, so nobody could list those that change.
-            throw new ConfigException("a recovery cannot give up the stable checkpoint at position "
+            throw new ConfigException("a recovery cannot discard the stable checkpoint at position "
                     + backups.stable().value()
                     + ". Add the backup of a store that has its state, or restore the cluster");
         }

@@ -180,7 +180,7 @@ public final class Restore {
         ClusterConfig given = old.config();
         ClusterConfig members = RestoredConfig.newer(oldConfig(), given);
         if (!given.clusterId().equals(oldConfig().clusterId())) {
-            throw new ConfigException(old.path() + " holds another cluster than the backup");
+            throw new ConfigException(old.path() + " and the backup belong to different clusters");
         } else if (!target.hasOldKeysOf(members)) {
             throw new ConfigException(old.path() + " lacks the keys that some replicas had in " + members.epoch()
                     + ": restore from cards instead");

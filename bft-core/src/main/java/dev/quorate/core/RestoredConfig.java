@@ -24,13 +24,13 @@ final class RestoredConfig {
     static void requireFit(ClusterConfig founded, ClusterConfig old) {
         if (!founded.signatureScheme().equals(old.signatureScheme())) {
             throw new ConfigException("the old cluster's clients stay, so the cards need its signature scheme "
-                    + old.signatureScheme() + ": make new cards");
+                    + old.signatureScheme() + ": create new cards");
         }
         for (ReplicaInfo replica : founded.replicas()) {
             if (old.replicaWithKey(replica.key()).isPresent()) {
                 throw new ConfigException("the card with the address " + Address.of(replica)
                         + " is from the old cluster, but replicas need keys that were never used:"
-                        + " its party has to make a new card");
+                        + " its party must create a new card");
             }
         }
     }

@@ -34,7 +34,7 @@ final class RestoredFolder {
     RestoredFolder(Path path, Optional<ClusterFolder> old) throws IOException {
         folder = new ClusterFolder(path);
         if (PrivateFiles.exists(folder.configFile())) {
-            throw new ConfigException(path + " holds a cluster already: restore into a new folder");
+            throw new ConfigException(path + " already holds a cluster: restore into a new directory");
         }
         if (old.isPresent()) {
             PrivateFiles.createFolderLike(path, old.get().path());
@@ -61,12 +61,13 @@ final class RestoredFolder {
     int replicaOfCard(ClusterConfig members) throws IOException {
         Party party = new Party(folder.path());
         if (!party.isWaiting()) {
-            throw new ConfigException(folder.path() + " has no new card: name the folder in which you have made it");
+            throw new ConfigException(
+                    folder.path() + " has no new card: specify the directory in which you created it");
         }
         Card card = party.card();
         if (card.key(Card.Role.REPLICA).flatMap(members::replicaWithKey).isEmpty()) {
             throw new ConfigException(
-                    "none of the new replicas is that of " + card.name() + ": name all cards. A party without"
+                    "none of the new replicas belongs to " + card.name() + ": name all cards. A party without"
                             + " a replica restores nothing: it gets cluster.yaml from the others, and checks its fingerprint");
         }
         return party.numbers(members).get(Card.Role.REPLICA);

@@ -151,8 +151,9 @@ public record Versions(int level, int service) {
      */
     public void requireSupportedBy(ReplicatedService code) {
         if (isOfLaterRelease()) {
-            throw new ConfigException("the cluster is at level " + level + ", and this release of Quorate speaks up to"
-                    + " level " + NEWEST_LEVEL + ": upgrade Quorate, and start this replica again");
+            throw new ConfigException(
+                    "the cluster is at level " + level + ", and this release of Quorate supports up to" + " level "
+                            + NEWEST_LEVEL + ": upgrade Quorate, and start this replica again");
         }
         if (level < OLDEST_LEVEL) {
             throw new ConfigException("the cluster is at level " + level + ", and this release of Quorate needs level "

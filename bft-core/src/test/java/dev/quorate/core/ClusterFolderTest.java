@@ -52,7 +52,7 @@ class ClusterFolderTest {
 
         assertThatThrownBy(() -> create("127.0.0.1:17001"))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageEndingWith("holds a cluster already; nothing has been changed");
+                .hasMessageEndingWith("already holds a cluster; nothing has been changed");
         assertThat(folder.configFile()).hasContent(before);
     }
 
@@ -64,10 +64,10 @@ class ClusterFolderTest {
 
         assertThatThrownBy(() -> folder.replicaIdentity(folder.config(), 0))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("replica-0.key does not belong to the key");
+                .hasMessageContaining("replica-0.key does not match the public key");
         assertThatThrownBy(() -> folder.clientIdentity(folder.config(), 0))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("client-0.key does not belong to the key");
+                .hasMessageContaining("client-0.key does not match the public key");
     }
 
     @Test

@@ -61,7 +61,7 @@ class ProtocolChangeTest {
         for (int number = 0; number < 3; number++) {
             change.usig(number, usig("card", number, 0));
         }
-        assertRefused(change, "trusted counter for the replica with the number 3");
+        assertRefused(change, "USIG for replica number 3");
         assertRefused(change.usig(3, usig("tpm", 3, 0)), "'tpm'");
         assertRefused(change.usig(3, usig("card", 2, 0)), "same USIG");
         assertThat(change.usig(3, usig("card", 3, 0)).next().protocol()).isEqualTo(Protocol.MINBFT);
@@ -72,7 +72,7 @@ class ProtocolChangeTest {
     void aClusterOfMinBftGetsAndLosesReplicas() {
         ClusterChange change =
                 ClusterChange.of(minbft).removeReplica(new ReplicaId(0)).addReplica("host", 7, newKey);
-        assertRefused(change, "trusted counter for the replica with the number 4");
+        assertRefused(change, "USIG for replica number 4");
 
         ClusterConfig next = begun(minbft, change.usig(4, usig("test", 4, 0)));
 

@@ -78,7 +78,7 @@ class VersionsTest {
         ClusterConfig read = ClusterConfig.parse(yaml);
 
         assertThat(read.replicas()).isEqualTo(second.replicas());
-        assertThatThrownBy(() -> ClusterChange.of(read)).hasMessageContaining("a release that speaks that level");
+        assertThatThrownBy(() -> ClusterChange.of(read)).hasMessageContaining("a release that supports that level");
         assertThatThrownBy(() -> ClusterConfig.parse(yaml.replace("level: " + later, "level: 2")))
                 .hasMessageContaining("unknown key");
     }

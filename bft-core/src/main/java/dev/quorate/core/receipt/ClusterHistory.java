@@ -99,7 +99,7 @@ public final class ClusterHistory {
                             "no quorum of epoch " + before.getKey() + " has signed it. "
                                     + (before.getKey() + 1 < epoch
                                             ? "The history lacks epoch " + (before.getKey() + 1)
-                                            : "It is forged, or of another cluster")))
+                                            : "It is forged, or from another cluster")))
                     .signers();
         } catch (InvalidProofException e) {
             throw new InvalidProofException(e.reason(), file.getFileName() + ": " + e.getMessage());

@@ -59,14 +59,14 @@ public record DiskUse(long usedBytes, long freeBytes) {
     public static String advice(Path directory) {
         return of(directory)
                 .filter(DiskUse::isLow)
-                .map(use -> "If the disk is full, make room and start the replica again: " + use
-                        + ". Then clients can delete data. Delete no file of the store")
-                .orElse("Stop the replica, see that the disk works and has room, and start the replica again");
+                .map(use -> "If the disk is full, free up space and restart the replica: " + use
+                        + ". Then clients can delete data. Never delete the store's files")
+                .orElse("Stop the replica, check that the disk works and has free space, and start the replica again");
     }
 
     @Override
     public String toString() {
         return "the store takes " + (usedBytes >> 20) + " MiB, and needs " + ((neededBytes() >> 20) + 1)
-                + " MiB free beside that, but " + (freeBytes >> 20) + " MiB are free";
+                + " MiB of free space, but " + (freeBytes >> 20) + " MiB are free";
     }
 }

@@ -123,8 +123,8 @@ public final class FileStore implements ReplicaStore {
         if (reading.identity().isPresent() && !reading.identity().get().owner().equals(owner)) {
             throw new StoreException(
                     Reason.FOREIGN,
-                    "the store in " + disk + " is that of "
-                            + reading.identity().get().owner() + ", not of " + owner
+                    "the store in " + disk + " belongs to "
+                            + reading.identity().get().owner() + ", not to " + owner
                             + ": give each replica a directory of its own");
         }
         if (reading.isUnborn()) {
@@ -402,7 +402,7 @@ public final class FileStore implements ReplicaStore {
     private static String lackOfRoom(Disk disk) {
         return useOf(disk)
                 .filter(DiskUse::isLow)
-                .map(use -> ". If the disk is full, make room: " + use)
+                .map(use -> ". If the disk is full, free up space: " + use)
                 .orElse("");
     }
 
@@ -419,7 +419,7 @@ public final class FileStore implements ReplicaStore {
         } else if (cause != null && disk instanceof DirectoryDisk local) {
             advice = DiskUse.advice(local.directory());
         } else {
-            advice = "Stop the replica, see that the disk works and has room, and start the replica again";
+            advice = "Stop the replica, check that the disk works and has free space, and start the replica again";
         }
         return new StoreException(
                 Reason.FAILED,

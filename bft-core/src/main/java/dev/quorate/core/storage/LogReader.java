@@ -128,7 +128,7 @@ final class LogReader {
         if (read.end() != next.get().previousEnd()) {
             lost(
                     name,
-                    "the entry at byte " + read.end() + " is damaged; the segment goes on up to byte "
+                    "the entry at byte " + read.end() + " is damaged; the segment continues up to byte "
                             + next.get().previousEnd() + ".");
         }
         apply(number, read.entries());
@@ -155,11 +155,12 @@ final class LogReader {
                     "the entry at byte " + tail.end() + " is damaged or missing, and everything up to byte " + durable
                             + " was durable.");
         } else if (!tail.clean()) {
-            findings.add(new Finding(
-                    Category.CUT,
-                    name,
-                    "what comes after byte " + tail.end() + " was being written when a crash came, and is cut off. It"
-                            + " was never reported durable, so nothing that counts is lost"));
+            findings.add(
+                    new Finding(
+                            Category.CUT,
+                            name,
+                            "the data after byte " + tail.end()
+                                    + " was being written during a crash, and is cut off. It was never reported durable, so no acknowledged data is lost"));
         }
     }
 

@@ -58,7 +58,7 @@ public final class MemoryStore implements ReplicaStore {
             findings.add(new Finding(
                     Finding.Category.AMNESIA,
                     Layout.MARK,
-                    "the store was used before, and in mode memory a replica that restarts has forgotten what it said,"
+                    "the store was used before, and in memory mode a replica forgets its votes when it restarts,"
                             + " so it has to start over and rejoin"));
         }
         Witness mark = new Witness() {
@@ -145,7 +145,7 @@ public final class MemoryStore implements ReplicaStore {
             } catch (IOException e) {
                 throw new StoreException(
                         Reason.FAILED,
-                        "cannot note that the replica runs in mode memory (" + e + "): check the disk",
+                        "cannot record that the replica runs in memory mode (" + e + "): check the disk",
                         e);
             }
             used = true;

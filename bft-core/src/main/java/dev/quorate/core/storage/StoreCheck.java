@@ -37,7 +37,7 @@ public final class StoreCheck {
         @Override
         public String toString() {
             List<String> lines = new ArrayList<>();
-            lines.add("store of " + owner.map(StoreOwner::toString).orElse("nobody known"));
+            lines.add("store of " + owner.map(StoreOwner::toString).orElse("an unknown owner"));
             lines.addAll(contents);
             findings.forEach(finding -> lines.add(finding.toString()));
             lines.add(verdict());
@@ -49,12 +49,13 @@ public final class StoreCheck {
                     switch (condition) {
                         case FRESH -> "Nothing was ever kept here.";
                         case INTACT -> "The store is intact: it has all records that were ever reported durable.";
-                        case REJOINING -> "The replica was rejoining, and goes on with that when it is started.";
-                        case LOST -> "The replica is amnesic: when it is started, it starts over and rejoins.";
+                        case REJOINING -> "The replica was rejoining, and resumes the rejoin when it is started.";
+                        case LOST ->
+                            "The store has lost votes: when the replica is started, it starts over and rejoins.";
                     };
             return isSound() || condition == Condition.LOST
                     ? state
-                    : state + " What is damaged is mended when the replica is started.";
+                    : state + " The damage is repaired when the replica is started.";
         }
     }
 

@@ -13,7 +13,7 @@ import java.util.OptionalLong;
 /** Reads a store's files and determines its condition. Writes nothing. */
 final class StoreReader {
     private static final String ONE_COPY =
-            "one of the two copies is unreadable; the other one counts, and both are written again";
+            "one of the two copies is unreadable; the other one is used, and both are rewritten";
     private static final String REJOIN = ", so the replica has to start over and rejoin";
 
     private final Disk disk;
@@ -99,9 +99,9 @@ final class StoreReader {
 
     private void judgeIdentity(boolean isThere, Optional<IdentityFile> identity) throws IOException {
         if (!isThere) {
-            lost(Layout.IDENTITY, "the file that says whose store this is, is missing" + REJOIN);
+            lost(Layout.IDENTITY, "the store's identity file is missing" + REJOIN);
         } else if (identity.isEmpty()) {
-            lost(Layout.IDENTITY, "the file that says whose store this is, is damaged" + REJOIN);
+            lost(Layout.IDENTITY, "the store's identity file is damaged" + REJOIN);
         } else if (IdentityFile.isDamaged(disk)) {
             findings.add(new Finding(Category.REPAIRABLE, Layout.IDENTITY, ONE_COPY));
         }
@@ -109,21 +109,21 @@ final class StoreReader {
 
     private void judgeMark(Optional<IdentityFile> identity, Optional<MarkFile.Reading> read) {
         if (read.isEmpty()) {
-            lost(Layout.MARK, "nothing says how far the log was durable: the file is missing or damaged" + REJOIN);
+            lost(Layout.MARK, "the durable end of the log is unknown: the file is missing or damaged" + REJOIN);
             return;
         }
         Mark mark = read.get().mark();
         boolean sameLog =
                 identity.isPresent() && identity.get().salt().equals(read.get().salt());
         if (mark.status() == Mark.Status.STARTING_OVER || (identity.isPresent() && !sameLog)) {
-            lost(Layout.MARK, "the replica was starting over when a crash came, and has to start over again");
+            lost(Layout.MARK, "the replica crashed while starting over, and has to start over again");
         } else if (mark.status() == Mark.Status.VOLATILE) {
-            lost(Layout.MARK, "the replica was run in mode memory, and what it said then was not kept" + REJOIN);
+            lost(Layout.MARK, "the replica ran in memory mode, and its votes were not stored" + REJOIN);
         } else if (mark.mayHaveForgotten(disk)) {
             lost(
                     Layout.MARK,
-                    "the machine was started or the disk mounted again while the replica was running in mode async, and"
-                            + " what was not written yet is gone" + REJOIN);
+                    "the machine was rebooted or the disk remounted while the replica was running in async mode, and unsynced writes are lost"
+                            + REJOIN);
         } else if (read.get().otherIsDamaged()) {
             findings.add(new Finding(Category.REPAIRABLE, Layout.MARK, ONE_COPY));
         }
@@ -140,7 +140,7 @@ final class StoreReader {
                     findings.add(new Finding(
                             Category.REPAIRABLE,
                             name,
-                            "the snapshot is damaged; an older one has to do, or the state of other replicas"));
+                            "the snapshot is damaged; the replica falls back to an older one, or to state transfer"));
                 }
             }
         }
@@ -151,10 +151,11 @@ final class StoreReader {
         if (newest != Mark.NO_SNAPSHOT) {
             String name = Layout.snapshot(new SequenceNumber(newest));
             if (!names.contains(name)) {
-                findings.add(new Finding(
-                        Category.REPAIRABLE,
-                        name,
-                        "the newest snapshot is missing; an older one has to do, or the state of other replicas"));
+                findings.add(
+                        new Finding(
+                                Category.REPAIRABLE,
+                                name,
+                                "the newest snapshot is missing; the replica falls back to an older one, or to state transfer"));
             }
         }
     }

@@ -104,8 +104,7 @@ public final class MapTimers implements TimerSource {
         } else if (!isPolled) {
             isPolled = true;
             LoggerFactory.getLogger(MapTimers.class)
-                    .warn(
-                            "A timer was set, but nothing fires timers here. A service that wraps another one has to pass on timerSource");
+                    .warn("A timer was set, but nothing fires timers here. A wrapper must forward timerSource");
         }
         Instant earliest = operation.time().plusMillis(operation.isTimer() ? 1 : 0);
         put(

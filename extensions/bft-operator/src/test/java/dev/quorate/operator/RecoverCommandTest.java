@@ -94,7 +94,7 @@ class RecoverCommandTest {
             cluster.killAll();
             assertThat(Notebook.run(2, "recover", folder(), backup, folder().resolve("epoch-0-admin-0.decision")))
                     .as("a replay")
-                    .contains("is of epoch 1");
+                    .contains("is from epoch 1");
             cluster.startAll();
             assertThat(call(cluster, "")).isEqualTo("a b c d e f");
         }

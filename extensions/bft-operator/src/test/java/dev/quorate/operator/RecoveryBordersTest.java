@@ -307,7 +307,7 @@ class RecoveryBordersTest {
             Notebook.run(-1, "backup", folder(), backup, "--stores");
 
             assertThat(Notebook.run(2, "recover", folder(), backup, "--up-to", "1", "--accept-changes", "32"))
-                    .contains("cannot give up the stable checkpoint");
+                    .contains("cannot discard the stable checkpoint");
         }
     }
 

@@ -96,7 +96,7 @@ class RecoveryTermsTest {
         assertThat(Notebook.run(2, "recover", folder(), backup(), "--refuse", "0@2"))
                 .contains("checkpoint at position 2 includes them");
         assertThat(Notebook.run(2, "recover", folder(), backup(), "--refuse", "0@3,7@3"))
-                .contains("7@3 hits no call");
+                .contains("7@3 matches no call");
         assertThat(Notebook.run(0, "recover", folder(), backup(), "--refuse", "0@1-", "--dry-run"))
                 .contains("a call of third", "All calls up to position 2 stay");
     }
@@ -115,7 +115,7 @@ class RecoveryTermsTest {
         }
 
         assertThat(Notebook.run(2, "recover", folder(), backup(), "--refuse", "0@2"))
-                .contains("hits no call");
+                .contains("matches no call");
     }
 
     /** Returns the folder of the second administrator. */

@@ -88,7 +88,7 @@ class FullDiskTest {
         assertThatThrownBy(() -> cluster.replica(replica).requireAlive()).hasMessageContaining("has stopped by itself");
         Path log = cluster.folder().path().resolve("replica-" + replica.value() + ".log");
         assertThat(Files.readString(log))
-                .contains("File too large", "see that the disk works and has room, and start the replica again")
+                .contains("File too large", "check that the disk works and has free space, and start the replica again")
                 .doesNotContain("\tat ");
     }
 }

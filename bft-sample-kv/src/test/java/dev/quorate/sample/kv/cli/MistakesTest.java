@@ -160,7 +160,7 @@ class MistakesTest {
     void aKeyThatCannotBeUsedIsAMistake() throws IOException {
         Path key = folder.resolve("client-0.key");
         Files.copy(folder.resolve("client-1.key"), key, StandardCopyOption.REPLACE_EXISTING);
-        assertMistake(Cli.run("get", folder.toString(), "a"), "client-0.key does not belong to the key");
+        assertMistake(Cli.run("get", folder.toString(), "a"), "client-0.key does not match the public key");
         Files.writeString(key, "no key");
         assertMistake(Cli.run("get", folder.toString(), "a"), "client-0.key: no PEM block 'PRIVATE KEY'");
         Files.delete(key);

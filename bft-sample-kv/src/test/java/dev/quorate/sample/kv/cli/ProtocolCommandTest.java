@@ -22,10 +22,10 @@ class ProtocolCommandTest {
         try (LocalCluster made = start(Protocol.PBFT, 4, Durability.SYNC);
                 Writers writers = Writers.start(made, 1)) {
             assertThat(kv("protocol").out()).startsWith("pbft, epoch 0: 4 replicas, of which 1 may be faulty");
-            assertThat(done("protocol", "minbft", "--dry-run")).contains("goes on with minbft instead of pbft");
+            assertThat(done("protocol", "minbft", "--dry-run")).contains("switches to minbft instead of pbft");
             assertThat(made.folder().files().usigDirectory(0)).doesNotExist();
             assertThat(done("protocol", "minbft"))
-                    .contains("goes on with minbft instead of pbft", "in force after")
+                    .contains("switches to minbft instead of pbft", "in force after")
                     .containsOnlyOnce("not against a replica that is taken over");
             assertThat(done("protocol"))
                     .startsWith("minbft, epoch 1")

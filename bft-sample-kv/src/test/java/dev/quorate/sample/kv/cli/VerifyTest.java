@@ -53,9 +53,9 @@ class VerifyTest {
                     verify(folder, 0), 0, "The store is intact: it has all records that were ever reported durable.");
 
             damage(segment(folder.files().storeDirectory(1)), 4096);
-            assertSays(verify(folder, 1), VerifyCommand.FORGOTTEN, "AMNESIA log-", "The replica is amnesic");
+            assertSays(verify(folder, 1), VerifyCommand.FORGOTTEN, "AMNESIA log-", "The store has lost votes");
             damage(folder.files().storeDirectory(2).resolve("mark"), 4096);
-            assertSays(verify(folder, 2), VerifyCommand.DAMAGED, "REPAIRABLE mark", "mended");
+            assertSays(verify(folder, 2), VerifyCommand.DAMAGED, "REPAIRABLE mark", "The damage is repaired");
             LocalCluster.delete(folder.files().storeDirectory(3));
             assertSays(verify(folder, 3), VerifyCommand.FORGOTTEN, "replica 3 has run before: its store was lost");
             Files.move(folder.files().storeDirectory(0), folder.files().storeDirectory(3));

@@ -261,7 +261,7 @@ class JournalFaultsTest {
             }
             assertThatThrownBy(() -> writer.write(engine, 1000))
                     .hasFieldOrPropertyWithValue("reason", Reason.FAILED)
-                    .hasMessageContaining("has room");
+                    .hasMessageContaining("has free space");
             disk.faults().setCapacity(Long.MAX_VALUE);
             disk.faults().failSyncsAfter(Long.MAX_VALUE);
             assertThatThrownBy(() -> engine.write(List.of(), true))
