@@ -2,7 +2,7 @@
 # Check them with: promtool test rules alerts-test.yaml
 #
 # Up to f replicas may export anything. So a rule about the cluster counts each instance once, takes the median of what the
-# replicas say about the configuration, and needs more than f witnesses. A liar can raise alerts only about itself.
+# replicas say about the configuration, and needs more than f witnesses. A Byzantine replica can raise alerts only about itself.
 groups:
   - name: quorate-cluster
     rules:
@@ -17,7 +17,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Less than a quorum of {{ $labels.job }} is ready, so it serves no requests"
-          description: "Run the status command, and bring back the replicas that are not ready. Stop no other one."
+          description: "Run the status command, and bring back the replicas that are not ready. Do not stop any others."
 
       - alert: QuorateClusterDegraded
         expr: |
@@ -28,7 +28,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Several replicas of {{ $labels.job }} miss a peer, so it tolerates fewer faults"
+          summary: "Several replicas of {{ $labels.job }} lack a working peer, so it tolerates fewer faults"
           description: "The status command names the peer. Check its machine and its network."
 
       - alert: QuorateFaultyReplica
@@ -37,7 +37,7 @@ groups:
             > quantile by (job) (0.5, max by (job, instance) (quorate_tolerated_faults))
         labels: {severity: critical}
         annotations:
-          summary: "A replica of {{ $labels.job }} was caught lying"
+          summary: "A replica of {{ $labels.job }} was detected misbehaving"
           description: "The status command names it. Unless the service is nondeterministic, replace that replica."
 
       - alert: QuorateCheckpointsStall
@@ -46,7 +46,7 @@ groups:
             > quantile by (job) (0.5, max by (job, instance) (quorate_tolerated_faults))
         labels: {severity: critical}
         annotations:
-          summary: "No checkpoint of {{ $labels.job }} becomes stable"
+          summary: "Checkpoints of {{ $labels.job }} are not becoming stable"
           description: "Too many replicas are missing or have different states. Their logs say how many agree."
 
   - name: quorate-replica
@@ -64,7 +64,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} runs, but is not ready"
+          summary: "{{ $labels.instance }} is running but not ready"
           description: "Its /ready page and its log give the reason."
 
       - alert: QuorateReplicaBlocked
@@ -98,7 +98,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The clock of {{ $labels.instance }} differs from its peers' clocks"
-          description: "Repair NTP on this machine. Beyond maxClockSkewMillis, the replica cannot vote."
+          description: "Fix NTP on this machine. Beyond maxClockSkewMillis, the replica cannot vote."
 
       - alert: QuorateDiskLow
         expr: max by (job, instance) (quorate_disk_free_bytes < 2 * quorate_disk_needed_bytes)
@@ -106,14 +106,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The disk of {{ $labels.instance }} is nearly full"
-          description: "Make room, or have clients delete data. The other replicas have the same data, so check them, too."
+          description: "Free some space, or have clients delete data. The other replicas have the same data, so check them, too."
 
       - alert: QuorateLinkFull
         expr: max by (job, instance) (avg_over_time(quorate_link_busy_ratio[5m])) > 0.6
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "A link to {{ $labels.instance }} is full, so calls wait"
+          summary: "A link to {{ $labels.instance }} is full, so calls are delayed"
           description: "Its log names the sender. If other replicas name the same one, that uplink is full. Add bandwidth, or send less. If they name only the primary, the limit stripeBytes may help."
 
       - alert: QuorateGarbageWaits
@@ -138,8 +138,8 @@ groups:
           or max by (job, instance) (quorate_timers_failed_total > 0 unless quorate_timers_failed_total offset 1h)
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} reports a failed timer, which is not tried again"
-          description: "Its log names the key. Correct the handler, and set the timer again."
+          summary: "{{ $labels.instance }} reports a failed timer, which will not be retried"
+          description: "Its log names the key. Fix the handler, and set the timer again."
 
       - alert: QuorateTimersPaused
         expr: max by (job, instance) (quorate_timers_paused) == 1
@@ -154,12 +154,12 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has used half of its TPM's budget of writes"
-          description: "Clients send more than the chip sustains. Find the client, raise the budget, or change to PBFT."
+          summary: "{{ $labels.instance }} has used half of its TPM's write budget"
+          description: "Clients send more than the chip can sustain. Find the client, raise the budget, or switch to PBFT."
 
       - alert: QuorateUsigBudgetSpent
         expr: max by (job, instance) (quorate_usig_budget_uis) <= 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has spent its TPM's budget of writes"
-          description: "Requests wait for the refill, and time out. Stop or revoke the client, or raise the budget: signed changes still work."
+          summary: "{{ $labels.instance }} has spent its TPM's write budget"
+          description: "Requests wait for the refill, and time out. Stop or revoke the client, or raise the budget: reconfigurations still work."

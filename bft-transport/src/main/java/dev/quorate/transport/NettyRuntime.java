@@ -22,7 +22,7 @@ import java.util.function.Function;
 
 /** Runs replicas and clients on Netty: TLS channels, and the threads around the state machines. Thread-safe. */
 public final class NettyRuntime implements RuntimeProvider {
-    /** For {@link java.util.ServiceLoader}. */
+    /** Creates the runtime; called by {@link java.util.ServiceLoader}. */
     public NettyRuntime() {}
 
     /** Throws a {@link ConfigException} that says which version to choose if the Netty on the class path is too old. */
@@ -50,7 +50,7 @@ public final class NettyRuntime implements RuntimeProvider {
     }
 
     /**
-     * What a replica that this runtime started has counted.
+     * Returns the counters of a replica started by this runtime.
      *
      * @throws IllegalArgumentException if another runtime started it
      */
@@ -59,7 +59,7 @@ public final class NettyRuntime implements RuntimeProvider {
     }
 
     /**
-     * How busy the links of a replica are, and how many clients wait for their turn. Never waits for the replica.
+     * Returns the load on a replica's links, and how many clients are waiting to send. Never waits for the replica.
      *
      * @throws IllegalArgumentException if another runtime started it
      */
@@ -68,7 +68,7 @@ public final class NettyRuntime implements RuntimeProvider {
     }
 
     /**
-     * How full the quotas of a replica's service are, and how many timers have failed. Never waits for the replica.
+     * Returns the quota usage and the number of failed timers of a replica's service. Never waits for the replica.
      *
      * @throws IllegalArgumentException if another runtime started it
      */

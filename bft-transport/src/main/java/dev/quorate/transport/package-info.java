@@ -1,5 +1,5 @@
 /**
- * Netty: framing, TLS, connections; and the runtime that drives a replica and a client.
+ * The default runtime, which runs replicas and clients on Netty and handles framing, TLS and connections.
  *
  * <p>API level: stable.
  */

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /** What a {@link RunningBackup} needs of a client's runtime. One thread uses it. */
 public interface BackupChannel {
-    /** The configuration in force, as far as the client knows. */
+    /** The configuration in effect, as far as the client knows. */
     ClusterConfig cluster();
 
     /**

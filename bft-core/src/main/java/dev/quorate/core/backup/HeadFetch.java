@@ -114,7 +114,7 @@ final class HeadFetch {
     }
 
     /**
-     * Whether so many replicas hold a checkpoint for another backup that no correct one may be left to serve this one. Liars may be
+     * Whether so many replicas hold a checkpoint for another backup that no correct one may be left to serve this one. Byzantine replicas may be
      * among them, so the others get the rest of the round to answer.
      */
     boolean isBlocked() {

@@ -36,9 +36,9 @@ import java.util.TreeSet;
  * or which need {@link Admission}, {@linkplain WaitingInvocations wait in a queue}.
  */
 public final class ClientProtocol {
-    /** How many invocations may wait in the client for each one that may be under way. */
+    /** How many invocations may wait in the client for each one that may be in flight. */
     private static final int WAITING_FOR_EACH_OUTSTANDING = 64;
-    /** Invocations leave a long queue in groups of at least this fraction of those that may be under way. */
+    /** Invocations leave a long queue in groups of at least this fraction of those that may be in flight. */
     private static final int GROUPS_IN_A_WINDOW = 4;
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
@@ -47,7 +47,7 @@ public final class ClientProtocol {
     private final ClientParts parts;
     private final ClientSession session;
 
-    // What follows from the configuration in force.
+    // What follows from the configuration in effect.
     private ClusterConfig config;
     private int n;
 
@@ -400,7 +400,7 @@ public final class ClientProtocol {
         return waiting.size() >= mayWait() || waiting.shedsNew(times.now());
     }
 
-    /** The queue also holds the invocations that would be under way if the session were open and nothing held them back. */
+    /** The queue also holds the invocations that would be in flight if the session were open and nothing held them back. */
     private long mayWait() {
         return (session.isOpen() ? Math.max(0, session.room()) : maxOutstanding)
                 + (long) maxOutstanding * WAITING_FOR_EACH_OUTSTANDING;

@@ -49,7 +49,7 @@ final class Complaints {
     private long heaviest;
 
     private boolean isTimerRunning;
-    /** The question that is under way; null if there is none. Each has another id, so that late answers are ignored. */
+    /** The question that is in flight; null if there is none. Each has another id, so that late answers are ignored. */
     private RequestId probe;
 
     private long probes;
@@ -131,7 +131,7 @@ final class Complaints {
         effects.add(new ClientEffect.SendToAll(sealer.seal(new Request(probe, Bytes.EMPTY))));
     }
 
-    /** Whether this is the question that is under way. */
+    /** Whether this is the question that is in flight. */
     boolean isProbe(RequestId id) {
         return id.equals(probe);
     }

@@ -212,7 +212,7 @@ final class PendingReads {
                 .toList();
     }
 
-    /** Nobody answers any more. Returns all reads that are under way. */
+    /** Nobody answers any more. Returns all reads that are in flight. */
     List<Failed> endAll(List<ClientEffect> effects) {
         return new TreeMap<>(pending)
                 .entrySet().stream()
@@ -280,7 +280,7 @@ final class PendingReads {
         return Optional.of(fail(number, read, effects));
     }
 
-    /** The deadline of an invocation has passed. Returns the ticket of its read, which is still under way. */
+    /** The deadline of an invocation has passed. Returns the ticket of its read, which is still in flight. */
     Optional<Long> abandoned(long invocation) {
         return pending.values().stream()
                 .filter(read -> read.invocation == invocation)

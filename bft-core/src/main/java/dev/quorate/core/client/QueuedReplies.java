@@ -13,7 +13,7 @@ final class QueuedReplies {
     private final ResultWindow results;
     private ClusterConfig config;
 
-    /** The request for which probes are under way; null if there is none. */
+    /** The request for which probes are in flight; null if there is none. */
     private RequestId probedFor;
 
     private long mark;

@@ -7,7 +7,7 @@ import dev.quorate.core.smr.CongestionWindow;
 import java.util.function.IntSupplier;
 
 /**
- * Bounds the large answers that a session has under way, and the operations of its fast reads. A result's size is not known in
+ * Bounds the large answers that a session has in flight, and the operations of its fast reads. A result's size is not known in
  * advance, so each call counts with the mean of the recent ones. Small results count as nothing. All times are in nanoseconds.
  */
 final class ResultWindow {
@@ -58,7 +58,7 @@ final class ResultWindow {
         return transfer > slow;
     }
 
-    /** The bytes of the operations of all fast reads under way. */
+    /** The bytes of the operations of all fast reads in flight. */
     long readBytes() {
         return readBytes;
     }

@@ -25,7 +25,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** The changes of the configuration that a client has asked for. Each ends once: in force, refused or failed. For the driver's thread. */
+/** The reconfigurations that a client has asked for. Each ends once: in effect, refused or failed. For the driver's thread. */
 final class AwaitedChanges {
     private static final String FAILED_MIGRATION =
             "the migration has failed and was undone, so nothing has been changed. The replicas' logs say why: correct the service, and raise its version again";
@@ -95,7 +95,7 @@ final class AwaitedChanges {
         });
     }
 
-    /** An epoch has ended. If its number rises, each change that was made for it is in force, or never will be. */
+    /** An epoch has ended. If its number rises, each change that was made for it is in effect, or never will be. */
     void onHandover(ClusterConfig ended, Handover handover) {
         if (isEmpty()) {
             return;

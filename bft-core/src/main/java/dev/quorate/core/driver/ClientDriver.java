@@ -102,7 +102,7 @@ public final class ClientDriver {
         host.connect();
     }
 
-    /** Asks for a change of the configuration. It ends like an invocation, but succeeds only when the change is in force. */
+    /** Asks for a reconfiguration. It ends like an invocation, but succeeds only when the change is in effect. */
     public void change(long ticket, SignedChange change) {
         Duration timeout = core.protocol().config().limits().period(Limit.CLIENT_TIMEOUT);
         changes.add(ticket, change, host.nanoTime() + timeout.toNanos());

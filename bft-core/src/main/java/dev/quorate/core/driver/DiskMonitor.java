@@ -12,12 +12,12 @@ public final class DiskMonitor {
     private final ReplicaLifecycle lifecycle;
     private final Host host;
     private final UsigSteps usig;
-    /** When the inspection that is under way was asked for; null if there is none. */
+    /** When the inspection that is in progress was asked for; null if there is none. */
     private final AtomicReference<Long> askedNanos = new AtomicReference<>();
 
     private volatile Optional<DiskUse> use = Optional.empty();
 
-    /** The least free room of which it has warned. */
+    /** The least free space of which it has warned. */
     private volatile long warnedAt = Long.MAX_VALUE;
 
     DiskMonitor(ReplicaLifecycle lifecycle, Host host, UsigSteps usig) {
@@ -27,7 +27,7 @@ public final class DiskMonitor {
         this.log = host.log(DiskMonitor.class);
     }
 
-    /** Begins an inspection, unless one is under way. {@link ReplicaDriver#tick} does this every few seconds. */
+    /** Begins an inspection, unless one is in progress. {@link ReplicaDriver#tick} does this every few seconds. */
     public void inspect() {
         usig.inspect();
         if (askedNanos.compareAndSet(null, host.nanoTime())) {

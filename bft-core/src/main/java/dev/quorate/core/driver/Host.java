@@ -69,7 +69,7 @@ public interface Host {
     }
 
     /**
-     * A lane is about to hand a result to the rounds. A host whose lanes are threads lets it wait while too many bytes are under way.
+     * A lane is about to hand a result to the rounds. A host whose lanes are threads lets it wait while too many bytes are in flight.
      *
      * @return runs once the result has been handled or dropped
      */

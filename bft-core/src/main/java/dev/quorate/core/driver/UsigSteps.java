@@ -22,7 +22,7 @@ public final class UsigSteps {
     private final Spenders spenders = new Spenders();
     private final AtomicLong busyNanos = new AtomicLong();
     private volatile Duration lastUiTime = Duration.ZERO;
-    /** When the UI that is under way should be there, by what the USIG declares; empty if none is under way. */
+    /** When the UI that is in progress should be there, by what the USIG declares; empty if none is in progress. */
     private volatile OptionalLong dueNanos = OptionalLong.empty();
 
     private final AtomicBoolean isInspecting = new AtomicBoolean();

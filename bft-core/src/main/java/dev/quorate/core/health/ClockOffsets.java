@@ -34,7 +34,7 @@ public record ClockOffsets(ClusterConfig config, NavigableMap<Integer, Long> mil
     }
 
     /**
-     * The largest offset that remains without the peers that a quorum can spare. Those are at least <i>f</i>, so liars cannot
+     * The largest offset that remains without the peers that a quorum can spare. Those are at least <i>f</i>, so Byzantine replicas cannot
      * enlarge it. Empty if too few peers have told their time.
      */
     public Optional<Duration> fromQuorum() {

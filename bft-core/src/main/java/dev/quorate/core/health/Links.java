@@ -5,9 +5,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.BiPredicate;
 
-/** Which replicas hear each other. A link needs the word of both ends, so a liar can deny only its own links. */
+/** Which replicas hear each other. A link needs the word of both ends, so a Byzantine replica can deny only its own links. */
 public final class Links {
-    /** Each status runs a search, and liars can make that hard. */
+    /** Each status runs a search, and Byzantine replicas can make that hard. */
     private static final int MOST_LOOKUPS = 100_000;
 
     private final BiPredicate<ReplicaId, ReplicaId> hears;

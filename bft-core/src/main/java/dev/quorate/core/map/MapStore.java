@@ -440,7 +440,7 @@ public final class MapStore implements Closeable {
         return releasedTrees;
     }
 
-    /** Waits for the write under way, and closes the engine. */
+    /** Waits for the write in progress, and closes the engine. */
     @Override
     public synchronized void close() throws StoreException {
         health.note(new StoreException(StoreException.Reason.CLOSED, "the store of the map is closed"));

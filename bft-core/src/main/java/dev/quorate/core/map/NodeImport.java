@@ -64,7 +64,7 @@ public final class NodeImport {
         unexamined.push(new Open(root, null));
     }
 
-    /** What a node under way takes of the fetcher's memory, in bytes: itself, and the children that it will name. */
+    /** What a node in flight takes of the fetcher's memory, in bytes: itself, and the children that it will name. */
     public static int cost(NodeId id) {
         return id.length() + (id.hasChildren() ? 8 << 10 : 256);
     }

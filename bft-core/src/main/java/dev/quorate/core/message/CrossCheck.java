@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /**
  * CROSS-CHECK: checksums of what a replica's service declares and has done, from level 3 on. The drivers exchange it to find
- * mistakes. No protocol sees it, and a lie in it costs only the liar's votes.
+ * mistakes. No protocol sees it, and a lie in it costs only the Byzantine replica's votes.
  *
  * @param declarations for each, the checksum of its name and then that of its text
  * @param first the position of the first of {@code batches}

@@ -68,7 +68,7 @@ final class PbftState implements CatchUp.Log {
         return primary().equals(self);
     }
 
-    /** The highest position with an accepted proposal, or the last one executed where nothing is under way. */
+    /** The highest position with an accepted proposal, or the last one executed where nothing is in flight. */
     SequenceNumber ordered() {
         return log.highest(slot -> slot.proposal != null);
     }

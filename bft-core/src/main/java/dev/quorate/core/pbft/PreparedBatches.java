@@ -92,7 +92,7 @@ final class PreparedBatches {
                 .sum();
     }
 
-    /** A status interval has passed. Liars could delay a batch one after another, so after a third of the timeout {@code f+1} holders are asked. */
+    /** A status interval has passed. Byzantine replicas could delay a batch one after another, so after a third of the timeout {@code f+1} holders are asked. */
     void onTick() {
         fetches.onTick();
         fetches.ask();

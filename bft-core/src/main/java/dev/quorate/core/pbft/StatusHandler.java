@@ -110,7 +110,7 @@ final class StatusHandler implements Retransmission.Progress {
     }
 
     /**
-     * Proposals and own votes of positions that have been under way for an interval, in the view that both are in. The
+     * Proposals and own votes of positions that have been in flight for an interval, in the view that both are in. The
      * peer fetches committed batches itself, but {@code f+1} replicas must confirm them, and perhaps only this one saw
      * the commit. Then the peer needs these votes to commit, and the proposal of its next position.
      */

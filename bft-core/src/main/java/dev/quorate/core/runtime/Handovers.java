@@ -96,7 +96,7 @@ public final class Handovers {
                         .flatMap(envelope -> after(envelope.membershipEpoch()));
     }
 
-    /** The next step for a member that is still in {@code epoch}; empty for the epoch in force. */
+    /** The next step for a member that is still in {@code epoch}; empty for the epoch in effect. */
     public Optional<Ended> after(long epoch) {
         Ended renewal = renewals.get((int) epoch);
         return renewal != null && !Epoch.isBefore(renewal.epoch, epoch)
@@ -144,7 +144,7 @@ public final class Handovers {
                         .filter(renewal -> Epoch.renewalsOf(renewal.epoch()) + 1 == Epoch.renewalsOf(epoch));
     }
 
-    /** The configuration in force after an epoch that ended with {@code handover}. */
+    /** The configuration in effect after an epoch that ended with {@code handover}. */
     public static ClusterConfig next(ClusterConfig ended, Handover handover) {
         return ended.followedBy(
                 handover.configuration(),

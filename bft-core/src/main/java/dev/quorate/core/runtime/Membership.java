@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * A replica's membership in one epoch. Immutable.
  *
- * @param config the configuration in force
+ * @param config the configuration in effect
  * @param self this replica's id, or its last id if it was removed
  * @param removed whether it is no longer a member
  * @param handovers how earlier epochs ended

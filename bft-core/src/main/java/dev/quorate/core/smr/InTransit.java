@@ -153,7 +153,7 @@ public class InTransit {
         return link(peer).roundTrips.value(clock.getAsLong()).orElse(0);
     }
 
-    /** The longest recent round trip, without those of the {@code f} slowest peers. So liars cannot inflate it. */
+    /** The longest recent round trip, without those of the {@code f} slowest peers. So Byzantine replicas cannot inflate it. */
     public long commonRoundTrip(int f) {
         return commonRoundTrip(links.keySet(), f, false);
     }
@@ -177,7 +177,7 @@ public class InTransit {
         return Math.max(roundTrip(peer), silence(peer));
     }
 
-    /** For how long a peer has answered none of the probes that are under way. */
+    /** For how long a peer has answered none of the probes that are in flight. */
     public long silence(ReplicaId peer) {
         Link link = link(peer);
         return link.answered == link.probed ? 0 : clock.getAsLong() - link.silentSince;
@@ -201,7 +201,7 @@ public class InTransit {
         }
     }
 
-    /** Probes are work for a slow machine, too. So about one is under way, but a lost one is soon replaced. */
+    /** Probes are work for a slow machine, too. So about one is in flight, but a lost one is soon replaced. */
     private long gap(ReplicaId peer) {
         return Math.max(1, Math.min(memory / PROBES_IN_MEMORY, Math.max(link(peer).lastRoundTrip, silence(peer) / 2)));
     }

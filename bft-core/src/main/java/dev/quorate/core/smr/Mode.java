@@ -36,7 +36,7 @@ public enum Mode {
 
     /** The actions that depend on the mode. */
     public enum Permission {
-        /** Sends VIEW-CHANGE, and asks for the next view after a complaint, a proof of lying or a lost connection. */
+        /** Sends VIEW-CHANGE, and asks for the next view after a complaint, a proof of misbehaviour or a lost connection. */
         CHANGE_VIEWS(DIVERGED),
         /** Votes for batches and checkpoints, proposes, and begins views. */
         VOTE(BEHIND),

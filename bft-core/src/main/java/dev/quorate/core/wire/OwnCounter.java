@@ -22,7 +22,7 @@ public final class OwnCounter {
     private final long firstPlace;
     private long lastSealed;
 
-    /** No UI may be under way. */
+    /** No UI may be in progress. */
     OwnCounter(Usig usig) {
         this.usig = usig;
         mayBlock = usig.mayBlock();

@@ -38,7 +38,7 @@ public final class Sealer {
     /**
      * Creates a sealer for the formats of the first level.
      *
-     * @param membershipEpoch of the configuration in force, as far as this side knows
+     * @param membershipEpoch of the configuration in effect, as far as this side knows
      * @param self the id of the replica or client
      */
     public Sealer(Bytes clusterId, long membershipEpoch, int self, Signer signer) {

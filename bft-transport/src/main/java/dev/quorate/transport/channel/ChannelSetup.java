@@ -119,7 +119,7 @@ public record ChannelSetup(
     /** Goes on with a channel from the epoch before, unless its peer is no member any more. On its event loop. */
     void goOn(Channel channel) {
         if (!channel.isActive() || !(channel.pipeline().last() instanceof ConnectionHandler former)) {
-            return; // It ends, or does not stand yet: then it has to begin anew.
+            return; // It ends, or does not stand yet: then it has to start over.
         }
         Connection before = former.connection();
         Optional<Peer> peer = ownerOf(channel)

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * Bounds how many handshakes with one replica are under way at a time in one process. Hundreds of clients that start
+ * Bounds how many handshakes with one replica are in progress at a time in one process. Hundreds of clients that start
  * together would otherwise all shake hands at once, each so slowly that none is done in time. Thread-safe.
  */
 public final class DialLimit {

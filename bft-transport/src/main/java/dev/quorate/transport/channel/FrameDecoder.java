@@ -52,7 +52,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
         reassembly.allow(frameBytes, messageBytes);
     }
 
-    /** The peer begins anew, and sends no more pieces of what it was sending. On the channel's event loop. */
+    /** The peer starts over, and sends no more pieces of what it was sending. On the channel's event loop. */
     void forgetPieces() {
         reassembly.clear();
     }

@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Keeps log lines of one kind from filling a disk: the first few come at once, then one after 10 seconds, 20, 40 and so on,
- * up to every ten minutes for as long as it lasts. After a minute without any it begins anew. Thread-safe.
+ * up to every ten minutes for as long as it lasts. After a minute without any it starts over. Thread-safe.
  */
 public final class LogThrottle {
     private static final int LINES_AT_ONCE = 5;

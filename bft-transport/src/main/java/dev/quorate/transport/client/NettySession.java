@@ -89,7 +89,7 @@ final class NettySession {
     private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
     private Future<?> waking;
     private volatile Dialers dialers = Dialers.NONE;
-    /** The configuration in force, as far as this client knows. */
+    /** The configuration in effect, as far as this client knows. */
     private volatile ClusterConfig cluster;
     /** The limits with which the client was started. */
     private Limits patience;

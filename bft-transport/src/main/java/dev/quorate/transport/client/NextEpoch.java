@@ -15,7 +15,7 @@ import dev.quorate.crypto.Bytes;
  * @param ended the configuration before
  * @param change the next one, as it was agreed on
  * @param patience the client's own timeouts
- * @param cluster the configuration in force
+ * @param cluster the configuration in effect
  * @param own the same with that patience
  */
 record NextEpoch(ClusterConfig ended, Bytes change, Limits patience, ClusterConfig cluster, ClusterConfig own) {

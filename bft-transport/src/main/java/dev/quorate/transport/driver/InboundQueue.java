@@ -87,7 +87,7 @@ final class InboundQueue implements Receiver, Inbox.Channel {
         connection.flush();
     }
 
-    /** The peer has entered this epoch after this replica, and has missed its greeting. Once: a liar could keep it signing. */
+    /** The peer has entered this epoch after this replica, and has missed its greeting. Once: a Byzantine replica could keep it signing. */
     @Override
     public void greeted(long epoch) {
         if (!hasGreetedAgain

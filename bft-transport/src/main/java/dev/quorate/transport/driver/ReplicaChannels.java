@@ -52,7 +52,7 @@ final class ReplicaChannels {
     /** Incoming connections, held between two epochs. */
     private final List<Connection> accepted = new ArrayList<>();
 
-    /** The current epoch's setup, and the replicas that this one dials in it. Null unless an epoch is under way. */
+    /** The current epoch's setup, and the replicas that this one dials in it. Null unless an epoch is in progress. */
     private ChannelSetup setup;
 
     private List<ReplicaInfo> higher;

@@ -103,7 +103,7 @@ final class ReplicaLoop {
         return !needsReplicaThread && !messagesMayBlock && driver.isRunning();
     }
 
-    /** Runs a round on the calling event loop, unless one is under way. Never throws. */
+    /** Runs a round on the calling event loop, unless one is in progress. Never throws. */
     void runRoundOrWake(Executor caller) {
         home = caller;
         if (driver.hasWork() && lock.tryLock()) {

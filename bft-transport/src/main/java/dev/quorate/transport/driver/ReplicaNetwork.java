@@ -165,7 +165,7 @@ final class ReplicaNetwork implements Network, Acceptor {
 
     /**
      * Ends all connections, and accepts and dials none any more; not after {@link #end}. Waits for nothing but a {@link #start}
-     * that is under way. On any thread; more calls are fine.
+     * that is in progress. On any thread; more calls are fine.
      */
     synchronized void close() {
         closed = true;

@@ -4,12 +4,12 @@ import dev.quorate.core.storage.DiskUse;
 import java.util.Optional;
 
 /**
- * The room that a replica's store takes, as of a few seconds ago.
+ * The disk usage of a replica's store, as of a few seconds ago.
  *
- * @param use empty if the store has no files, or cannot tell
- * @param releasedTrees old versions of the map that wait to be deleted
+ * @param use the usage, or empty if the store has no files or cannot report it
+ * @param releasedTrees the number of old map versions awaiting deletion
  */
 public record DiskMetrics(Optional<DiskUse> use, int releasedTrees) {
-    /** Of a replica without a store. */
+    /** The metrics of a replica without a store. */
     public static final DiskMetrics NONE = new DiskMetrics(Optional.empty(), 0);
 }

@@ -4,11 +4,11 @@ import dev.quorate.core.ReplicaId;
 import java.util.Map;
 
 /**
- * Whether a replica's links keep up with the load. Immutable.
+ * The load on a replica's links. Immutable.
  *
- * @param linkBusyRatios for each connected peer, the share of a recent period of ten seconds in which a message from it was arriving.
- *     Near 1, the link from that peer limits the rate
- * @param waitingReservations the clients' reservations that wait for a turn to send large requests
+ * @param linkBusyRatios for each connected peer, the fraction of a recent ten-second period spent receiving its messages.
+ *     Near 1, the link from that peer limits throughput
+ * @param waitingReservations the number of client reservations waiting to send large requests
  */
 public record LoadMetrics(Map<ReplicaId, Double> linkBusyRatios, int waitingReservations) {
     public LoadMetrics {

@@ -6,24 +6,24 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * What a replica of this runtime has counted since it started. Immutable.
+ * A replica's counters since it started. Immutable.
  *
- * @param rejections messages and connections that were refused, by reason; every reason is there
- * @param framesReceived from peers that were known
- * @param bytesReceived of these, without length prefixes and TLS
- * @param framesSent to all peers
- * @param bytesSent of these, without length prefixes and TLS
- * @param framesDropped because a peer's queue was full
- * @param framesWithoutChannel because there was no channel to whom they were for
- * @param connections how many connections got as far as both sides knowing each other
- * @param batchesCommitted batches that got their place in the order here
- * @param requestsExecuted requests executed here
+ * @param rejections rejected messages and connections, with an entry for every reason
+ * @param framesReceived frames received from authenticated peers
+ * @param bytesReceived their size, excluding length prefixes and TLS overhead
+ * @param framesSent frames sent to all peers
+ * @param bytesSent their size, excluding length prefixes and TLS overhead
+ * @param framesDropped frames dropped because a peer's queue was full
+ * @param framesWithoutChannel frames dropped because the recipient was not connected
+ * @param connections connections that completed mutual authentication
+ * @param batchesCommitted batches committed by this replica
+ * @param requestsExecuted requests executed by this replica
  * @param equivocations proofs that another replica is faulty
- * @param checkpointStalls how often it had used up its window, and no checkpoint became stable for a while
- * @param listenerCallsLeftOut because the listener was too slow
- * @param signaturesVerified for the first time: what has been seen before costs nothing
- * @param usig what its trusted counter has done
- * @param disk the room that its store takes
+ * @param checkpointStalls times the window was full and no checkpoint became stable for a while
+ * @param listenerCallsLeftOut listener calls skipped because the listener was too slow
+ * @param signaturesVerified signatures verified, excluding those already seen
+ * @param usig the USIG's metrics
+ * @param disk the store's disk usage
  */
 public record ReplicaMetrics(
         Map<RejectionReason, Long> rejections,
@@ -46,7 +46,7 @@ public record ReplicaMetrics(
         rejections = Collections.unmodifiableMap(new EnumMap<>(rejections));
     }
 
-    /** Of a replica without a store. */
+    /** Creates the metrics of a replica without a store. */
     public ReplicaMetrics(
             Map<RejectionReason, Long> rejections,
             long framesReceived,
@@ -82,7 +82,7 @@ public record ReplicaMetrics(
                 DiskMetrics.NONE);
     }
 
-    /** Of a replica without a store and a USIG. */
+    /** Creates the metrics of a replica with neither a store nor a USIG. */
     public ReplicaMetrics(
             Map<RejectionReason, Long> rejections,
             long framesReceived,

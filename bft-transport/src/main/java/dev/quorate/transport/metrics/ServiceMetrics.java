@@ -6,7 +6,7 @@ import java.util.Map;
 /**
  * The quotas and timers of a replica's service. Immutable.
  *
- * @param quotaRatios the largest part of each quota that a client has used, by the limit that raises the quota. At 1, calls are refused
+ * @param quotaRatios the highest fraction of each quota used by any client, keyed by the limit that sets it. At 1, calls are refused
  * @param failedTimers timers whose handlers have failed since the replica started
  */
 public record ServiceMetrics(Map<Limit, Double> quotaRatios, long failedTimers) {

@@ -5,17 +5,17 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a replica's USIG has done. All are zero in PBFT.
+ * The counters of a replica's USIG. All are zero under PBFT.
  *
- * @param uis how many it has made since the replica started
- * @param time how long they took in all. UIs that a software USIG makes at once are not timed
- * @param writes to memory that wears out, as the USIG {@linkplain dev.quorate.usig.Usig#writes() reports} them
- * @param budget what limits that wear; empty if nothing does
+ * @param uis the number of UIs created since the replica started
+ * @param time the total time spent creating them. UIs that a software USIG creates immediately are not timed
+ * @param writes the writes that wear out the device, as the USIG {@linkplain dev.quorate.usig.Usig#writes() reports} them
+ * @param budget the write budget, or empty if there is none
  */
 public record UsigMetrics(long uis, Duration time, long writes, Optional<UsigBudget> budget) {
     public static final UsigMetrics NONE = new UsigMetrics(0, Duration.ZERO, 0);
 
-    /** Of a USIG without a budget. */
+    /** Creates the metrics of a USIG without a budget. */
     public UsigMetrics(long uis, Duration time, long writes) {
         this(uis, time, writes, Optional.empty());
     }

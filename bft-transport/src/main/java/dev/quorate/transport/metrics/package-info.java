@@ -1,5 +1,5 @@
 /**
- * What the runtime counts.
+ * The metrics that the Netty runtime collects.
  *
  * <p>API level: stable.
  */

@@ -8,11 +8,11 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Tracks the replicas caught lying by their numbers, which no epoch changes, and when each was reported. Thread-safe. */
+/** Tracks the replicas detected misbehaving by their numbers, which no epoch changes, and when each was reported. Thread-safe. */
 public final class FaultyPeers {
     /** A replica that has not lied for this long counts as repaired. */
     private static final long REMEMBERED_NANOS = TimeUnit.HOURS.toNanos(1);
-    /** A replica that keeps lying is reported again after this time. */
+    /** A replica that keeps misbehaving is reported again after this time. */
     private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private record Lies(long lastNanos, long reportedNanos, long since) {}

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a replica tells its operator: counters, the log, the list of liars, and the application's observer and listener. */
+/** What a replica tells its operator: counters, the log, the list of Byzantine replicas, and the application's observer and listener. */
 public final class ReplicaReports {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaReports.class);
 

@@ -1,5 +1,5 @@
 /**
- * What a replica or a client tells its operator and its application: counters, logs, liars, listeners.
+ * What a replica or a client tells its operator and its application: counters, logs, Byzantine replicas, listeners.
  *
  * <p>API level: internal.
  */

@@ -17,11 +17,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * A web page that shows a whole cluster live, whatever its service is: its {@linkplain dev.quorate.core.ClusterHealth health}, who
- * leads, who is behind and when it will have caught up, who suspects whom, how many batches are executed, how fast the replicas
- * answer, and what changed with the last epoch.
+ * A live web page for a cluster running any service. It shows the cluster's {@linkplain dev.quorate.core.ClusterHealth health}, the
+ * primary, lagging replicas and when they will catch up, accusations, throughput, latency, and the last reconfiguration.
  *
- * <p>It needs nothing but a client, and has nothing ordered.
+ * <p>The dashboard needs only a client, and its queries bypass consensus.
  *
  * <pre>{@code
  * Dashboard.start(new InetSocketAddress("127.0.0.1", 8080), client);
@@ -35,39 +34,39 @@ public final class Dashboard implements AutoCloseable {
     }
 
     /**
-     * Something that people may do to a replica, with a button for it.
+     * An action on a replica, shown as a button.
      *
-     * @param name one word in lower case
-     * @param act throws an {@link IllegalStateException} for people if it makes no sense now
-     * @param applies whether it makes sense now; the button is disabled otherwise. Must not block
+     * @param name the button's label, a single lower-case word
+     * @param act performs the action, or throws an {@link IllegalStateException} that tells the user why it does not apply
+     * @param applies tests whether the action currently applies; the button is disabled otherwise. Must not block
      */
     public record Action(String name, Consumer<ReplicaId> act, Predicate<ReplicaId> applies) {
-        /** An action whose button is always enabled. */
+        /** Creates an action whose button is always enabled. */
         public Action(String name, Consumer<ReplicaId> act) {
             this(name, act, replica -> true);
         }
     }
 
     /**
-     * Begins to serve the page at {@code /}.
+     * Starts serving the page at {@code /}.
      *
      * @param client stays open when the dashboard is closed
-     * @throws IOException if it cannot listen there
+     * @throws IOException if the address cannot be bound
      */
     public static Dashboard start(InetSocketAddress address, BftClient client) throws IOException {
         return start(address, client, List.of());
     }
 
-    /** Begins to serve the page with buttons: for clusters on this machine, to see what faults do. Only its own browser can press them. */
+    /** Starts serving the page with buttons, for injecting faults into a local cluster. Only a browser on this machine can use them. */
     public static Dashboard start(InetSocketAddress address, BftClient client, List<Action> actions)
             throws IOException {
         return start(address, client, actions, replica -> List.of());
     }
 
     /**
-     * Begins to serve the page with buttons, and shows what the buttons have done.
+     * Starts serving the page with buttons, and shows their effects.
      *
-     * @param conditions words for what only the program knows of a replica: {@code killed}, {@code paused} and {@code isolated}
+     * @param conditions returns labels for conditions known only to the caller; {@code killed}, {@code paused} and {@code isolated}
      *     have their own colors. Must not block
      */
     public static Dashboard start(
@@ -106,7 +105,7 @@ public final class Dashboard implements AutoCloseable {
         }
     }
 
-    /** Where it listens. */
+    /** Returns the address that the dashboard listens on. */
     public InetSocketAddress address() {
         return pages.address();
     }

@@ -29,7 +29,7 @@ final class Pages implements AutoCloseable {
         }
     }
 
-    /** Makes the answer of a path, each time anew. */
+    /** Creates the response to each request for a path. */
     interface Page {
         Answer answer() throws Exception;
     }

@@ -17,16 +17,16 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 
 /**
- * Tells over HTTP how a replica is doing:
+ * Serves a replica's metrics and health probes over HTTP:
  *
  * <ul>
- *   <li>{@code /metrics}: everything that is counted, in the format that Prometheus reads
+ *   <li>{@code /metrics}: all metrics, in the Prometheus text format
  *   <li>{@code /live}: 200 unless {@linkplain ReplicaHealth#needsRestart only a restart can help}
  *   <li>{@code /ready}: 200 while the replica is {@linkplain ReplicaHealth#READY ready}
- *   <li>{@code /may-stop}: 200 while it sees a quorum of the other replicas work together. Stop it only then
+ *   <li>{@code /may-stop}: 200 while it sees a quorum of the other replicas working together, so that it is safe to stop
  * </ul>
  *
- * <p>A probe that fails answers 503 and the reason. No answer waits for the replica.
+ * <p>A failing probe returns 503 and the reason. Responses never wait for the replica.
  *
  * <pre>{@code
  * ReplicaEndpoint endpoint = ReplicaEndpoint.start(new InetSocketAddress("127.0.0.1", 9100));
@@ -34,7 +34,7 @@ import java.util.Map;
  * endpoint.watch(replica);
  * }</pre>
  *
- * <p>There is no password, so let only your monitoring reach the address. Thread-safe.
+ * <p>There is no authentication, so restrict access to your monitoring system. Thread-safe.
  */
 public final class ReplicaEndpoint implements AutoCloseable {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -63,9 +63,9 @@ public final class ReplicaEndpoint implements AutoCloseable {
     }
 
     /**
-     * Begins to answer, before there is a replica: one with a large state takes a while to start.
+     * Starts the endpoint. Call this before starting the replica, so that probes are answered while a large state loads.
      *
-     * @throws IOException if it cannot listen there
+     * @throws IOException if the address cannot be bound
      */
     public static ReplicaEndpoint start(InetSocketAddress address) throws IOException {
         Library.requireModules("java.management", "jdk.management");
@@ -73,23 +73,23 @@ public final class ReplicaEndpoint implements AutoCloseable {
         return new ReplicaEndpoint(address);
     }
 
-    /** What the replica has to be started with, so that its times and events are counted. */
+    /** Returns the listener to start the replica with, which records its timings and events. */
     public ReplicaListener listener() {
         return meters;
     }
 
-    /** Wraps a store, so that its times are shown, too: {@code builder.storage(endpoint.timed(FileStore.in(directory)))}. */
+    /** Wraps a store to export its write times: {@code builder.storage(endpoint.timed(FileStore.in(directory)))}. */
     public StoreProvider timed(StoreProvider stores) {
         return meters.timed(stores);
     }
 
-    /** Says which replica it is, once it has started. */
+    /** Attaches the replica, once it has started. */
     public void watch(Replica started) {
         meters.watch(started);
         replica = started;
     }
 
-    /** Where it listens. */
+    /** Returns the address that the endpoint listens on. */
     public InetSocketAddress address() {
         return pages.address();
     }
@@ -118,7 +118,7 @@ public final class ReplicaEndpoint implements AutoCloseable {
                 : Answer.text(503, "no: this replica does not see a quorum of the others work\n");
     }
 
-    /** Stops answering. The replica goes on. */
+    /** Stops the endpoint. The replica keeps running. */
     @Override
     public void close() {
         pages.close();

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The metrics of one replica in a Micrometer registry: that of Spring Boot, say, or the one of a {@link ReplicaEndpoint}.
+ * Publishes one replica's metrics to a Micrometer registry, such as Spring Boot's or that of a {@link ReplicaEndpoint}.
  *
  * <pre>{@code
  * ReplicaMeters meters = new ReplicaMeters(registry);
@@ -25,10 +25,10 @@ import java.util.concurrent.TimeUnit;
  * meters.watch(replica);
  * }</pre>
  *
- * <p>Without {@code builder.listener(meters)} there are no times, and no events such as view changes.
+ * <p>Without {@code builder.listener(meters)}, neither timings nor events such as view changes are recorded.
  */
 public final class ReplicaMeters implements ReplicaListener.NonBlocking {
-    /** Requests whose times are being taken. The times of others are left out. */
+    /** The maximum number of requests being timed at once. */
     private static final int MAX_REQUESTS = 10_000;
 
     private final MeterRegistry registry;
@@ -43,7 +43,7 @@ public final class ReplicaMeters implements ReplicaListener.NonBlocking {
     /** When each request arrived, and then when it was ordered. Only the listener's calls use it. */
     private final Map<RequestKey, Long> since = new LinkedHashMap<>();
 
-    /** Registers what the replica's listener is told. */
+    /** Creates the listener and registers the meters that it updates. */
     public ReplicaMeters(MeterRegistry registry) {
         this.registry = registry;
         ordering = timer("quorate.request.ordering", "From a request's arrival until it has its place in the order");
@@ -56,7 +56,7 @@ public final class ReplicaMeters implements ReplicaListener.NonBlocking {
         divergences = counter("quorate.divergences", "How often its state differed from the quorum's: look into it");
     }
 
-    /** Wraps a store, so that its times are measured: {@code builder.storage(meters.timed(FileStore.in(directory)))}. */
+    /** Wraps a store to measure its write times: {@code builder.storage(meters.timed(FileStore.in(directory)))}. */
     public StoreProvider timed(StoreProvider stores) {
         Timer appends = timer("quorate.store.append", "Until votes and proposals are on the disk, for a group of them");
         Timer checkpoints = timer("quorate.checkpoint.write", "Until the state of a checkpoint is on the disk");
@@ -85,12 +85,12 @@ public final class ReplicaMeters implements ReplicaListener.NonBlocking {
         return Counter.builder(name).description(description).register(registry);
     }
 
-    /** Registers what a replica counts, and where it stands. Once. Reading the meters never waits for the replica. */
+    /** Registers the replica's counters and status gauges. Call this only once. Reading the meters never waits for the replica. */
     public void watch(Replica replica) {
         new StatusMeters(registry, replica).register();
     }
 
-    // --- what it tells its listener
+    // --- listener events
 
     @Override
     public void requestReceived(RequestKey request) {

@@ -1,5 +1,5 @@
 /**
- * Shows how replicas and clusters are doing: to Prometheus, to probes, and to people.
+ * Monitoring for replicas and clusters: Prometheus metrics, health probes and a web dashboard.
  *
  * <p>API level: stable.
  */

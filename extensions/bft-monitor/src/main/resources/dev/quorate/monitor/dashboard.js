@@ -59,7 +59,7 @@ function showState(cluster) {
 function showEpoch(cluster) {
   const epoch = cluster.epoch;
   write($('epoch'), `${cluster.protocol.toUpperCase()}, tolerates ${count(cluster.f, 'faulty replica', 'faulty replicas')}.`
-    + ` Level ${cluster.level}, service version ${cluster.serviceVersion}. Epoch ${epoch.number}`
+    + ` Feature level ${cluster.level}, service version ${cluster.serviceVersion}. Epoch ${epoch.number}`
     + (epoch.number ? `, since batch ${epoch.begin.toLocaleString()}.` : '.')
     + (epoch.changes.length ? ` Changed since epoch ${epoch.since}: ${epoch.changes.join('; ')}.` : ''));
 }
@@ -109,7 +109,7 @@ async function act(action, row) {
   }
 }
 
-// Rows are updated in place. A button that is replaced loses its focus, and any click that is under way.
+// Rows are updated in place. A button that is replaced loses its focus, and any click in progress.
 function showReplicas(cluster) {
   const body = $('replicas');
   $('cluster').classList.toggle('playable', cluster.actions.length > 0);

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Keeps the last events of a run in memory; of earlier ones only what still holds: which view a node is in, whether it
- * is down or paused, which faults are there. Thread-safe.
+ * Keeps the most recent events of a run in memory. Older events are kept only while they still apply: a node's current view,
+ * whether it is down or paused, and active faults. Thread-safe.
  */
 public final class BoundedTrace implements TraceRecorder {
     /** Faults and invocations that began and did not end; further ones are not kept. */
@@ -36,7 +36,11 @@ public final class BoundedTrace implements TraceRecorder {
     private final SortedSet<TraceNode> nodes = new TreeSet<>();
     private long forgotten;
 
-    /** @param capacity how many events to keep, at least 1 */
+    /**
+     * Creates an empty recorder.
+     *
+     * @param capacity the number of events to keep, at least 1
+     */
     public BoundedTrace(int capacity) {
         if (capacity < 1) {
             throw new IllegalArgumentException("capacity " + capacity);
@@ -81,7 +85,7 @@ public final class BoundedTrace implements TraceRecorder {
         return new Aspect(event.node(), (fault ? "fault " : "invocation ") + event.subject());
     }
 
-    /** What is recorded now. */
+    /** Returns a snapshot of the events recorded so far. */
     public synchronized Trace trace(String title, Map<String, String> facts) {
         List<TraceEvent> all = new ArrayList<>(standing.values());
         all.addAll(events);

@@ -11,8 +11,8 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * Writes a trace as one HTML page with everything in it: a space-time diagram to zoom, filter and step through. It needs
- * no network. What comes from the trace reaches the page as data only, never as markup, and the page's content security
+ * Writes a trace as a self-contained HTML page: a space-time diagram to zoom, filter and step through. The page needs
+ * no network. Trace content is embedded only as data, never as markup, and the page's content security
  * policy allows no script but its own.
  */
 public final class HtmlTrace {
@@ -28,14 +28,14 @@ public final class HtmlTrace {
 
     private HtmlTrace() {}
 
-    /** Writes the page to a file, and replaces what was there. */
+    /** Writes the page to a file, replacing any existing content. */
     public static void write(Trace trace, Path file) throws IOException {
         try (Writer out = Files.newBufferedWriter(file, StandardCharsets.UTF_8)) {
             write(trace, out);
         }
     }
 
-    /** Writes the page; the caller sees to it that it is encoded as UTF-8. */
+    /** Writes the page to {@code out}, which the caller must encode as UTF-8. */
     public static void write(Trace trace, Appendable out) throws IOException {
         StringBuilder script = new StringBuilder("\"use strict\";\n");
         for (String name : SCRIPTS) {

@@ -27,14 +27,13 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /**
- * Tells a trace recorder what one or several real replicas of this process do: give it to each of them with {@link
+ * Records the activity of one or more real replicas in this process. Pass it to each of them with {@link
  * dev.quorate.core.Replica.Builder#observer}. Thread-safe.
  *
- * <p>Replicas do not number what they send. An arrival belongs to the last sending of the same content to the same
- * receiver that has not arrived yet; what nobody in this process sent has an arrival only, and what goes to somebody
- * elsewhere, clients included, a sending only.
+ * <p>Messages carry no ids, so an arrival is matched to the latest unmatched send with the same content and receiver. Messages
+ * from other processes appear only as arrivals; those to other processes or to clients appear only as sends.
  *
- * <p>Bound: {@value #MAX_OPEN_SENDINGS} sendings that have not arrived; the oldest are forgotten.
+ * <p>At most {@value #MAX_OPEN_SENDINGS} unmatched sends are kept, and the oldest are dropped first.
  */
 public final class ReplicaTrace implements ReplicaObserver {
     private static final int MAX_OPEN_SENDINGS = 10_000;
@@ -55,12 +54,16 @@ public final class ReplicaTrace implements ReplicaObserver {
     private final SortedSet<ReplicaId> stopped = new TreeSet<>();
     private long messages;
 
-    /** Times are measured from now on. */
+    /** Creates an observer that measures time from now. */
     public ReplicaTrace(ClusterConfig cluster, TraceRecorder recorder) {
         this(cluster, recorder, sinceNow());
     }
 
-    /** @param clock nanoseconds since the trace began; never goes back */
+    /**
+     * Creates an observer with the given clock.
+     *
+     * @param clock returns the nanoseconds since the trace began; must be monotonic
+     */
     public ReplicaTrace(ClusterConfig cluster, TraceRecorder recorder, LongSupplier clock) {
         this.replicas = cluster.replicas().stream().map(ReplicaInfo::id).toList();
         this.recorder = recorder;

@@ -8,13 +8,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What was recorded of a run. Immutable.
+ * The recorded events of a run. Immutable.
  *
- * @param title for people
- * @param facts what else to say about the run, such as its seed, in this order
- * @param nodes whoever appears in an event
- * @param events by time
- * @param forgotten how many earlier events were not kept
+ * @param title a human-readable title
+ * @param facts details of the run, such as its seed, in display order
+ * @param nodes the nodes that appear in any event
+ * @param events the events in chronological order
+ * @param forgotten the number of earlier events that were discarded
  */
 public record Trace(
         String title, Map<String, String> facts, SortedSet<TraceNode> nodes, List<TraceEvent> events, long forgotten) {

@@ -8,17 +8,17 @@ import java.util.OptionalLong;
 
 /** Something that happened in a run. Immutable; no component is null. */
 public sealed interface TraceEvent {
-    /** When, in nanoseconds since the run began. */
+    /** Returns the event's time, in nanoseconds since the run began. */
     long atNanos();
 
-    /** What happened, in words. */
+    /** Returns a human-readable description. */
     String inWords();
 
-    /** What happens to a message. A message that is repeated by the network arrives more than once. */
+    /** What happens to a message. A message that the network duplicates arrives more than once. */
     enum MessageStep {
         SENT("sends"),
         DELIVERED("receives"),
-        /** Lost: in the network, or refused by a receiver's full queue. */
+        /** Lost in the network, or dropped because the receiver's queue was full. */
         DROPPED("never receives");
 
         private final String verb;
@@ -64,7 +64,7 @@ public sealed interface TraceEvent {
             this.words = words;
         }
 
-        /** What the node does, as in "replica 1 <em>commits</em>". */
+        /** Returns the verb phrase for this step, as in "replica 1 <em>commits</em>". */
         public String words() {
             return words;
         }
@@ -73,8 +73,8 @@ public sealed interface TraceEvent {
     /**
      * Something that happened at a node.
      *
-     * @param subject what begins and ends together: a fault's name, an invocation's ticket; else empty
-     * @param description for people; may be empty
+     * @param subject pairs a start with its end: a fault's name or an invocation's ticket; otherwise empty
+     * @param description human-readable details; may be empty
      */
     record OfNode(
             long atNanos,
@@ -86,7 +86,7 @@ public sealed interface TraceEvent {
             String description)
             implements TraceEvent {
 
-        /** Long enough for the explanation of a violation, in characters; what exceeds it is cut. */
+        /** The maximum length of a violation's description, in characters. Longer ones are truncated. */
         public static final int MAX_VIOLATION = 10_000;
 
         public OfNode {
@@ -96,12 +96,12 @@ public sealed interface TraceEvent {
                     : TraceMessage.shortened(description);
         }
 
-        /** An event without view, sequence number and subject. */
+        /** Creates an event with no view, sequence number or subject. */
         public static OfNode of(long atNanos, TraceNode node, NodeStep step, String description) {
             return new OfNode(atNanos, node, step, OptionalLong.empty(), OptionalLong.empty(), "", description);
         }
 
-        /** What a replica reports; empty for what other events tell already. */
+        /** Returns the event for a replica's notice, or empty if other events already cover it. */
         public static Optional<OfNode> of(long atNanos, TraceNode node, Notice notice) {
             if (notice instanceof Notice.Committed committed) {
                 return Optional.of(of(atNanos, node, NodeStep.COMMITTED, "batch " + committed.digest())

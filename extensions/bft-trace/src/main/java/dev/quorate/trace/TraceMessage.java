@@ -7,13 +7,13 @@ import java.lang.reflect.RecordComponent;
 import java.util.OptionalLong;
 
 /**
- * A message on its way from one node to one other. A broadcast is one of these for each receiver.
+ * A message from one node to another. A broadcast appears as one message per receiver.
  *
- * @param id the same at its sending and at its arrival, and unique otherwise
- * @param type such as {@code PRE_PREPARE}
- * @param view the view that it names, if it names one
- * @param sequenceNumber the position that it names, if it names one
- * @param description short, for people
+ * @param id a unique id, shared by the message's send and arrival events
+ * @param type the message type, such as {@code PRE_PREPARE}
+ * @param view the message's view, if any
+ * @param sequenceNumber the message's position, if any
+ * @param description a short, human-readable description
  */
 public record TraceMessage(
         long id,
@@ -24,14 +24,14 @@ public record TraceMessage(
         OptionalLong sequenceNumber,
         String description) {
 
-    /** Longer descriptions are cut. In characters. */
+    /** The maximum length of a description, in characters. Longer ones are truncated. */
     public static final int MAX_DESCRIPTION = 240;
 
     public TraceMessage {
         description = shortened(description);
     }
 
-    /** A protocol message, described by itself. */
+    /** Creates the trace of a protocol message, using its {@code toString()} as the description. */
     public static TraceMessage of(long id, TraceNode from, TraceNode to, Message message) {
         Object view = component(message, View.class, "view");
         Object position = component(message, SequenceNumber.class, "sequenceNumber");

@@ -5,18 +5,18 @@ import dev.quorate.core.ReplicaId;
 import java.util.Comparator;
 
 /**
- * Where something happens. Ordered as a diagram shows them: the network, then clients, then replicas.
+ * The node at which an event occurs. Nodes sort in diagram order: the network, then clients, then replicas.
  *
  * @param id at least 0; 0 for the network
  */
 public record TraceNode(Kind kind, int id) implements Comparable<TraceNode> {
-    /** Stands for what concerns no single node, such as a partition. */
+    /** The location of events that concern no single node, such as a partition. */
     public static final TraceNode NETWORK = new TraceNode(Kind.NETWORK, 0);
 
     private static final Comparator<TraceNode> ORDER =
             Comparator.comparing(TraceNode::kind).thenComparingInt(TraceNode::id);
 
-    /** What a node is. */
+    /** The kinds of node. */
     public enum Kind {
         NETWORK,
         CLIENT,

@@ -1,18 +1,23 @@
 package dev.quorate.trace;
 
 /**
- * Is told what happens, while it happens. Whoever drives replicas feeds it: a simulation, or the runtime of a real
- * replica. It must not slow its caller down, and never throws.
+ * Receives events as they happen, from a simulation or from the runtime of a real replica. Implementations must be fast, and must
+ * never throw.
  *
- * <p>Whoever feeds it keeps to this: a message has the same id when it is sent and when it arrives; every replica says which view it
- * enters, also the first one and again after a restart; a fault or an invocation has the same subject at its beginning and at its
- * end; and the subject of a violation is the name of the invariant.
+ * <p>Callers must ensure that:
+ *
+ * <ul>
+ *   <li>a message has the same id when it is sent and when it arrives;
+ *   <li>each replica reports every view it enters, including the first, and again after a restart;
+ *   <li>a fault or an invocation has the same subject at its start and its end;
+ *   <li>the subject of a violation is the name of the invariant.
+ * </ul>
  */
 public interface TraceRecorder {
-    /** Events come in the order of their times, or nearly so where several threads report. */
+    /** Records an event. Events arrive in chronological order, or nearly so if several threads report them. */
     void record(TraceEvent event);
 
-    /** One that forgets everything at once. */
+    /** Returns a recorder that discards all events. */
     static TraceRecorder none() {
         return event -> {};
     }

@@ -3,11 +3,11 @@ package dev.quorate.trace;
 import java.util.List;
 import java.util.Locale;
 
-/** A trace in words, one event a line. */
+/** Formats a trace as text, one event per line. */
 public final class TraceText {
     private TraceText() {}
 
-    /** The last events, at most {@code count} of them, oldest first, each with its time in milliseconds. */
+    /** Returns up to {@code count} of the most recent events, oldest first, each with its time in milliseconds. */
     public static String last(Trace trace, int count) {
         List<TraceEvent> events = trace.events();
         List<TraceEvent> shown = events.subList(Math.max(0, events.size() - count), events.size());

@@ -1,5 +1,5 @@
 /**
- * What happened in a run, event by event: recorded within bounds, and shown as text or as a space-time diagram.
+ * Records the events of a run in bounded memory, and renders them as text or as a space-time diagram.
  *
  * <p>API level: stable.
  */

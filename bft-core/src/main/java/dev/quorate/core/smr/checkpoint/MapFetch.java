@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * The parts of a {@link StateTransfer} that hold nodes of the map. Only the engine knows which nodes are missing, so it names them
  * step by step: see {@link NodeImport}. Here they are grouped into numbered parts, which are fetched like chunks.
  *
- * <p>Bound: one step is under way at a time, and the nodes that are asked for or wait for a step cost about {@value #ROOM_BYTES}
+ * <p>Bound: one step is in progress at a time, and the nodes that are asked for or wait for a step cost about {@value #ROOM_BYTES}
  * bytes.
  */
 final class MapFetch {

@@ -81,7 +81,7 @@ final class PartRequests {
         fetches.askSeveral(new Part(target, MANIFEST), peers.all().size());
     }
 
-    /** The transfer is over. In the next one, liars get another chance. */
+    /** The transfer is over. In the next one, Byzantine replicas get another chance. */
     void end() {
         fetches.clear();
         liars.clear();
@@ -115,7 +115,7 @@ final class PartRequests {
         return wasOwed;
     }
 
-    /** Whether a part is missing. Any peer may send it, except a liar. */
+    /** Whether a part is missing. Any peer may send it, except a Byzantine replica. */
     boolean expects(StatePart part) {
         return fetches.wanted().contains(new Part(part.sequenceNumber(), part.part()))
                 && !liars.contains(part.replica());

@@ -48,7 +48,7 @@ public final class CatchUp {
     /** Both waits are longer by two round trips, up to this limit, because the answers may wait in queues. */
     private static final int MAX_QUEUE_TICKS = 60;
 
-    /** What a protocol knows of the positions that are under way. */
+    /** What a protocol knows of the positions that are in flight. */
     public interface Log {
         /** What is committed at a position, if it is known. */
         Optional<Digest> decided(SequenceNumber at);

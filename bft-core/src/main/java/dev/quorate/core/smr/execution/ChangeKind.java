@@ -5,7 +5,7 @@ import dev.quorate.core.ConfigException;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.message.Request;
 
-/** What a request for a change of the configuration would do. */
+/** What a request for a reconfiguration would do. */
 public enum ChangeKind {
     /** Replicas would refuse it. */
     INVALID,

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 
 /**
  * Executes the requests with which clients ask for a checkpoint, to get a proof or a backup there. The result is the first checkpoint that
- * covers all earlier operations. It is the same at every replica, so a client gets a position that no liar can lower.
+ * covers all earlier operations. It is the same at every replica, so a client gets a position that no Byzantine replica can lower.
  *
  * <p>From level 2 on, a request with an operation is for a backup. The operation is the fingerprint of the client's configuration,
  * which goes into the file. The texts of the refusals are results, so they must not change.

@@ -212,7 +212,7 @@ public final class Execution {
                 || (window.isCheckpoint(scheduled) && unstable.areTooMany(window.low()));
     }
 
-    /** Makes room for more results. A checkpoint for which a mended replica has vouched wrongly may never become stable. */
+    /** Makes room for more results. A checkpoint for which a repaired replica has vouched wrongly may never become stable. */
     public void allowMoreResults() {
         unstable.startOver();
     }

@@ -64,7 +64,7 @@ public final class PositionLog<S> {
         return Collections.unmodifiableCollection(slots.tailMap(at, false).values());
     }
 
-    /** The highest position that something is held for, or the last one executed where nothing is under way. */
+    /** The highest position that something is held for, or the last one executed where nothing is in flight. */
     public SequenceNumber highest() {
         return slots.isEmpty() ? execution.executed() : slots.lastKey();
     }

@@ -15,7 +15,7 @@ import java.util.List;
  * a renewal can cost a second snapshot, which has its own.
  *
  * <p>A faulty primary can end each epoch before that delay is over. So a REJOIN is a repetition only within n² epochs of the last.
- * That leaves a whole rotation of first primaries in which no liar skips the delay.
+ * That leaves a whole rotation of first primaries in which no Byzantine replica skips the delay.
  */
 public final class RenewalDelay {
     private static final int IDLE_INTERVALS = 5;

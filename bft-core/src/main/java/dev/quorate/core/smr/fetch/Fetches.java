@@ -27,7 +27,7 @@ import java.util.function.Predicate;
  *   <li>The primary gets none while {@code f+1} others are delivering, because proposals need its uplink. If its channel has a queue,
  *       one other source of a similar speed is enough.
  *   <li>A source with nothing to do is asked for items that others owe, once it could have delivered them twice. That time depends on
- *       the idle source, so a liar cannot prolong it by being slow.
+ *       the idle source, so a Byzantine replica cannot prolong it by being slow.
  * </ul>
  *
  * <p>Bound: the caller limits the wanted items, and the items and bytes that one source owes.
@@ -183,7 +183,7 @@ public final class Fetches<K extends Comparable<K>> {
         return items.remove(key) != null;
     }
 
-    /** Nothing is wanted any more. Answers that are under way still occupy their links. */
+    /** Nothing is wanted any more. Answers that are in flight still occupy their links. */
     public void clear() {
         items.clear();
         unassigned.clear();

@@ -55,7 +55,7 @@ public record Sources(
     }
 
     /**
-     * Probes all sources, and returns a round trip that {@code f+1} of them need or exceed. So liars cannot inflate it.
+     * Probes all sources, and returns a round trip that {@code f+1} of them need or exceed. So Byzantine replicas cannot inflate it.
      *
      * @param withOpen whether a round trip counts before it has ended, because a large answer may hold it up
      */

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  * in the last state that it executed, and a stamp says which state that was. The client compares. A replica that may
  * not answer says so at once, and the client need not wait for it. From level 3 on, a read that is sent again does not run again.
  *
- * <p>Bounds: {@code W_c} reads under way for each client, and {@link Limits#readBytes()} for all. A client may use as
+ * <p>Bounds: {@code W_c} reads in flight for each client, and {@link Limits#readBytes()} for all. A client may use as
  * many bytes as it leaves free, so that there is always some left for the next.
  */
 final class FastReads {
@@ -45,7 +45,7 @@ final class FastReads {
     /** Whether it recognises a read that is sent again. */
     private final boolean remembers;
 
-    /** The latest reads, the oldest first, and whether each is still under way. */
+    /** The latest reads, the oldest first, and whether each is still in flight. */
     private final Map<RequestId, Boolean> latest = new LinkedHashMap<>();
 
     private long bytes;

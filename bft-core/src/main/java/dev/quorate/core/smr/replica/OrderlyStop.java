@@ -69,8 +69,8 @@ final class OrderlyStop {
         if (!parts.synchronizer.isPrimary() || !parts.window.contains(at)) {
             return;
         }
-        // Never beyond the checkpoint after what is under way, whatever position a faulty replica names.
-        // Without a budget nothing is under way, and repeated requests must not spend the reserve.
+        // Never beyond the checkpoint after what is in flight, whatever position a faulty replica names.
+        // Without a budget nothing is in flight, and repeated requests must not spend the reserve.
         int ahead = parts.budget.permitsOrdering() ? parts.limits.get(Limit.PIPELINE_DEPTH) : 0;
         SequenceNumber underWay = parts.execution.scheduled().plus(ahead);
         if (!at.isAfter(underWay)) {

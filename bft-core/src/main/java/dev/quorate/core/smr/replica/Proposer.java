@@ -177,7 +177,7 @@ public final class Proposer {
         return (int) Math.min(maxBytes, pipeline.batchBytes(hasFastUis ? BATCHES_IN_WINDOW : 1));
     }
 
-    /** Due timers fire in any batch with calls. They need a pulse only if no such batch is under way. */
+    /** Due timers fire in any batch with calls. They need a pulse only if no such batch is in flight. */
     private void proposePulse() {
         if (parts.deadlines.needsPulse()
                 && !respite.isRunning()

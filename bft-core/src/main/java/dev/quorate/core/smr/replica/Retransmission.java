@@ -40,7 +40,7 @@ public final class Retransmission {
         /** The protocol's own measure of progress: it changes when a missing message arrives. */
         long position();
 
-        /** Whether anything is under way beyond {@code executed}. */
+        /** Whether anything is in flight beyond {@code executed}. */
         boolean reachesBeyond(SequenceNumber executed);
     }
 
@@ -80,7 +80,7 @@ public final class Retransmission {
         parts.effects.add(new Effect.StartTimer(TIMER, parts.limits.period(Limit.STATUS_INTERVAL)));
     }
 
-    /** A new channel: whatever was under way to and from this peer may be lost. */
+    /** A new channel: whatever was in flight to and from this peer may be lost. */
     public void onConnected(ReplicaId peer) {
         if (parts.rejoins.isRejoinDelayed()) {
             // Any message of an epoch that is over draws its HANDOVER, which may save a renewal of the USIG.
@@ -100,7 +100,7 @@ public final class Retransmission {
         ticksSinceStatus++;
 
         boolean lacks = lacksSomething() && !parts.mode.isBusy();
-        // Asked even while it moves, so that a probe is under way when it stops.
+        // Asked even while it moves, so that a probe is in flight when it stops.
         boolean isLate = lacks
                 && mayComeFromPrimary(
                         Topic.OWN_PROGRESS,

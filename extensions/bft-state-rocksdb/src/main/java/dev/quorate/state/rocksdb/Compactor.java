@@ -16,10 +16,10 @@ import org.rocksdb.RocksDBException;
  * Keeps a database's tables within one and a half times its live records. RocksDB cannot, because a deletion is tiny however large its record is, and
  * so causes no compaction. But a node's key has its length. Thread-safe.
  *
- * <p>A compaction that fills the disk would stop the replica. So none begins without room for its output.
+ * <p>A compaction that fills the disk would stop the replica. So none begins without space for its output.
  */
 final class Compactor implements Closeable {
-    /** Leaves room for what is written during a compaction, within the documented bound of twice the live records. */
+    /** Leaves space for what is written during a compaction, within the documented bound of twice the live records. */
     private static final double MOST_PER_LIVE_BYTE = 1.5;
 
     /** Less garbage is not worth a compaction. */
@@ -43,7 +43,7 @@ final class Compactor implements Closeable {
     private boolean isAutomatic;
     private boolean isClosed;
 
-    /** Null unless a full compaction is under way. */
+    /** Null unless a full compaction is in progress. */
     private Thread running;
 
     /** Why the last one has failed; null if none has. */

@@ -41,7 +41,7 @@ final class Tuning implements AutoCloseable {
 
     /**
      * A read costs six times as much if its table has to be opened again, so tables get a quarter of the process's file descriptors.
-     * Larger tables would need as much memory, and more free room for a compaction.
+     * Larger tables would need as much memory, and more free space for a compaction.
      */
     Tuning(long fileDescriptors) {
         openFiles = (int) Math.max(MIN_OPEN_FILES, Math.min(fileDescriptors / 4, MAX_OPEN_FILES));
