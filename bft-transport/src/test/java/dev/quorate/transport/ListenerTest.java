@@ -217,7 +217,7 @@ class ListenerTest {
             PrePrepare proposal = prePrepare(new SequenceNumber(1), List.of(request(keys, number)));
             primary.send(keys.replicaSealer(0).seal(proposal).frame());
         }
-        eventually().until(() -> heard.contains("suspects replica 0: it signed two things that contradict each other"));
+        eventually().until(() -> heard.contains("suspects replica 0: it signed two contradictory messages"));
     }
 
     private static Verified<Request> request(ClusterKeys keys, long number) {

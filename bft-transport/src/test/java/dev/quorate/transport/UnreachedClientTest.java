@@ -162,7 +162,10 @@ class UnreachedClientTest {
         ClusterKeys keys = start(Patience.limits());
         ClusterConfig other = keys.withOtherClusterId().config();
         assertRefused(
-                changed(other, other.replicas(), other.clients(), impatient()), keys.client(0), "another clusterId", 0);
+                changed(other, other.replicas(), other.clients(), impatient()),
+                keys.client(0),
+                "a different clusterId",
+                0);
     }
 
     private static Limits impatient() {

@@ -30,7 +30,7 @@ public final class BackupFile implements BackupTarget {
         requireAbsent();
         Path directory = target.toAbsolutePath().getParent();
         if (!Files.isDirectory(directory)) {
-            throw new NoSuchFileException(directory.toString(), null, "there is no such folder");
+            throw new NoSuchFileException(directory.toString(), null, "there is no such directory");
         }
         scratch = Scratch.in(directory, target.getFileName() + ".", ".partial").closedAtExit();
         temporary = scratch.path().resolve("data");
@@ -67,7 +67,9 @@ public final class BackupFile implements BackupTarget {
     private void requireAbsent() throws FileAlreadyExistsException {
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             throw new FileAlreadyExistsException(
-                    target.toString(), null, "it exists already, and a backup replaces no file: choose another name");
+                    target.toString(),
+                    null,
+                    "it already exists, and a backup never overwrites a file: choose another name");
         }
     }
 

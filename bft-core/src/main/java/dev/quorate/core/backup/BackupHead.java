@@ -54,7 +54,7 @@ public record BackupHead(
                 && files.values().stream().allMatch(BackupHead::isSmallText);
         if (!fit) {
             throw new IllegalArgumentException("a backup has at most " + MAX_FILES
-                    + " service files, each a text of at most 1 MiB and with a name that matches " + FILE_NAME);
+                    + " service files, each with at most 1 MiB of text and a name that matches " + FILE_NAME);
         }
     }
 

@@ -105,7 +105,7 @@ public final class BackupSet {
 
     private static InvalidBackupException unproven(VerifiedFile file, ClusterConfig trusted) {
         Epoch epoch = file.config().epoch();
-        return new InvalidBackupException(file.path() + " is of " + epoch + ", and cluster.yaml of " + trusted.epoch()
+        return new InvalidBackupException(file.path() + " is from " + epoch + ", and cluster.yaml of " + trusted.epoch()
                 + " proves only its state, not its clients, limits and versions: use cluster.yaml or the fingerprint of "
                 + epoch);
     }
@@ -123,8 +123,8 @@ public final class BackupSet {
             }
         }
         throw new InvalidBackupException("no backup holds a state of " + config.epoch() + ", which began at position "
-                + config.epoch().begin().value() + ". Add the backups of the other stores, or make them again together"
-                + " with these files");
+                + config.epoch().begin().value()
+                + ". Add the backups of the other stores, or take them again together with these files");
     }
 
     /** That of the newest epoch. */
@@ -200,7 +200,7 @@ public final class BackupSet {
         if (checkpoint().isAfter(last)) {
             throw new ConfigException(
                     "these backups hold the state at position " + checkpoint().value()
-                            + ", and a state cannot be taken back to position " + last.value()
+                            + ", and a state cannot be rolled back to position " + last.value()
                             + ". Use an older backup. A stopped replica may still have an earlier state: try 'backup --stores --up-to "
                             + last.value() + "' on each store");
         } else if (last.value() > end) {
@@ -209,8 +209,8 @@ public final class BackupSet {
         } else if (upTo.isEmpty() && reached > end) {
             throw new InvalidBackupException(
                     "the backups end at position " + end + ", but prove that the cluster reached "
-                            + reached + ". Add the backups of the other stores, or make them again together with"
-                            + " these files. To give up the rest, restore up to " + end);
+                            + reached + ". Add the backups of the other stores, or take them again together with "
+                            + "these files. To discard the rest, restore up to " + end);
         }
         Optional<SequenceNumber> future = firstInFuture(last, machine.wallClockMillis());
         if (future.isPresent()) {

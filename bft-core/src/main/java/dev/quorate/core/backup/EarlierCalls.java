@@ -57,9 +57,9 @@ public final class EarlierCalls {
         Optional<String> changed = watcher.get().firstChangedIn(() -> Rehearsal.run(store, usig, service));
         if (changed.isPresent()) {
             throw new ConfigException(
-                    "the log is from the epochs version, and would now give another state than was acknowledged: "
+                    "the log is from the epochs version, and would now produce a different state from the acknowledged one: "
                             + changed.get()
-                            + ". The store is unchanged. Have that version of Quorate take a checkpoint: see 'Objects of the epochs version' in docs/operate/earlier-versions.md. To go on with the other state, start this replica once with acceptChangedResults");
+                            + ". The store is unchanged. Have that version of Quorate take a checkpoint: see 'Objects of the epochs version' in docs/operate/earlier-versions.md. To accept the different state, start this replica once with acceptChangedResults");
         }
     }
 

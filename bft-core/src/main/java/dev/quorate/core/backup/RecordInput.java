@@ -58,7 +58,7 @@ final class RecordInput {
     Bytes require(RecordKind wanted) throws IOException {
         Optional<Bytes> content = next(wanted);
         if (content.isEmpty()) {
-            throw malformed("is of the kind '" + kind + "', but the kind '" + wanted + "' has to come next");
+            throw malformed("is of the kind '" + kind + "', but the kind '" + wanted + "' must come next");
         }
         return content.get();
     }
@@ -98,7 +98,7 @@ final class RecordInput {
     private byte[] takeUndigested(int count) throws IOException {
         byte[] bytes = in.readNBytes(count);
         if (bytes.length < count) {
-            throw new InvalidBackupException("the backup is cut short: it ends after " + (read.length() + bytes.length)
+            throw new InvalidBackupException("the backup is truncated: it ends after " + (read.length() + bytes.length)
                     + " bytes, without its end mark. Use another copy");
         }
         return bytes;

@@ -68,7 +68,7 @@ public final class Reexecution implements Closeable {
             throws IOException {
         if (backups.hasEpochEnded()) {
             throw new ConfigException(backups.config().epoch()
-                    + " has ended already. Start the replicas, so that they enter the next one");
+                    + " has already ended. Start the replicas, so that they enter the next one");
         }
         this.folder = folder;
         this.backups = backups;
@@ -150,14 +150,14 @@ public final class Reexecution implements Closeable {
                 contents, config, ClusterFolder.replica(config, replica).id());
         if (stored.config().epoch().code() != config.epoch().code()) {
             throw new ConfigException(directory + " is in " + stored.config().epoch()
-                    + " already, and the backups are of " + config.epoch());
+                    + " already, but the backups are from " + config.epoch());
         }
         Tail own = new Tail(config, backups.base().trust().usig());
         own.addLog(stored, directory);
         if (!backups.tail().covers(own, backups.checkpoint())) {
             throw new ConfigException(
                     directory
-                            + " has batches or results that the backups lack, and that clients may have been told. Read it with 'backup --stores', and decide anew with that file, too");
+                            + " has batches or results that the backups lack, and that clients may have seen. Read it with 'backup --stores', and create a new decision that includes that file");
         }
     }
 

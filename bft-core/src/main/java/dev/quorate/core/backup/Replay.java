@@ -309,7 +309,7 @@ final class Replay {
             throw new IOException(
                     "the service threw " + e.getClass().getName() + " in "
                             + runningCall().map(NamedCall::toString).orElse("its migration")
-                            + ": correct the service, or leave out that call. " + Trouble.ADVICE,
+                            + ": fix the service, or leave out that call. " + Trouble.ADVICE,
                     e);
         }
     }
@@ -356,10 +356,10 @@ final class Replay {
 
     private static InvalidBackupException anotherState(SequenceNumber at) {
         return new InvalidBackupException("executing the batches up to position " + at.value()
-                + " gives another state than the replicas have signed. Use the service and the settings that"
-                + " they ran. If you do, the service is not deterministic, or a faulty primary has filled a gap. A store"
-                + " may still hold the signed state: make the backups of all stores again, with each of these files after"
-                + " --with. If that does not help, see 'A state that cannot be rebuilt' in docs/operate/restoring.md");
+                + " produces a different state from the one that the replicas signed. Use the service and the settings that they "
+                + "ran. If you do, the service is not deterministic, or a faulty primary has filled a gap. A store may still hold"
+                + " the signed state: back up all stores again, with each of these files after --with. If that does not help, see"
+                + " 'A state that cannot be rebuilt' in docs/operate/restoring.md");
     }
 
     private StateImage snapshot(SequenceNumber at, Bookkeeping bookkeeping) throws IOException {

@@ -64,7 +64,7 @@ final class SeededStore implements Closeable {
     static void requireNone(Path directory) throws IOException {
         if (!isEmpty(directory)) {
             throw new ConfigException(directory
-                    + " is not empty, and a store is never overwritten: move its files away, or use another folder");
+                    + " is not empty, and a store is never overwritten: move its files away, or use another directory");
         }
     }
 

@@ -154,8 +154,8 @@ public final class Seeding {
         if (at.equals(SequenceNumber.ZERO)) {
             throw new InvalidBackupException(backup + " holds no checkpoint: take a new backup");
         } else if (BackupSet.BY_EPOCH.compare(file.config(), config) > 0) {
-            throw new ConfigException(backup + " is of " + file.config().epoch() + ", but " + folder.configFile()
-                    + " is still of " + config.epoch() + ": copy the current cluster.yaml from a running replica");
+            throw new ConfigException(backup + " is from " + file.config().epoch() + ", but " + folder.configFile()
+                    + " is still from " + config.epoch() + ": copy the current cluster.yaml from a running replica");
         }
         try (SeededStore store = new SeededStore(folder.storeDirectory(number), owner, machine)) {
             file.readState((image, nodes) -> {

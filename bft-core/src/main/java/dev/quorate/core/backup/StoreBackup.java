@@ -193,7 +193,7 @@ public final class StoreBackup {
                         ? "these stores cannot go back to position " + upTo.value() + ": the checkpoint at position "
                                 + stable.value()
                                 + " has replaced their earlier states and batches. Try the store of the replica that was stopped first, or use an older backup"
-                        : "these stores do not reach position " + upTo.value() + ": leave out --up-to");
+                        : "these stores do not reach position " + upTo.value() + ": omit --up-to");
     }
 
     /** A head without a state: the newest configuration that a store or a file proves, with the way there. */

@@ -69,7 +69,7 @@ public interface Trust {
     private static Trust inHead(Predicate<BackupHead> isTrusted) {
         return head -> {
             if (!isTrusted.test(head)) {
-                throw new InvalidBackupException("the backup has another fingerprint. It claims to be of "
+                throw new InvalidBackupException("the backup has a different fingerprint. It claims to be from "
                         + head.config().epoch() + ": use the fingerprint of that epoch, or a cluster.yaml");
             }
             return true;
@@ -83,8 +83,9 @@ public interface Trust {
     static Trust in(ClusterConfig trusted) {
         return head -> {
             if (!head.config().clusterId().equals(trusted.clusterId())) {
-                throw new InvalidBackupException("the backup is of another cluster than the configuration, whose id is "
-                        + trusted.clusterId().toHex());
+                throw new InvalidBackupException(
+                        "the backup is from a different cluster than the configuration, whose id is "
+                                + trusted.clusterId().toHex());
             }
             Optional<ClusterConfig> reached = Evidence.OF_BACKUP.reach(
                     trusted, head.handovers(), head.config().epoch().code());
@@ -113,7 +114,7 @@ public interface Trust {
         if (known <= trusted.f()) {
             boolean isOlder =
                     Epoch.isBefore(claimed.epoch().code(), trusted.epoch().code());
-            throw new InvalidBackupException("the backup claims to be of " + claimed.epoch()
+            throw new InvalidBackupException("the backup claims to be from " + claimed.epoch()
                     + ", and the configuration of " + trusted.epoch() + " cannot prove it: "
                     + (isOlder ? "" : "no valid handovers lead there, and ") + known
                     + " of its replicas have signed the state, where " + (trusted.f() + 1)

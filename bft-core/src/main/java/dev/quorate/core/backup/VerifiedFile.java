@@ -32,7 +32,7 @@ record VerifiedFile(Path path, Trust trust, BackupHead head, boolean isConfigPro
     private static VerifiedFile read(Path path, Trust trust, Tails tails, Consumer<String> progress)
             throws IOException {
         if (Files.isDirectory(path)) {
-            throw new InvalidBackupException(path + ": not a backup, but a folder");
+            throw new InvalidBackupException(path + ": not a backup, but a directory");
         } else if (Files.readAttributes(path, BasicFileAttributes.class).isOther()) {
             throw new InvalidBackupException(
                     path + " is a pipe or a device, but has to be read twice: copy it into a file");

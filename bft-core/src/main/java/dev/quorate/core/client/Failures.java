@@ -71,7 +71,7 @@ public final class Failures {
     /** The client has ended, since its state may be wrong. */
     public static InvocationException broken(Throwable cause) {
         InvocationException failure = new InvocationException(
-                Reason.CLOSED, "the client failed unexpectedly and has been closed: connect anew (" + cause + ")");
+                Reason.CLOSED, "the client failed unexpectedly and has been closed: reconnect (" + cause + ")");
         failure.initCause(cause);
         return failure;
     }
@@ -80,8 +80,8 @@ public final class Failures {
     public static InvocationException blocked(Throwable where) {
         InvocationException failure = new InvocationException(
                 Reason.TIMEOUT,
-                "the clients' thread is blocked, and the cause shows where. The call may have been executed, or may yet be."
-                        + " Give a callback that waits a thread of its own, with thenApplyAsync");
+                "the clients' thread is blocked, and the cause shows where. The call may have been executed, or "
+                        + "may yet be. Run blocking callbacks on another thread, with thenApplyAsync");
         failure.initCause(where);
         return failure;
     }
@@ -109,13 +109,13 @@ public final class Failures {
             case SERVICE_FAILED -> "the service threw an exception; the replicas' logs have it";
             case RESULT_TOO_LARGE -> "executed, but its result exceeds the limit maxResultBytes";
             case SESSION_EVICTED ->
-                "the cluster has evicted this session, because too many others use the same key."
-                        + " The client goes on with a new session: give programs keys of their own, or raise sessionsPerClient";
-            case NUMBER_TOO_OLD -> "executed so long ago that the reply is not kept any more";
+                "the cluster has evicted this session, because too many others use the same key. The client continues "
+                        + "with a new session: give each program its own key, or raise sessionsPerClient";
+            case NUMBER_TOO_OLD -> "executed so long ago that the reply is no longer kept";
             case TIMEOUT -> "not enough replicas answered in time; it may have been executed, or may yet be";
             case CLOSED -> "the client has been closed";
             case OVERLOADED ->
-                "too many operations wait in this client, so this one was not sent: offer fewer at a time, or try again later";
+                "too many operations are queued in this client, so this one was not sent: submit fewer at a time, or retry later";
         };
     }
 }

@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 /** The reconfigurations that a client has asked for. Each ends once: in effect, refused or failed. For the driver's thread. */
 final class AwaitedChanges {
     private static final String FAILED_MIGRATION =
-            "the migration has failed and was undone, so nothing has been changed. The replicas' logs say why: correct the service, and raise its version again";
+            "the migration has failed and was undone, so nothing has been changed. The replicas' logs say why: fix the service, and raise its version again";
 
     private record Awaited(SignedChange signed, long deadlineNanos) {}
 
@@ -80,7 +80,7 @@ final class AwaitedChanges {
     private static String whyRefused(SignedChange change, ClusterConfig inForce) {
         try {
             change.verify(inForce);
-            return "another change is about to be in force: make this one anew after it";
+            return "another reconfiguration is about to take effect: create this one again afterwards";
         } catch (IllegalArgumentException | ConfigException e) {
             return e.getMessage();
         }

@@ -49,7 +49,10 @@ public final class DiskMonitor {
     private void warnIfLow(DiskUse now) {
         if (now.isLow() && now.freeBytes() < warnedAt / 2) {
             warnedAt = now.freeBytes();
-            log.warn("{} is short of disk space: {}. Make room, or have clients delete data", lifecycle.name(), now);
+            log.warn(
+                    "{} is short of disk space: {}. Free some space, or have clients delete data",
+                    lifecycle.name(),
+                    now);
         } else if (now.freeBytes() > 2 * now.neededBytes()) {
             warnedAt = Long.MAX_VALUE;
         }

@@ -167,7 +167,7 @@ final class EffectApplier {
             host.halted(halt.reason());
             driver.end();
         } else if (!isForStoreOnly(effect)) {
-            throw new IllegalStateException("nobody carries out " + effect);
+            throw new IllegalStateException("no handler for " + effect);
         }
     }
 

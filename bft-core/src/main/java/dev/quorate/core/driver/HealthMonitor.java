@@ -212,7 +212,7 @@ public final class HealthMonitor {
 
     private String abstention() {
         if (usig.isExhausted()) {
-            return "its votes wait for the budget of its USIG";
+            return "its votes are waiting for its USIG's write budget";
         }
         long age = verdict.voting().refusedAgeMillis();
         return "it refuses the proposals that its peers commit, because "
@@ -237,12 +237,12 @@ public final class HealthMonitor {
         if (service.busyNanos() <= last.grace()) {
             return "the thread that reads its map for peers and proofs has not responded for "
                     + TimeUnit.NANOSECONDS.toSeconds(disk.waitingNanos())
-                    + " s. Check this machine's disk, and take a thread dump to see whether the service's mayProve waits";
+                    + " s. Check this machine's disk, and take a thread dump to see whether the service's mayProve is blocking";
         }
         Optional<NamedCall> call = service.runningCall();
         return "its service has been in one step for " + TimeUnit.NANOSECONDS.toSeconds(service.busyNanos()) + " s"
                 + call.map(name -> ", and is now in " + name).orElse("")
-                + ". Check this machine's disk, and take a thread dump to see what the service waits for"
+                + ". Check this machine's disk, and take a thread dump to see what the service is waiting for"
                 + (call.isPresent() ? ". " + Trouble.ADVICE : "");
     }
 }

@@ -35,8 +35,8 @@ final class BudgetWarnings {
                     && (Long.bitCount(count) == 1 || used > largestLogged.get(limit) * 1.1)) {
                 largestLogged.merge(limit, used, Math::max);
                 LOG.warn(
-                        "A call has used more than half of its budget: {} of {}={}, in {}. This is number {} of such calls. Make the call smaller,"
-                                + " or raise the limit, before any replica changes its version of Java. {}",
+                        "A call has used more than half of its budget: {} of {}={}, in {}. Such calls so far: {}. Make the call"
+                                + " smaller, or raise the limit, before any replica changes its Java version. {}",
                         used,
                         limit.configName(),
                         operation.rules().limits().get(limit),

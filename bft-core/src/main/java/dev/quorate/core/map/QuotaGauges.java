@@ -61,7 +61,7 @@ public final class QuotaGauges {
         if (used >= FIRST_WARNING && isNews && SharedWarnings.isNew(limit.configName())) {
             quota.warned().put(owner, new Warning(used, position));
             LOG.warn(
-                    "A quota is filling up: {} has used {} %. Calls are refused when it is full, so free some room, or raise the limit {}",
+                    "A quota is filling up: {} has used {} %. Calls are refused when it is full, so free some space, or raise the limit {}",
                     isShared ? "the service" : owner, (long) (100 * used), limit.configName());
         }
     }

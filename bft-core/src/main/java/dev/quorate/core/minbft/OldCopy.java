@@ -32,8 +32,8 @@ final class OldCopy {
         known = place;
         if (place > sealer.counter().orElseThrow().nextPlace()) {
             parts.effects.add(new Effect.Halt("the other replicas have messages of " + parts.self
-                    + " that its USIG does not know. Its store and its USIG are an old copy, or it ran elsewhere in the"
-                    + " meantime. Delete its store, and start it again: then it rejoins"));
+                    + " that its USIG does not know. Its store and its USIG are an old copy, or it ran "
+                    + "elsewhere in the meantime. Delete its store, and restart it to rejoin"));
         }
     }
 }

@@ -30,8 +30,8 @@ import java.util.Optional;
  */
 final class NormalCase implements Proposer.Ordering {
     private static final String OLD_COPY =
-            "it has voted for two batches at one position. Its store is an old copy, or it ran"
-                    + " elsewhere in the meantime. Delete its store, and start it again: then it rejoins";
+            "it has voted for two batches at one position. Its store is an old copy, or it ran "
+                    + "elsewhere in the meantime. Delete its store, and restart it to rejoin";
 
     private final PbftState state;
     private final FutureMessages future;

@@ -82,7 +82,7 @@ final class DecidedEnd implements ReplicaProtocol {
             isDone = true;
             return List.of(
                     new Effect.Halt(
-                            "its store lacks the state that the administrators' decision has led to. Carry out the decision again, with the same files"));
+                            "its store lacks the state that the administrators' decision produced. Carry out the decision again, with the same files"));
         }
         memory = recovered;
         configuration = Bookkeeping.headOf(memory.states().get(decided.end()))

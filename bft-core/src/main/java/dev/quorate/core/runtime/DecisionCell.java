@@ -72,7 +72,8 @@ public record DecisionCell(long epoch, SequenceNumber end, Digest root) {
         if (now.code() != epoch
                 && (end.isAfter(now.begin()) || (end.equals(now.begin()) && !root.equals(now.state())))) {
             throw new ConfigException("this replica has carried out a decision for " + Epoch.nameOf(epoch)
-                    + ", but the cluster has gone on to " + now + " without it: move its store away, and it rejoins");
+                    + ", but the cluster has moved on to " + now
+                    + " without it: move its store away so that it rejoins");
         }
         return now.code() == epoch;
     }

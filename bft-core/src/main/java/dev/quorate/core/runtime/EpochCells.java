@@ -85,7 +85,7 @@ final class EpochCells {
             throw new ConfigException(
                     "the configuration has service version " + given.versions().service()
                             + ", but the store is in service version " + stored
-                            + ". Undo the edit: only a change of the running cluster raises the version");
+                            + ". Undo the edit: only a reconfiguration raises the version");
         }
     }
 
@@ -93,9 +93,10 @@ final class EpochCells {
     private static void requireUnedited(ClusterConfig given, ClusterConfig stored) {
         if (given.epoch().code() == stored.epoch().code()
                 && !given.fingerprint().equals(stored.fingerprint())) {
-            throw new ConfigException("the configuration differs from the one that the cluster agreed on for "
-                    + stored.epoch() + ", and only addresses may be edited" + differences(stored, given)
-                    + ". Undo the edit, or copy another member's cluster.yaml. Change a running cluster with commands");
+            throw new ConfigException(
+                    "the configuration differs from the one that the cluster agreed on for "
+                            + stored.epoch() + ", and only addresses may be edited" + differences(stored, given)
+                            + ". Undo the edit, or copy another member's cluster.yaml. Use the operator commands to reconfigure a running cluster");
         }
     }
 

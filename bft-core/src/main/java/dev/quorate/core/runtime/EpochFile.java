@@ -41,7 +41,7 @@ public enum EpochFile {
         Path directory = file.getParent();
         if (Files.isSymbolicLink(directory)) {
             // The folder's owner must not be able to have root write elsewhere.
-            throw new IOException(directory + " has to be a folder, not a link");
+            throw new IOException(directory + " must be a directory, not a link");
         } else if (!PrivateFiles.exists(directory)) {
             PrivateFiles.giveToFolderOwner(Files.createDirectories(directory));
             PrivateFiles.syncDirectory(folder.path());

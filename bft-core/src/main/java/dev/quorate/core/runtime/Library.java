@@ -104,8 +104,8 @@ public enum Library {
                 .filter(module -> ModuleLayer.boot().findModule(module).isEmpty())
                 .toList();
         if (!missing.isEmpty()) {
-            throw new ConfigException("this Java runtime lacks modules that Quorate needs: give --add-modules "
-                    + String.join(",", missing) + " to jlink or java, or use a whole runtime");
+            throw new ConfigException("this Java runtime lacks modules that Quorate needs: pass --add-modules "
+                    + String.join(",", missing) + " to jlink or java, or use a full runtime");
         }
     }
 

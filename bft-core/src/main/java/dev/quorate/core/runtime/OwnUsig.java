@@ -160,11 +160,10 @@ final class OwnUsig implements AutoCloseable {
     private void requireSyncedLog() {
         if (store.durability() != Durability.SYNC) {
             throw new ConfigException(
-                    "the USIG in " + context.directory() + " keeps its counter in the replica's log, which"
-                            + " has to be synced for that, but the replica's durability is "
+                    "the USIG in " + context.directory()
+                            + " keeps its counter in the replica's log, which must therefore be synced, but the replica's durability is "
                             + store.durability().name().toLowerCase(Locale.ROOT)
-                            + ": give it a storage(...) with durability sync, or make the USIGs again with counter: \"synced\" in"
-                            + " usigSettings");
+                            + ": give it a storage(...) with durability sync, or recreate the USIGs with counter: \"synced\" in usigSettings");
         }
     }
 
@@ -173,7 +172,7 @@ final class OwnUsig implements AutoCloseable {
         try {
             open(known);
         } catch (UsigStateException e) {
-            platform.log().info("The USIG that is going to be renewed cannot be opened: {}", e.getMessage());
+            platform.log().info("The USIG that is about to be renewed cannot be opened: {}", e.getMessage());
         }
         close();
     }
@@ -193,16 +192,17 @@ final class OwnUsig implements AutoCloseable {
     /** @throws ConfigException unless the open USIG is the one that the configuration has for this replica */
     void requireThatOf(Membership membership) {
         if (isLaterThanThatOf(membership)) {
-            throw new ConfigException("the USIG in " + context.directory() + " has begun generation "
-                    + usig.identity().epoch() + ", but the configuration knows " + membership.self()
-                    + " with generation " + expected(membership).epoch()
-                    + ". Start the replica with the current cluster.yaml. If that does not help, move its store away, and"
-                    + " it rejoins");
+            throw new ConfigException(
+                    "the USIG in " + context.directory() + " has begun generation "
+                            + usig.identity().epoch() + ", but the configuration knows " + membership.self()
+                            + " with generation " + expected(membership).epoch()
+                            + ". Start the replica with the current cluster.yaml. If that does not help, move its store away so that it rejoins");
         } else if (!isThatOf(membership)) {
             throw new ConfigException("the USIG in " + context.directory()
                     + " is not the one that the configuration has for "
-                    + membership.self() + ": is it the directory of another replica, or of another cluster? If it is an"
-                    + " old copy, move the replica's store away, and it rejoins");
+                    + membership.self()
+                    + ": is it the directory of another replica, or of another cluster? If it is an old"
+                    + " copy, move the replica's store away so that it rejoins");
         }
     }
 
@@ -243,8 +243,8 @@ final class OwnUsig implements AutoCloseable {
         if (frames.size() < usig.lastCounter() - stored) {
             platform.log()
                     .warn(
-                            "The store lacks {} messages that the USIG has certified. Unless another replica has them all,"
-                                    + " nobody counts this replica's votes: then move its store away and restart it",
+                            "The store lacks {} messages that the USIG has certified. Unless another replica has them all, this "
+                                    + "replica's votes are ignored. In that case, move its store away and restart it",
                             usig.lastCounter() - stored - frames.size());
         }
         return frames;
@@ -315,7 +315,7 @@ final class OwnUsig implements AutoCloseable {
             } catch (IllegalArgumentException e) {
                 // The USIG may have reached a later generation than this replica remembers.
                 if (next >= least + KnownUsigs.LONGEST_STEP) {
-                    throw new IOException("the USIG does not begin a new generation: " + e.getMessage(), e);
+                    throw new IOException("the USIG cannot begin a new generation: " + e.getMessage(), e);
                 }
             }
         }

@@ -99,8 +99,7 @@ public record ReplicaCore(
 
     static Signer signer(ClusterConfig config, Identity identity) {
         if (!config.epoch().hasBegun()) {
-            throw new ConfigException(
-                    "this configuration is a plan: use the one that the change of the cluster returned");
+            throw new ConfigException("this configuration is a plan: use the one that the reconfiguration returned");
         }
         try {
             return SignatureScheme.named(config.signatureScheme()).signer(identity.key());

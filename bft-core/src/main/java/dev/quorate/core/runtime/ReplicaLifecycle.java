@@ -207,10 +207,10 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
                     "{} has no store, so it forgets everything when it stops. Outside of tests, give it one with storage(...)",
                     self);
         } else if (store.isFirstStart()) {
-            log.info("{} starts for the first time, as bootstrap or its file replica-N.new says", self);
+            log.info("{} starts for the first time, as requested by bootstrap or its replica-N.new file", self);
             if (firstEvent.state().isEmpty() && config().epoch().begin().isAfter(SequenceNumber.ZERO)) {
                 log.info(
-                        "{} has to fetch the state at {} from its peers. After a restore, they have it only if they run on the stores that the restore made",
+                        "{} has to fetch the state at {} from its peers. After a restore, they have it only if they run on the stores that the restore created",
                         self,
                         config().epoch().begin());
             }
@@ -223,14 +223,14 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         }
         if (setup.bootstrap() && !store.isFirstStart() && store.found().condition() != Condition.FRESH) {
             log.warn(
-                    "{} ignores bootstrap, because its store has been used. Leave that option out, or a lost disk would pass for a first start",
+                    "{} ignores bootstrap, because its store has been used. Remove that option, or a lost disk would be mistaken for a first start",
                     self);
         }
     }
 
     private String whyStoreIsLost(Condition condition) {
         if (Seeds.isUnused(store.found())) {
-            return "its store was seeded from a backup; if it never ran before, stop it, make the store again, and start it with bootstrap";
+            return "its store was seeded from a backup; if it never ran before, stop it, recreate the store, and start it with bootstrap";
         }
         return switch (condition) {
             case FRESH ->
@@ -305,7 +305,9 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         Optional<DecisionCell> decided = DecisionCell.in(store.found().cells())
                 .filter(cell -> !store.hasLostStore() && cell.bindsIn(config().epoch()));
         if (decided.isPresent()) {
-            log.info("{} has carried out the administrators' decision, and waits until a quorum has", name());
+            log.info(
+                    "{} has carried out the administrators' decision, and is waiting for a quorum to do the same",
+                    name());
             core = core.with(platform.afterDecision(new DecidedEnd(config(), core.id(), core.sealer(), decided.get())));
         }
         current = new Current(membership, identity, core);
@@ -323,8 +325,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
             setup.files().keep(config());
         } catch (RuntimeException e) {
             log.warn(
-                    "The configuration of {} cannot be written to its file: {}. The replica goes on, since its store has"
-                            + " it, too",
+                    "The configuration of {} cannot be written to its file: {}. The replica continues with the copy in its store",
                     config().epoch(),
                     e.getMessage());
         }
@@ -466,8 +467,8 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         UsigIdentity renewed = usig.renew(renewal.epoch());
         if (!usigs.orElseThrow().mayRejoinWith(membership.self(), renewed)) {
             log.warn(
-                    "{} cannot rejoin by itself, because its USIG was lost or renewed too often. An administrator has to"
-                            + " name the new one in a change of the configuration",
+                    "{} cannot rejoin by itself, because its USIG was lost or renewed too often. An "
+                            + "administrator must name the new one in a reconfiguration",
                     name());
         }
         return new Event.UsigRenewed(renewed);

@@ -414,7 +414,7 @@ public final class ServiceRunner {
         } catch (Exception e) {
             checkMap(timer.sequenceNumber());
             throw new IllegalStateException(
-                    "the service cannot remove a timer, which would fire again and again: correct its TimerSource", e);
+                    "the service cannot remove a timer, which would fire again and again: fix its TimerSource", e);
         }
         try {
             if (isRefused.test(timer.client(), timer.sequenceNumber())) {
@@ -444,7 +444,7 @@ public final class ServiceRunner {
             long number = failedTimers.incrementAndGet();
             if (!SharedWarnings.areShared()) {
                 LOG.warn(
-                        "A timer was dropped: {} by {} at position {}: {}. This is number {}",
+                        "A timer was dropped: {} by {} at position {}: {}. Timers dropped so far: {}",
                         describeTimer(timer),
                         timer.client(),
                         timer.sequenceNumber().value(),
@@ -463,7 +463,7 @@ public final class ServiceRunner {
             return failed(
                     call,
                     new IllegalStateException(
-                            "a call key was taken for data, so there is no receipt: add KeyedCalls to the service"));
+                            "an idempotency key was treated as data, so there is no receipt: add KeyedCalls to the service"));
         }
         return origin.get()
                 .map(first -> new Statement(first, call.client(), Digest.sha256(call.bytes()), result).toResult())
@@ -473,7 +473,7 @@ public final class ServiceRunner {
     /** Returns false if the migration has failed and is undone. Below level 3, a failure stops the replica. */
     private boolean migrate(int next, SequenceNumber at) {
         requireCodeFor(next);
-        LOG.info("The service migrates to version {} at {}", next, at);
+        LOG.info("The service is migrating to version {} at {}", next, at);
         try {
             Optional<StateImage> before = rules.has(Versions.Feature.CONTAINED_CALLS)
                     ? Optional.of(states.copyFields(version))
@@ -485,12 +485,10 @@ public final class ServiceRunner {
                 checkMap(at);
                 if (before.isEmpty() || e instanceof UncontainedError) {
                     throw new IllegalStateException(
-                            "the migration to service version " + next
-                                    + " failed: correct it, and start this replica again",
-                            e);
+                            "the migration to service version " + next + " failed: fix it and restart this replica", e);
                 }
                 LOG.error(
-                        "The migration to service version {} has failed, and is undone. Correct it, and raise the version again",
+                        "The migration to service version {} has failed and was rolled back. Fix it, and raise the version again",
                         next,
                         LogText.of(e));
                 states.restoreFields(before.get(), version);
@@ -635,7 +633,7 @@ public final class ServiceRunner {
                     .orElseThrow()
                     .accepts(inVersion(effect.operations()), effect.prediction().toArray());
         } catch (Exception e) {
-            log("could not judge the prediction for", effect.sequenceNumber(), e);
+            log("could not check the prediction for", effect.sequenceNumber(), e);
         }
         return new Event.Judged(effect.sequenceNumber(), effect.batch(), accepted && !maps.hasFault());
     }

@@ -9,25 +9,25 @@ import java.util.Locale;
 public enum Suspicion {
     // The primary is gone or silent.
     DISCONNECTED(When.AT_ONCE, "the connection to it is lost"),
-    NO_NEW_VIEW(When.AT_ONCE, "its NEW-VIEW did not come"),
+    NO_NEW_VIEW(When.AT_ONCE, "its NEW-VIEW did not arrive"),
     SILENCE(When.AT_ONCE, "it has ordered nothing for %s ms"),
 
     // The primary gives up its view. Only the primary itself finds the last three.
-    RESIGNS(When.AT_ONCE, "it asks for another one itself"),
-    LEFT_BEHIND(When.AT_ONCE, "the others have gone on without it"),
+    RESIGNS(When.AT_ONCE, "it has requested a view change itself"),
+    LEFT_BEHIND(When.AT_ONCE, "the others have moved on without it"),
     LACKS_VOTERS(When.AT_ONCE, "too many of its backups are disconnected or ask for another view"),
-    LACKS_FIRST_STATE(When.AT_ONCE, "this replica has to get the state first with which the epoch begins"),
+    LACKS_FIRST_STATE(When.AT_ONCE, "this replica must first fetch the epoch's initial state"),
 
     // The view lacks this replica's votes.
-    IN_DOUBT(When.AT_ONCE, "this replica has crashed in this view, and needs the next one to take full part again"),
+    IN_DOUBT(When.AT_ONCE, "this replica crashed in this view, and needs the next one to stop abstaining"),
 
     // The primary has sent what this replica cannot accept.
     TWO_PROPOSALS(When.AT_ONCE, "it proposed two batches for one position"),
     TOO_MANY_BYTES(When.AT_ONCE, "it proposed more bytes than fit into the window"),
     FORGED_REQUEST(When.AT_ONCE, "it proposed a forged request, or a message that PBFT does not order"),
     UNACCEPTABLE_VALUES(When.AT_ONCE, "it proposed a time or a prediction that is not acceptable"),
-    WRONG_MESSAGE(When.AT_ONCE, "it said what no correct replica says"),
-    OLD_CHECKPOINT(When.AT_ONCE, "its stable checkpoint is too old to begin a view with"),
+    WRONG_MESSAGE(When.AT_ONCE, "it sent a message that no correct replica would send"),
+    OLD_CHECKPOINT(When.AT_ONCE, "its stable checkpoint is too old to start a view from"),
     OVERDRAWN_BUDGET(When.AT_ONCE, "it orders more than the budget of this replica's USIG allows"),
 
     // Somebody is served badly.

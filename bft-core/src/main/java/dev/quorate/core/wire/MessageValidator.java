@@ -240,7 +240,8 @@ public final class MessageValidator {
             requireSignatures(handover.certificate(), envelope.membershipEpoch());
             // Checked after the signatures: a quorum never vouches for an unreadable configuration.
             if (envelope.membershipEpoch() != epoch && !isRenewal(handover)) {
-                throw new RejectedException(RejectionReason.WRONG_EPOCH, "a change of a configuration that is unknown");
+                throw new RejectedException(
+                        RejectionReason.WRONG_EPOCH, "a reconfiguration based on an unknown configuration");
             }
         }
         requireQuotedSignatures(message);
@@ -351,8 +352,8 @@ public final class MessageValidator {
         if (!rejoin.usig().isEmpty() && !usigs.mayRejoinWith(rejoin.replica(), UsigIdentity.decode(rejoin.usig()))) {
             throw new RejectedException(
                     RejectionReason.BAD_CERTIFICATE,
-                    "REJOIN with a USIG that its last one does not vouch for, or that is too many epochs ahead: an"
-                            + " administrator has to name the new one in a change of the configuration");
+                    "REJOIN with a USIG that its last one does not vouch for, or that is too many generations "
+                            + "ahead: an administrator must name the new one in a reconfiguration");
         }
     }
 

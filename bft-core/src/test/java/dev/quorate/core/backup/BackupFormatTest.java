@@ -137,14 +137,14 @@ class BackupFormatTest {
                 new Forger(state.file()).replace(0, text(altered.toYaml())).file();
 
         assertRefused(file, "differs from the trusted one");
-        assertRefused(file, Trust.inFingerprint(state.head().fingerprint()), "another fingerprint");
+        assertRefused(file, Trust.inFingerprint(state.head().fingerprint()), "a different fingerprint");
     }
 
     @Test
     void aBackupOfAnotherClusterWithTheSameKeysIsRefused() throws IOException {
         String otherId = founding.toYaml().replaceFirst(founding.clusterId().toHex(), "1".repeat(32));
 
-        assertRefused(state.file(), Trust.in(ClusterConfig.parse(otherId)), "another cluster");
+        assertRefused(state.file(), Trust.in(ClusterConfig.parse(otherId)), "a different cluster");
     }
 
     @Test
@@ -154,9 +154,9 @@ class BackupFormatTest {
         assertThat(verify(file.file(), trust).isConfigProven()).isTrue();
 
         file.replace(file.first(RecordKind.SERVICE_FILE), text("\u0010store.propertiesquota=2\n"));
-        assertRefused(file.file(), trust, "another fingerprint");
+        assertRefused(file.file(), trust, "a different fingerprint");
         file.replace(file.first(RecordKind.SERVICE_FILE), text("\u0004../x"));
-        assertRefused(file.file(), "with a name that matches");
+        assertRefused(file.file(), "and a name that matches");
     }
 
     @Test
@@ -180,10 +180,10 @@ class BackupFormatTest {
             assertRefused(new Forger(whole).replace(i, text("wrong")).file(), "differs");
             Forger missing = new Forger(whole);
             missing.records.remove(i);
-            assertRefused(missing.file(), i < missing.records.size() ? "differs" : "'state' has to come next");
+            assertRefused(missing.file(), i < missing.records.size() ? "differs" : "'state' must come next");
         }
         original.records.add(original.records.get(original.records.size() - 1));
-        assertRefused(original.file(), "'end' has to come next");
+        assertRefused(original.file(), "'end' must come next");
     }
 
     @Test
@@ -211,7 +211,7 @@ class BackupFormatTest {
         byte[] file = state.file();
         assertRefused(new byte[0], "the file is empty");
         assertRefused(text("clusterId: 00").toArray(), "not a backup");
-        assertRefused(Arrays.copyOf(file, file.length / 2), "cut short");
+        assertRefused(Arrays.copyOf(file, file.length / 2), "is truncated");
         assertRefused(Arrays.copyOf(file, file.length + 1), "extra bytes");
         file[file.length / 2] ^= 1;
         assertRefused(file, "damaged");

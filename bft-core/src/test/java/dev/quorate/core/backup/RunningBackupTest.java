@@ -368,7 +368,7 @@ class RunningBackupTest {
         assertThatThrownBy(() -> RunningBackup.take(replicas, new BackupStream(out), Map.of(), BackupListener.NONE))
                 .hasMessageContaining("cannot start over");
         assertThatThrownBy(() -> BackupReader.verify(new ByteArrayInputStream(out.toByteArray()), trust))
-                .hasMessageContaining("cut short");
+                .hasMessageContaining("is truncated");
     }
 
     @Test
@@ -404,7 +404,7 @@ class RunningBackupTest {
         };
 
         assertThatThrownBy(() -> RunningBackup.take(replicas, file, Map.of(), another))
-                .hasMessageContaining("exists already");
+                .hasMessageContaining("already exists");
 
         assertThat(file).hasContent("precious");
     }

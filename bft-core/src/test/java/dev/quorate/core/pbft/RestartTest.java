@@ -295,7 +295,7 @@ class RestartTest extends FourReplicas {
                     cluster.run();
                 })
                 .hasMessageContaining("replica " + replica + " halts")
-                .hasMessageContaining("Delete its store, and start it again: then it rejoins");
+                .hasMessageContaining("Delete its store, and restart it to rejoin");
     }
 
     private Verified<Request> request(String operation) {

@@ -70,7 +70,7 @@ class RejoinValidationTest {
                         .isInstanceOfSatisfying(Validation.Rejected.class, rejected -> {
                             assertThat(rejected.reason()).isEqualTo(RejectionReason.BAD_CERTIFICATE);
                             assertThat(rejected.detail())
-                                    .contains("an administrator has to name the new one")
+                                    .contains("an administrator must name the new one")
                                     .hasSizeLessThan(200);
                         }));
     }

@@ -166,7 +166,7 @@ class LyingSurvivorTest {
         Rejoin rejoin = new Rejoin(new ReplicaId(0), 1, 0, Bytes.wrap(new byte[Rejoin.NONCE_BYTES]), renewed.encode());
         Path lie = filled(8, Batches.of(scenario.played(0).seal(rejoin)));
 
-        assertThatThrownBy(() -> restored(file(0, stable(8)), lie)).hasMessageContaining("gives another state");
+        assertThatThrownBy(() -> restored(file(0, stable(8)), lie)).hasMessageContaining("produces a different state");
     }
 
     /** The refusal of such a time advises to give up all later batches, although they may be in the other stores. */
@@ -183,7 +183,7 @@ class LyingSurvivorTest {
         assertThat(merged.firstInFuture(merged.position(), 0)).isEmpty();
         assertThat(merged.firstInFuture(new SequenceNumber(7), 0)).contains(new SequenceNumber(1));
         assertThatThrownBy(() -> Disaster.restore(merged, directory.resolve("new")))
-                .hasMessageContaining("gives another state");
+                .hasMessageContaining("produces a different state");
     }
 
     @Test
@@ -203,7 +203,7 @@ class LyingSurvivorTest {
         atLevelWithMarkers();
         Path lie = file(4, prepare(0, 0, 1, Batch.MARKER));
 
-        assertThatThrownBy(() -> restored(file(0, stable(4)), lie)).hasMessageContaining("gives another state");
+        assertThatThrownBy(() -> restored(file(0, stable(4)), lie)).hasMessageContaining("produces a different state");
     }
 
     @Test
@@ -233,7 +233,7 @@ class LyingSurvivorTest {
         List<Path> first = List.of(lie, disaster.backup(0), disaster.backup(1));
 
         assertThatThrownBy(() -> checkpointOfRecovery(disaster.party(0), first))
-                .hasMessageContainingAll("position 4 gives another state", "not deterministic", "--with");
+                .hasMessageContainingAll("position 4 produces a different state", "not deterministic", "--with");
 
         List<Path> second = List.of(lie, disaster.backUp(0, first), disaster.backup(1));
         assertThat(checkpointOfRecovery(disaster.party(0), second)).isEqualTo(4);

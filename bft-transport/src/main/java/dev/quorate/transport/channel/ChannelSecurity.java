@@ -94,7 +94,7 @@ public final class ChannelSecurity {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
             if (KeyCertificate.ed25519Key(chain[0]).isEmpty()) {
-                throw new UnknownKeyException("a key of another kind than the members'");
+                throw new UnknownKeyException("a key of a type that members do not use");
             }
         }
 

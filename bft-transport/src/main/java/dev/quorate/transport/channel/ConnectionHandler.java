@@ -169,7 +169,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             rejections.log(
                     LOG.atWarn().setCause(LogText.of(cause)),
                     connection.peer(),
-                    "closes the connection to {} after an unexpected failure",
+                    "is closing the connection to {} after an unexpected failure",
                     connection);
         }
         connection.close();

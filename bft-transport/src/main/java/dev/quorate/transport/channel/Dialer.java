@@ -317,8 +317,8 @@ public final class Dialer {
             saidUnreachable = true;
             log(
                     LOG.atInfo(),
-                    "cannot reach {} at {}:{} ({}); trying again until it can. That is normal while a replica starts. If all"
-                            + " replicas have moved or were replaced, restart with the current cluster.yaml",
+                    "cannot reach {} at {}:{} ({}); retrying until it can. That is normal while a replica starts. If all "
+                            + "replicas have moved or were replaced, restart with the current cluster.yaml",
                     target.id(),
                     target.host(),
                     target.port(),

@@ -128,7 +128,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         }
         Optional<Hello> hello = Hello.decode((Bytes) message);
         if ((peer.isEmpty() && late.isEmpty()) || hello.isEmpty()) {
-            refuse(ctx, RejectionReason.MALFORMED, "its first frame is no HELLO");
+            refuse(ctx, RejectionReason.MALFORMED, "its first frame is not a HELLO");
             return;
         }
         Peer known = peer.orElseGet(() -> late.get().owner());
@@ -166,7 +166,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
                     .log(
                             LOG.atInfo(),
                             former,
-                            "tells {}, which shows an old key, how its epoch ended",
+                            "tells {}, which presented an old key, how its epoch ended",
                             ReplicaNames.of(key.replica()));
         } else {
             refuse(ctx, RejectionReason.WRONG_EPOCH, "its key has been replaced");
@@ -181,7 +181,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             refuse(
                     ctx,
                     RejectionReason.QUOTA_EXCEEDED,
-                    "too many connections of this peer or of clients, or hardly any file descriptors left");
+                    "too many connections of this peer or of clients, or almost no file descriptors left");
         }
     }
 
@@ -194,8 +194,8 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             refuse(
                     ctx,
                     RejectionReason.MALFORMED,
-                    "the TLS handshake has failed: the Java of both sides must allow TLS 1.3 with"
-                            + " Ed25519, so check jdk.tls.disabledAlgorithms and the jdk.tls system properties");
+                    "the TLS handshake has failed: both JVMs must allow TLS 1.3 with Ed25519, so check "
+                            + "jdk.tls.disabledAlgorithms and the jdk.tls system properties");
         } else {
             // The peer went away in the middle, as one does that is stopped or killed.
             ended = true;
@@ -242,8 +242,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (hasCause(cause, Error.class)) {
-            setup.rejections()
-                    .log(LOG.atWarn().setCause(cause), setup.self(), "gives up a handshake after an error of Java");
+            setup.rejections().log(LOG.atWarn().setCause(cause), setup.self(), "aborted a handshake after a JVM error");
         }
         // Failed handshakes are reported as events as well; whatever else there is is no more than a broken connection.
         LOG.debug("Handshake with {} failed", ctx.channel().remoteAddress(), cause);

@@ -118,7 +118,7 @@ public record Hello(int version, Bytes cluster, long session, Verdict verdict) {
             return Optional.of(
                     new Refusal(
                             RejectionReason.FOREIGN_CLUSTER,
-                            "its configuration has another clusterId: give both sides the same cluster configuration. A restored cluster has a new cluster.yaml"));
+                            "its configuration has a different clusterId: give both sides the same cluster configuration. A restored cluster has a new cluster.yaml"));
         }
         if (areReplicas && session == own.session && half(1) != own.half(1)) {
             return Optional.of(new Refusal(

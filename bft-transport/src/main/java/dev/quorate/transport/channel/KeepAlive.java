@@ -80,12 +80,12 @@ final class KeepAlive extends ChannelDuplexHandler {
             return;
         }
         if (ctx.channel().bytesBeforeWritable() > mostPending) {
-            close("closes the connection to {}, which does not read its TLS responses");
+            close("is closing the connection to {}, which does not read its TLS responses");
             return;
         }
         silent = received || !ctx.channel().config().isAutoRead() ? 0 : silent + 1;
         if (silent >= silentPeriods) {
-            close("closes the connection to {}, from which nothing has come for too long");
+            close("is closing the connection to {}, which has been silent for too long");
             return;
         }
         // What waits in a channel that is not writable is as good as an empty frame.

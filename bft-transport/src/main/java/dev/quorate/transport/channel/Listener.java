@@ -71,7 +71,7 @@ public final class Listener {
         }
         LOG.atLevel(Resolver.isAddress(self.host()) ? Level.WARN : Level.INFO)
                 .log(
-                        "{} is not an address of this machine: {} listens at all of them",
+                        "{} is not an address of this machine: {} listens on all interfaces",
                         self.host(),
                         ReplicaNames.of(self));
         return new InetSocketAddress(self.port());
@@ -90,7 +90,7 @@ public final class Listener {
                     .rejected(
                             RejectionReason.QUOTA_EXCEEDED,
                             channel.remoteAddress(),
-                            "this process has hardly any file descriptors left: raise its limit (ulimit -n)");
+                            "this process has almost no file descriptors left: raise its limit (ulimit -n)");
             Channels.close(channel);
             return;
         }
@@ -113,7 +113,7 @@ public final class Listener {
                     .rejected(
                             RejectionReason.QUOTA_EXCEEDED,
                             oldest.remoteAddress(),
-                            "too many connections whose peers do not say who they are");
+                            "too many unauthenticated connections");
             Channels.close(oldest);
         }
         Channels.ignore(channel.closeFuture().addListener(closed -> known(channel)));

@@ -38,7 +38,7 @@ public final class LogThrottle {
                 heldBack++;
                 return;
             }
-            note = heldBack == 0 ? "" : " (" + heldBack + " more of the kind were not logged)";
+            note = heldBack == 0 ? "" : " (" + heldBack + " similar lines were not logged)";
             heldBack = 0;
         }
         line.accept(note);

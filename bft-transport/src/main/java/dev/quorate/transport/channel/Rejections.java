@@ -86,7 +86,7 @@ public final class Rejections {
             log(
                     LOG.atError().setCause(LogText.of(e)),
                     from,
-                    "drops a message of {}, whose validation failed unexpectedly",
+                    "dropped a message from {}, whose validation failed unexpectedly",
                     from);
             validation = new Validation.Rejected(RejectionReason.MALFORMED, "validation failed");
         }
@@ -120,7 +120,7 @@ public final class Rejections {
         if (SURPLUS.contains(reason)) {
             surplus.increment();
         }
-        LOG.debug("{} has no use for {}: {}", owner, message, reason);
+        LOG.debug("{} ignores {}: {}", owner, message, reason);
     }
 
     /**

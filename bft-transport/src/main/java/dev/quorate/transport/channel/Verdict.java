@@ -5,13 +5,13 @@ import dev.quorate.core.RejectionReason;
 /** What a replica answers to whoever dialled it. */
 public enum Verdict {
     WELCOME(0, "it accepts the connection"),
-    UNKNOWN_KEY(1, "it does not know this key: the key has to be in the cluster configuration of every replica"),
+    UNKNOWN_KEY(1, "it does not know this key: the key must be in the cluster configuration of every replica"),
     TOO_MANY_CONNECTIONS(2, "it has too many connections already"),
     OTHER(3, "its log says why"),
     REMOVED(
             4,
-            "it says that this key has been removed from the cluster configuration. If the replica has got a new key"
-                    + " and stays unconnected, restart it with the current cluster.yaml"),
+            "it says that this key has been removed from the cluster configuration. If the replica has a new "
+                    + "key and still cannot connect, restart it with the current cluster.yaml"),
     /** No answer: a replica dials only to ask whether it is still a member. */
     QUESTION(5, "it answers with a question"),
     /** The answer to that, if it is one. */

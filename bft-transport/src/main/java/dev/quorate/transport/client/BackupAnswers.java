@@ -22,7 +22,7 @@ final class BackupAnswers {
     /** A backup begins. Throws {@link IllegalStateException} if another one is running. */
     synchronized void open() {
         if (isOpen) {
-            throw new IllegalStateException("this client is taking a backup already: wait until that has ended");
+            throw new IllegalStateException("this client is already taking a backup: wait for it to finish");
         }
         isOpen = true;
     }

@@ -43,8 +43,9 @@ sealed class ClientFuture<T> extends CompletableFuture<T> permits RefusedFuture 
 
     private void requireMayWait() {
         if (!isDone() && threads.inEventLoop()) {
-            throw new IllegalStateException("a callback of a client must not wait for a call, which goes on anyway:"
-                    + " use thenCompose, or give the callback a thread of its own with thenApplyAsync");
+            throw new IllegalStateException(
+                    "a client callback must not wait for a call; the call itself continues. Use "
+                            + "thenCompose, or run the callback on another thread with thenApplyAsync");
         }
     }
 }

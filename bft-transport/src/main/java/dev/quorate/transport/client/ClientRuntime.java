@@ -284,7 +284,7 @@ public final class ClientRuntime implements BftClient {
     private Backup backUp(BackupTarget target, Map<String, Bytes> serviceFiles, BackupListener listener)
             throws IOException, InterruptedException {
         if (threads.inEventLoop()) {
-            throw new IllegalStateException("a backup blocks, so do not take it in a callback of a client");
+            throw new IllegalStateException("a backup blocks, so do not take it in a client callback");
         }
         return backups.take(target, serviceFiles, listener);
     }
@@ -309,8 +309,8 @@ public final class ClientRuntime implements BftClient {
         int length = change.encode().length();
         int most = session.cluster().limits().get(Limit.MAX_OPERATION_BYTES);
         if (length > most) {
-            throw new IllegalArgumentException("a change of the configuration is an operation, and this one has "
-                    + length + " bytes: more than maxOperationBytes, " + most);
+            throw new IllegalArgumentException("a reconfiguration is sent as an operation, and this one has " + length
+                    + " bytes: more than maxOperationBytes, " + most);
         }
         CompletableFuture<ClusterConfig> inForce = new ClientFuture<>(threads);
         return calls.start(inForce, () -> session.change(change, inForce));

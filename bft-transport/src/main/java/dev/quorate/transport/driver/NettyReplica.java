@@ -319,8 +319,7 @@ public final class NettyReplica implements ControlledReplica {
     private void warnOfReplay() {
         if (replays() && lifecycle.current().core().protocol().hasResultsToReplay()) {
             LOG.info(
-                    "{} stops without a last checkpoint, and will replay its log: start it with the same version of"
-                            + " its service",
+                    "{} stops without a last checkpoint, and will replay its log: start it with the same version of its service",
                     lifecycle.name());
             advanceTo(State.STOPPED_WITH_REPLAY);
         }
@@ -361,7 +360,7 @@ public final class NettyReplica implements ControlledReplica {
             end(cause);
         } else if (job == Job.ENTER_EPOCH && isExplained) {
             LOG.error(
-                    "{} cannot enter the next epoch: {}. Correct that, and restart it",
+                    "{} cannot enter the next epoch: {}. Fix that, and restart it",
                     lifecycle.name(),
                     LogText.of(cause.getMessage()));
             end(cause);

@@ -96,7 +96,7 @@ final class ListenerFeed implements ReplicaObserver {
         } else if (notice instanceof Notice.ClientComplains complaint) {
             listener.post(to -> to.clientComplained(complaint.client()));
         } else if (notice instanceof Notice.Equivocation proof) {
-            listener.post(to -> to.peerSuspected(proof.replica(), "it signed two things that contradict each other"));
+            listener.post(to -> to.peerSuspected(proof.replica(), "it signed two contradictory messages"));
         } else if (notice instanceof Notice.WrongState wrong) {
             listener.post(to -> to.peerSuspected(
                     wrong.replica(), "it vouches for a state that differs from the one that a quorum vouches for"));

@@ -127,7 +127,7 @@ final class NoticeLog implements Consumer<Notice> {
     private boolean states(Notice notice) {
         if (notice instanceof Notice.StateTransferStarted started) {
             fetchingState = true;
-            log(Level.INFO, notice, "fetches the state at " + started.stable());
+            log(Level.INFO, notice, "is fetching the state at " + started.stable());
         } else if (notice instanceof Notice.StateTransferFinished finished) {
             fetchingState = false;
             log(Level.INFO, notice, "has the state at " + finished.stable() + ", or executed past it");
@@ -142,7 +142,7 @@ final class NoticeLog implements Consumer<Notice> {
             log(
                     Level.WARN,
                     notice,
-                    "executes nothing more, because the checkpoint at " + stall.sequenceNumber()
+                    "has stopped executing, because the checkpoint at " + stall.sequenceNumber()
                             + " does not become stable: " + stall.agreeing() + " vouch for this replica's state, "
                             + stall.differing() + " for a different one, and the others for none. Check those that"
                             + " differ or do not answer. " + Trouble.ADVICE);
@@ -152,8 +152,8 @@ final class NoticeLog implements Consumer<Notice> {
                     notice,
                     "diverged at " + diverged.sequenceNumber() + ": its state is " + diverged.own()
                             + ", but a quorum, or this replica before a restart, had " + diverged.stable()
-                            + ". Either the service is not deterministic, or this machine is faulty. The replica fetches"
-                            + " the right state, and then votes again");
+                            + ". Either the service is not deterministic, or this machine is faulty. The "
+                            + "replica will fetch the correct state and then vote again");
         } else if (notice instanceof Notice.StateDamaged damaged) {
             log(
                     Level.ERROR,
@@ -173,8 +173,8 @@ final class NoticeLog implements Consumer<Notice> {
                     notice,
                     "cannot rejoin: too many replicas lost their stores ("
                             + tooMany.replicas().stream().map(this::nameOf).toList()
-                            + "), so nothing can be ordered any more. Reattach an original disk, never a copy, or stop all replicas,"
-                            + " and found a new cluster from the surviving stores with the commands 'backup --stores' and 'restore'");
+                            + "), so nothing can be ordered any more. Reattach an original disk, never a copy, or stop all replicas, and create a"
+                            + " new cluster from the surviving stores with the commands 'backup --stores' and 'restore'");
         } else {
             return false;
         }

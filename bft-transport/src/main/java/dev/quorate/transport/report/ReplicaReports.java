@@ -125,7 +125,7 @@ public final class ReplicaReports {
         try {
             if (listener.isPresent() && !listener.get().join(timeoutMillis)) {
                 LOG.warn(
-                        "A replica has been closed, but a method of its listener does not return: see what it waits for");
+                        "A replica has been closed, but a method of its listener does not return: take a thread dump to see why");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

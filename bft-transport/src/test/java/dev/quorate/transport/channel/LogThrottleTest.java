@@ -24,7 +24,7 @@ class LogThrottleTest {
         logEachSecond(10);
         assertThat(lines).hasSize(5).containsOnly("");
         logEachSecond(60);
-        assertThat(lines).hasSize(7).last().isEqualTo(" (19 more of the kind were not logged)");
+        assertThat(lines).hasSize(7).last().isEqualTo(" (19 similar lines were not logged)");
         lines.clear();
         logEachSecond(24 * 60 * 60);
         assertThat(lines).hasSizeBetween(140, 150);

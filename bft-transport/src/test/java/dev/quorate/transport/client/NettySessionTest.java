@@ -58,7 +58,7 @@ class NettySessionTest {
         assertThatThrownBy(result::join)
                 .cause()
                 .isInstanceOf(InvocationException.class)
-                .hasMessageContaining("connect anew")
+                .hasMessageContaining("closed: reconnect")
                 .hasRootCauseInstanceOf(NoClassDefFoundError.class)
                 .satisfies(e -> assertThat(((InvocationException) e).reason()).isEqualTo(Reason.CLOSED));
     }

@@ -55,18 +55,18 @@ final class Pages implements AutoCloseable {
         String host = request.headers().get(HttpHeaderNames.HOST);
         // Another site may point its name at this machine, but a browser then sends that name.
         if (requested.getAddress().isLoopbackAddress() && host != null && !isThisMachine(host)) {
-            return Answer.text(403, "this server is for its own machine only: ask for localhost\n");
+            return Answer.text(403, "this server accepts only local requests: use localhost in the URL\n");
         }
         HttpMethod method = request.method().equals(HttpMethod.HEAD) ? HttpMethod.GET : request.method();
         Page page = pages.get(method.name() + " " + request.uri().split("\\?", 2)[0]);
         if (page == null) {
             List<String> known = pages.keySet().stream().sorted().toList();
-            return Answer.text(404, "there are " + String.join(", ", known) + "\n");
+            return Answer.text(404, "available paths: " + String.join(", ", known) + "\n");
         }
         boolean isOfOwnPage =
                 from.isLoopbackAddress() && request.headers().contains(OWN_PAGE) && host != null && isThisMachine(host);
         if (method.equals(HttpMethod.POST) && !isOfOwnPage) {
-            return Answer.text(403, "only the page that this server serves to its own machine may do that\n");
+            return Answer.text(403, "only this server's own page, opened on the same machine, may do that\n");
         }
         return page.answer();
     }

@@ -115,7 +115,7 @@ public final class ReplicaEndpoint implements AutoCloseable {
     private Answer mayStop() {
         return replica != null && ClusterHealth.mayStop(replica.cluster(), replica.recentStatus())
                 ? Answer.text(200, "yes\n")
-                : Answer.text(503, "no: this replica does not see a quorum of the others work\n");
+                : Answer.text(503, "no: this replica does not see a quorum of the others working\n");
     }
 
     /** Stops the endpoint. The replica keeps running. */

@@ -46,20 +46,20 @@ public final class ReplicaMeters implements ReplicaListener.NonBlocking {
     /** Creates the listener and registers the meters that it updates. */
     public ReplicaMeters(MeterRegistry registry) {
         this.registry = registry;
-        ordering = timer("quorate.request.ordering", "From a request's arrival until it has its place in the order");
-        execution = timer("quorate.request.execution", "From then until its result has been sent");
-        transfer = timer("quorate.state.transfer", "State transfers from other replicas");
-        transferredBytes = counter("quorate.state.transfer.bytes", "Bytes of states that were fetched");
+        ordering = timer("quorate.request.ordering", "Time from a request's arrival until it is ordered");
+        execution = timer("quorate.request.execution", "Time from ordering a request until its reply is sent");
+        transfer = timer("quorate.state.transfer", "Duration of state transfers from peers");
+        transferredBytes = counter("quorate.state.transfer.bytes", "Bytes fetched by state transfers");
         viewChanges = counter("quorate.view.changes", "Views that the replica has entered");
-        suspicions = counter("quorate.suspicions", "How often the replica found fault with a peer");
-        complaints = counter("quorate.complaints", "Clients that complained of slow calls, once in each view");
-        divergences = counter("quorate.divergences", "How often its state differed from the quorum's: look into it");
+        suspicions = counter("quorate.suspicions", "Times the replica suspected a peer");
+        complaints = counter("quorate.complaints", "Complaints of slow calls, once per client and view");
+        divergences = counter("quorate.divergences", "Times the replica's state differed from the quorum's");
     }
 
     /** Wraps a store to measure its write times: {@code builder.storage(meters.timed(FileStore.in(directory)))}. */
     public StoreProvider timed(StoreProvider stores) {
-        Timer appends = timer("quorate.store.append", "Until votes and proposals are on the disk, for a group of them");
-        Timer checkpoints = timer("quorate.checkpoint.write", "Until the state of a checkpoint is on the disk");
+        Timer appends = timer("quorate.store.append", "Time to write a group of votes and proposals to disk");
+        Timer checkpoints = timer("quorate.checkpoint.write", "Time to write a checkpoint to disk");
         return owner -> {
             OpenedStore opened = stores.open(owner);
             return new OpenedStore(new TimedStore(opened.store(), appends, checkpoints), opened.recovered());

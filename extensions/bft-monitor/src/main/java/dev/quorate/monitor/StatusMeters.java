@@ -63,18 +63,18 @@ final class StatusMeters {
     private void health() {
         gauge(
                 "quorate.ready",
-                "1 while it is ready",
+                "1 while the replica is ready",
                 () -> flag(status().health().isReady()));
         for (ReplicaHealth health : EnumSet.complementOf(
                 EnumSet.of(ReplicaHealth.NO_ANSWER, ReplicaHealth.DISPUTED, ReplicaHealth.UNKNOWN))) {
             Gauge.builder("quorate.health", () -> flag(status().health() == health))
-                    .description("1 for the state that it is in")
+                    .description("1 for the replica's current health state")
                     .tag("state", health.label())
                     .register(registry);
         }
         gauge(
                 "quorate.may.stop",
-                "1 while a quorum of the others works",
+                "1 while a quorum of the other replicas is working",
                 () -> flag(ClusterHealth.mayStop(cluster(), status())));
         gauge(
                 "quorate.working.peers",
@@ -82,21 +82,21 @@ final class StatusMeters {
                 () -> status().workingPeers().size());
         gauge(
                 "quorate.connected.replicas",
-                "Other replicas with a channel",
+                "Connected replicas",
                 () -> status().connectedReplicas().size());
-        gauge("quorate.connected.clients", "Clients with a channel", () -> status().connectedClients());
+        gauge("quorate.connected.clients", "Connected clients", () -> status().connectedClients());
         gauge(
                 "quorate.rejoining",
-                "1 while it has lost its store and does not vote",
+                "1 while the replica is rejoining after losing its store",
                 () -> flag(status().rejoining().isPresent()));
         gauge(
                 "quorate.faulty.replicas",
-                "Replicas caught lying within the last hour",
+                "Replicas detected misbehaving in the past hour",
                 () -> status().faulty().size());
         gauge("quorate.replicas", "Replicas in the cluster", () -> cluster().n());
         gauge(
                 "quorate.quorum",
-                "Replicas that have to be ready",
+                "Replicas needed for a quorum",
                 () -> cluster().protocol().quorum(cluster().n()));
         gauge(
                 "quorate.tolerated.faults",
@@ -107,25 +107,29 @@ final class StatusMeters {
     private void clock() {
         gauge(
                 "quorate.clock.offset.seconds",
-                "How far its clock is ahead of its peers' clocks",
+                "How far the replica's clock is ahead of its peers' clocks",
                 () -> status().details()
                         .clockOffset()
                         .map(offset -> offset.toMillis() / 1e3)
                         .orElse(Double.NaN));
         gauge(
                 "quorate.clock.tolerance.seconds",
-                "The offset beyond which it cannot vote",
+                "Clock offset beyond which the replica cannot vote",
                 () -> cluster().limits().get(Limit.MAX_CLOCK_SKEW) / 1e3);
     }
 
     private void versions() {
-        gauge("quorate.epoch", "Changes of the configuration", () -> (double) Epoch.numberOf(status().epoch()));
-        gauge("quorate.epoch.renewals", "Rejoins since the last change", () ->
+        gauge("quorate.epoch", "Epoch number, which counts reconfigurations", () ->
+                (double) Epoch.numberOf(status().epoch()));
+        gauge("quorate.epoch.renewals", "Rejoins since the last reconfiguration", () ->
                 (double) Epoch.renewalsOf(status().epoch()));
-        gauge("quorate.level", "The cluster's level", () -> cluster().versions().level());
+        gauge(
+                "quorate.level",
+                "The cluster's feature level",
+                () -> cluster().versions().level());
         gauge(
                 "quorate.level.newest",
-                "The newest level that it speaks",
+                "Newest feature level that the replica supports",
                 () -> status().supported().newestLevel());
         gauge(
                 "quorate.service.version",
@@ -133,7 +137,7 @@ final class StatusMeters {
                 () -> cluster().versions().service());
         gauge(
                 "quorate.service.version.newest",
-                "The newest one that it can run",
+                "Newest service version that the replica can run",
                 () -> status().supported().newestService());
         Gauge.builder("quorate.build.info", () -> 1)
                 .description("The release of Quorate")
@@ -156,11 +160,11 @@ final class StatusMeters {
     }
 
     private void positions() {
-        gauge("quorate.view", "The view that the replica is in", () ->
+        gauge("quorate.view", "The replica's current view", () ->
                 (double) status().view().number());
         gauge(
                 "quorate.primary",
-                "Whether it is the primary",
+                "1 while the replica is the primary",
                 () -> flag(status().primary().equals(replica.id())));
         gauge("quorate.ordered", "Highest sequence number with a proposal", () ->
                 (double) status().ordered().value());
@@ -168,34 +172,40 @@ final class StatusMeters {
                 (double) status().executed().value());
         gauge("quorate.stable", "Last stable checkpoint", () ->
                 (double) status().stable().value());
-        gauge("quorate.requests.pending", "Requests that wait", () -> status().pendingRequests());
-        gauge("quorate.state.fetching", "1 while a state transfer to it runs", () -> flag(status().fetchingState()));
+        gauge("quorate.requests.pending", "Requests awaiting ordering or execution", () -> status().pendingRequests());
+        gauge(
+                "quorate.state.fetching",
+                "1 while the replica is receiving a state transfer",
+                () -> flag(status().fetchingState()));
     }
 
     /** All are 0 for a service that has no map. */
     private void map() {
         gauge("quorate.map.entries", "Entries at the last checkpoint", () -> ofMap(MapStatistics::entries));
-        gauge("quorate.map.bytes", "Length of all keys and values then", () -> ofMap(MapStatistics::bytes));
-        gauge("quorate.map.damaged", "1 while it waits for a repair", () -> ofMap(map -> flag(map.isDamaged())));
+        gauge(
+                "quorate.map.bytes",
+                "Size of all keys and values at the last checkpoint",
+                () -> ofMap(MapStatistics::bytes));
+        gauge("quorate.map.damaged", "1 while the map awaits repair", () -> ofMap(map -> flag(map.isDamaged())));
         mapCounter("quorate.map.damages", "How often the map was found damaged or missing", MapStatistics::damages);
-        mapCounter("quorate.map.fetched.bytes", "Bytes of nodes from peers", MapStatistics::fetchedBytes);
-        mapCounter("quorate.map.served.bytes", "Bytes of nodes read for peers", MapStatistics::servedBytes);
-        mapCounter("quorate.map.salvaged.bytes", "Bytes of nodes from a damaged engine", MapStatistics::salvagedBytes);
+        mapCounter("quorate.map.fetched.bytes", "Map bytes fetched from peers", MapStatistics::fetchedBytes);
+        mapCounter("quorate.map.served.bytes", "Map bytes read for peers", MapStatistics::servedBytes);
+        mapCounter("quorate.map.salvaged.bytes", "Bytes salvaged from a damaged map", MapStatistics::salvagedBytes);
         mapCounter("quorate.map.scrubbed.bytes", "Bytes checked in the background", MapStatistics::scrubbedBytes);
         mapCounter("quorate.map.scrub.rounds", "How often the whole map was checked", MapStatistics::scrubRounds);
     }
 
     /** The sizes are not a number if the store cannot tell, so that no alert fires. */
     private void disk() {
-        gauge("quorate.store.bytes", "Length of the store's files", () -> ofDisk(DiskUse::usedBytes));
-        gauge("quorate.disk.free.bytes", "Free room on the store's disk", () -> ofDisk(DiskUse::freeBytes));
+        gauge("quorate.store.bytes", "Size of the store's files", () -> ofDisk(DiskUse::usedBytes));
+        gauge("quorate.disk.free.bytes", "Free space on the store's disk", () -> ofDisk(DiskUse::freeBytes));
         gauge(
                 "quorate.disk.needed.bytes",
-                "Free room that the replica needs to start and to delete data",
+                "Free space that the replica needs to start and to delete data",
                 () -> ofDisk(DiskUse::neededBytes));
         gauge(
                 "quorate.map.released.trees",
-                "Old versions of the map that wait to be deleted",
+                "Old map versions awaiting deletion",
                 () -> metrics().disk().releasedTrees());
     }
 
@@ -205,15 +215,21 @@ final class StatusMeters {
 
     private void traffic() {
         counter("quorate.requests.executed", "Requests executed", ReplicaMetrics::requestsExecuted);
-        counter("quorate.batches", "Batches that got their place in the order", ReplicaMetrics::batchesCommitted);
+        counter("quorate.batches", "Batches committed", ReplicaMetrics::batchesCommitted);
         counter("quorate.signatures", "Signatures verified", ReplicaMetrics::signaturesVerified);
         counter("quorate.received.bytes", "Bytes received from members", ReplicaMetrics::bytesReceived);
         counter("quorate.sent.bytes", "Bytes sent", ReplicaMetrics::bytesSent);
         counter("quorate.received.messages", "Messages received from members", ReplicaMetrics::framesReceived);
         counter("quorate.sent.messages", "Messages sent", ReplicaMetrics::framesSent);
-        counter("quorate.dropped.messages", "Messages dropped: a peer reads too slowly", ReplicaMetrics::framesDropped);
+        counter(
+                "quorate.dropped.messages",
+                "Messages dropped because a peer reads too slowly",
+                ReplicaMetrics::framesDropped);
         counter("quorate.equivocations", "Proofs that a replica is faulty", ReplicaMetrics::equivocations);
-        counter("quorate.checkpoint.stalls", "How often no checkpoint became stable", ReplicaMetrics::checkpointStalls);
+        counter(
+                "quorate.checkpoint.stalls",
+                "Times execution stopped for lack of a stable checkpoint",
+                ReplicaMetrics::checkpointStalls);
         for (RejectionReason reason : RejectionReason.values()) {
             FunctionCounter.builder(
                             "quorate.rejected.messages",
@@ -228,15 +244,15 @@ final class StatusMeters {
     private void load() {
         gauge(
                 "quorate.link.busy.ratio",
-                "Share of time in which a message was arriving, on the busiest link from a peer",
+                "Fraction of time spent receiving on the busiest link from a peer",
                 () -> busiestLink().map(Map.Entry::getValue).orElse(0.0));
         gauge(
                 "quorate.link.busiest.peer",
-                "The id of the replica that sends on that link",
+                "The id of the replica that sends on the busiest link",
                 () -> busiestLink().map(link -> (double) link.getKey().value()).orElse(Double.NaN));
         gauge(
                 "quorate.reservations.waiting",
-                "Reservations of clients that wait for a turn to send large requests",
+                "Client reservations waiting to send large requests",
                 () -> NettyRuntime.load(replica).waitingReservations());
     }
 
@@ -253,7 +269,7 @@ final class StatusMeters {
             Gauge.builder(
                             "quorate.quota.used.ratio",
                             () -> NettyRuntime.service(replica).quotaRatios().getOrDefault(limit, 0.0))
-                    .description("The largest part of a quota that a client has used")
+                    .description("Highest fraction of a quota used by any client")
                     .tag("limit", limit.configName())
                     .register(registry);
         }
@@ -269,18 +285,19 @@ final class StatusMeters {
 
     /** The counters are 0 in PBFT. */
     private void usig() {
-        counter("quorate.usig.uis", "UIs made", all -> (double) all.usig().uis());
+        counter("quorate.usig.uis", "UIs created by the USIG", all ->
+                (double) all.usig().uis());
         counter(
                 "quorate.usig.seconds",
-                "Time that they took",
+                "Time spent creating UIs",
                 all -> all.usig().time().toNanos() / 1e9);
         counter("quorate.usig.writes", "Writes that wear out the device", all ->
                 (double) all.usig().writes());
         budget(
                 "quorate.usig.budget.uis",
-                "UIs left in the budget; negative while the reserve is in use",
+                "UIs left in the write budget; negative while the reserve is in use",
                 UsigBudget::left);
-        budget("quorate.usig.burst.uis", "UIs in a full budget", UsigBudget::burst);
+        budget("quorate.usig.burst.uis", "UIs in a full write budget", UsigBudget::burst);
     }
 
     private void budget(String name, String description, ToDoubleFunction<UsigBudget> value) {

@@ -43,7 +43,7 @@ public final class BoundedTrace implements TraceRecorder {
      */
     public BoundedTrace(int capacity) {
         if (capacity < 1) {
-            throw new IllegalArgumentException("capacity " + capacity);
+            throw new IllegalArgumentException("capacity must be at least 1, but is " + capacity);
         }
         this.capacity = capacity;
     }

@@ -109,13 +109,12 @@ public final class ReplayCheck {
     }
 
     private void halt(SequenceNumber at) {
-        effects.add(
-                new Effect.Halt(
-                        Effect.Halt.Cause.CHANGED_RESULTS,
-                        "its service gives other results at " + at + " than it gave before the restart."
-                                + " If the service is a new version: start all replicas with the old one, stop the clients, stop the"
-                                + " replicas in an orderly way, and then start the new one. Otherwise the service is not deterministic:"
-                                + " correct it. To go on with the other results, start this replica once with acceptChangedResults"));
+        effects.add(new Effect.Halt(
+                Effect.Halt.Cause.CHANGED_RESULTS,
+                "its service gives other results at " + at
+                        + " than it gave before the restart. If the service is a new version: start all replicas with the old one, stop the "
+                        + "clients, shut the replicas down gracefully, and then start the new one. Otherwise the service is not deterministic: fix"
+                        + " it. To accept the different results, start this replica once with acceptChangedResults"));
     }
 
     /** The replica's state is wrong, and so may its results be. Once it has fetched the right state, it owes them nothing. */

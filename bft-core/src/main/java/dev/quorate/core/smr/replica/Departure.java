@@ -75,8 +75,9 @@ public final class Departure {
             next = config.followedBy(handover.message().configuration(), last, proof.root());
             removed = next.replicaNumbered(config.replica(parts.self).number()).isEmpty();
         } catch (ConfigException e) {
-            parts.effects.add(new Effect.Halt("the cluster goes on with a configuration that this release cannot read: "
-                    + e.getMessage() + ". Start the release that the other replicas run"));
+            parts.effects.add(
+                    new Effect.Halt("the cluster continues with a configuration that this release cannot read: "
+                            + e.getMessage() + ". Start the release that the other replicas run"));
             return;
         }
         end = handover;

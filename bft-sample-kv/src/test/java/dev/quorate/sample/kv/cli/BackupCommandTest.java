@@ -115,8 +115,8 @@ class BackupCommandTest {
         ends(0, "backup", dir, name);
         byte[] whole = Files.readAllBytes(file);
 
-        assertThat(ends(2, "backup", dir, name).err()).contains("exists already");
-        assertThat(ends(2, "backup", dir, name + "/x/y").err()).contains("no such folder");
+        assertThat(ends(2, "backup", dir, name).err()).contains("already exists");
+        assertThat(ends(2, "backup", dir, name + "/x/y").err()).contains("no such directory");
         assertThat(ends(1, "backup", dir, name + "2", "--client", "1").err()).contains("clients backup");
         assertThat(written()).containsExactly(file);
         assertThat(file).hasBinaryContent(whole);
@@ -125,9 +125,9 @@ class BackupCommandTest {
         assertThat(ends(2, "verify-backup", dir, "--cluster", name).err()).contains("is a folder");
         assertThat(ends(2, "verify-backup", name, "--fingerprint", "0".repeat(40))
                         .err())
-                .contains("another fingerprint");
+                .contains("a different fingerprint");
         Files.write(file, Arrays.copyOf(whole, whole.length - 1));
-        assertThat(ends(2, "verify-backup", name, "--cluster", dir).err()).contains("cut short");
+        assertThat(ends(2, "verify-backup", name, "--cluster", dir).err()).contains("is truncated");
     }
 
     @Test

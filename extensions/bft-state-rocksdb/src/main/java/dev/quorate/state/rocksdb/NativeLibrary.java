@@ -40,7 +40,7 @@ final class NativeLibrary {
                 throw first;
             }
             LOG.info(
-                    "RocksDB was unpacked into {}, because java.io.tmpdir does not do: {}",
+                    "RocksDB was unpacked into {}, because java.io.tmpdir is unusable: {}",
                     spare.get(),
                     first.getCause().toString());
         }
@@ -85,7 +85,9 @@ final class NativeLibrary {
                     })
                     .execute();
         } catch (Exception | LinkageError e) {
-            LOG.warn("The application's class loader stays until Java ends, to keep RocksDB loaded: {}", e.toString());
+            LOG.warn(
+                    "The application's class loader is retained until the JVM exits, to keep RocksDB loaded: {}",
+                    e.toString());
             Thread holder = new Thread(() -> {}, PREFIX);
             holder.setContextClassLoader(RocksDB.class.getClassLoader());
             Runtime.getRuntime().addShutdownHook(holder);
@@ -98,7 +100,7 @@ final class NativeLibrary {
         if (words.contains("libstdc++") || words.contains("libgcc")) {
             return "It needs the C++ runtime: install libstdc++, on Alpine with 'apk add libstdc++'";
         } else if (UNFIT.matcher(words).find()) {
-            return "The jar of rocksdbjni needs a library that fits this system (" + System.getProperty("os.name")
+            return "The rocksdbjni jar must contain a library for this system (" + System.getProperty("os.name")
                     + " on " + System.getProperty("os.arch")
                     + "), and the system needs all libraries that the linker names";
         }

@@ -35,7 +35,7 @@ public final class RocksProvider implements StateEngineProvider {
             throw new StoreException(
                     StoreException.Reason.FAILED,
                     "RocksDB cannot open " + directory
-                            + ", because the path has an emoji or a like character. Rename the folder, or name it by a symbolic link");
+                            + ", because the path contains an emoji or another supplementary character. Rename the directory, or use a symbolic link");
         }
         return directory;
     }

@@ -69,6 +69,6 @@ class CompactorTest {
 
         assertThatThrownBy(() -> new RocksProvider().open(folder.resolve(Character.toString(0x1F600))))
                 .isInstanceOf(StoreException.class)
-                .hasMessageContaining("Rename the folder");
+                .hasMessageContaining("Rename the directory");
     }
 }

@@ -9,7 +9,7 @@ class NativeLibraryTest {
     @ParameterizedTest
     @CsvSource({
         "Error loading shared library libstdc++.so.6: No such file or directory, apk add libstdc++",
-        "librocksdbjni-linux-riscv64.so was not found inside JAR., fits this system",
+        "librocksdbjni-linux-riscv64.so was not found inside JAR., a library for this system",
         "failed to map segment from shared object, java.io.tmpdir",
         "No space left on device, java.io.tmpdir"
     })
