@@ -26,7 +26,7 @@ import picocli.CommandLine;
 
 /**
  * Compares 64 HTTP connections to one gateway with 64 Java clients, in turns: {@code GatewayFigures DIRECTORY [SECONDS [ROUNDS]]}. Each
- * caller has one write under way. Four replicas and the callers run in this process, and the gateway in another, with a heap of 128 MiB.
+ * caller has one write in flight. Four replicas and the callers run in this process, and the gateway in another, with a heap of 128 MiB.
  */
 public final class GatewayFigures {
 

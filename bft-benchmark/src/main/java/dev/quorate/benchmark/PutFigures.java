@@ -15,7 +15,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Compares a replicated object's {@code put} with the sample store's, in turns: {@code PutFigures DIRECTORY [SECONDS [ROUNDS]]}. Both
- * clusters run in this process. Each has one client with 64 puts of 100 bytes under way, among 8192 keys.
+ * clusters run in this process. Each has one client with 64 puts of 100 bytes in flight, among 8192 keys.
  */
 public final class PutFigures {
     static final int KEYS = 8192;

@@ -27,7 +27,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** What a trusted counter costs: an identifier created and confirmed, and one verified. */
+/** The cost of a USIG: creating and confirming an identifier, and verifying one. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -49,7 +49,7 @@ public class UsigBenchmark {
 
     @Setup
     public void open() throws IOException {
-        // Where the disk is, not in a temporary folder that may be in memory.
+        // Where the disk is, not in a temporary directory that may be in memory.
         folder = Scratch.in(Path.of("").toAbsolutePath(), "usig-benchmark", "");
         String[] words = kind.split(" ", 2);
         Map<String, String> settings = new TreeMap<>();

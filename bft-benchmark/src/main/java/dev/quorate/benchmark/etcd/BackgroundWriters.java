@@ -13,7 +13,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Keeps writes under way until it is stopped. Unlike {@link ClosedLoop}, it counts failures and goes on. Thread-safe. */
+/** Keeps writes in flight until it is stopped. Unlike {@link ClosedLoop}, it counts failures and goes on. Thread-safe. */
 final class BackgroundWriters implements AutoCloseable {
     /** Keeps a writer that is refused at once from spinning. */
     private static final long PAUSE_AFTER_FAILURE_MILLIS = 100;
@@ -113,7 +113,7 @@ final class BackgroundWriters implements AutoCloseable {
         }
     }
 
-    /** Stops writing, and waits for the writes that are under way. */
+    /** Stops writing, and waits for the writes that are in flight. */
     void drain() throws InterruptedException {
         isStopping = true;
         for (Thread thread : threads) {

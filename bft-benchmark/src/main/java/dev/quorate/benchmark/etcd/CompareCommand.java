@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         subcommands = LinksCommand.class,
         description = {
-            "Measure durable writes of the sample store beside etcd, without and with TLS. Takes about three minutes.",
+            "Compare durable writes in the sample store and in etcd, with and without TLS. Takes about three minutes.",
             "Starts three clusters on 127.0.0.1 that each tolerate one fault, and loads them in random turns. Their stores are in TMPDIR, and are removed at the end.",
             "Needs Linux, and etcd on the PATH."
         })
@@ -68,7 +68,7 @@ public final class CompareCommand implements Callable<Integer> {
             paramLabel = "S",
             defaultValue = "66",
             converter = Seconds.class,
-            description = "How long to load Quorate first (default: ${DEFAULT-VALUE}). Each etcd gets a sixth of that.")
+            description = "How long to warm up Quorate (default: ${DEFAULT-VALUE}). Each etcd gets a sixth of that.")
     private Duration warmup;
 
     @Option(
@@ -80,10 +80,10 @@ public final class CompareCommand implements Callable<Integer> {
             names = "--sync-delay",
             paramLabel = "MS",
             description =
-                    "Add so many milliseconds to each sync of both systems: 2 is like a cloud volume. Implies --count-syncs.")
+                    "Add this many milliseconds to each sync in both systems; 2 resembles a cloud volume. Implies --count-syncs.")
     private int syncDelayMillis;
 
-    @Option(names = "--probe-cost", description = "Also measure a cluster of Quorate without probes and metrics.")
+    @Option(names = "--probe-cost", description = "Also measure a Quorate cluster without probes and metrics.")
     private boolean measuresProbeCost;
 
     @Option(
@@ -159,7 +159,7 @@ public final class CompareCommand implements Callable<Integer> {
                 fileSystem);
     }
 
-    /** Throws unless the stores' folder is writable. */
+    /** Throws unless the stores' directory is writable. */
     static String fileSystemOfStores() throws IOException {
         Path stores = Path.of(System.getProperty("java.io.tmpdir"));
         if (!Files.isDirectory(stores) || !Files.isWritable(stores)) {

@@ -87,7 +87,7 @@ final class EtcdCluster implements Contender, AutoCloseable {
         awaitReady();
     }
 
-    /** Fails after {@link #remove}, because the log's folder is gone. */
+    /** Fails after {@link #remove}, because the log's directory is gone. */
     private synchronized void launch(int member, SyncTracer tracer) throws IOException {
         Path trace = folder.path().resolve("syncs-" + member);
         List<String> command = new ArrayList<>(tracer.prefix(trace));

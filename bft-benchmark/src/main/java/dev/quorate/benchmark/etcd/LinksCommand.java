@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
         name = "links",
         sortOptions = false,
         description = {
-            "Measure both systems with each member behind a link of its own. Takes about five minutes.",
+            "Measure both systems with each member behind its own limited link. Takes about five minutes.",
             "A proxy in this process limits each member's uplink and downlink, and delays all traffic. It needs no privileges."
         })
 final class LinksCommand implements Callable<Integer> {
@@ -81,21 +81,21 @@ final class LinksCommand implements Callable<Integer> {
             names = "--delay",
             paramLabel = "MS",
             defaultValue = "25",
-            description = "Milliseconds from one site to another (default: ${DEFAULT-VALUE}).")
+            description = "The one-way delay between sites, in milliseconds (default: ${DEFAULT-VALUE}).")
     private int delayMillis;
 
     @Option(
             names = "--clients",
             paramLabel = "N",
             split = ",",
-            description = "Clients of each load (default: 4,32 for pbft, 15 for minbft).")
+            description = "The number of clients in each load (default: 4,32 for pbft, 15 for minbft).")
     private List<Integer> clients;
 
     @Option(
             names = {"--pipeline", "--depth"},
             paramLabel = "N",
             defaultValue = "1",
-            description = "Writes under way at each client (default: ${DEFAULT-VALUE}).")
+            description = "Writes in flight per client (default: ${DEFAULT-VALUE}).")
     private int pipeline;
 
     @Option(
@@ -108,7 +108,7 @@ final class LinksCommand implements Callable<Integer> {
     @Option(
             names = "--stripe-bytes",
             paramLabel = "BYTES",
-            description = "Quorate's limit stripeBytes; 0 means no stripes (default: ${DEFAULT-VALUE}).")
+            description = "Quorate's stripeBytes limit; 0 disables striping (default: ${DEFAULT-VALUE}).")
     private int stripeBytes = Limit.STRIPE_BYTES.defaultValue();
 
     @Option(
@@ -131,14 +131,14 @@ final class LinksCommand implements Callable<Integer> {
             paramLabel = "S",
             defaultValue = "20",
             converter = Seconds.class,
-            description = "The length of a first turn for Quorate, with the last load (default: ${DEFAULT-VALUE}).")
+            description = "The length of Quorate's warm-up turn, which uses the last load (default: ${DEFAULT-VALUE}).")
     private Duration warmup;
 
     @Option(
             names = "--heap",
             paramLabel = "MIB",
             defaultValue = "1024",
-            description = "The largest heap of a replica (default: ${DEFAULT-VALUE}).")
+            description = "The maximum heap per replica (default: ${DEFAULT-VALUE}).")
     private int heapMib;
 
     @Option(names = "--failover", description = "End with a turn in which Quorate's primary is killed.")

@@ -2,7 +2,7 @@ package dev.quorate.benchmark.etcd;
 
 import java.util.List;
 
-/** So many connections, each with so many writes under way. */
+/** So many connections, each with so many writes in flight. */
 record Load(int connections, int underWay) {
     static final List<Load> ALL = List.of(new Load(1, 1), new Load(1, 64), new Load(Contender.CONNECTIONS, 1));
 

@@ -1,6 +1,6 @@
 package dev.quorate.sample.kv;
 
-/** Bytes that are not what they should be. */
+/** Thrown when bytes are not a valid encoding of an operation or result. */
 public final class FormatException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -28,9 +28,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An ordered key-value store. The library keeps its entries, so it only executes operations.
+ * An ordered key-value store. The library keeps its entries, so this class only executes operations.
  *
- * <p>Earlier releases kept the entries in the heap and wrote snapshots. A store that was made with a constructor does the same
+ * <p>Earlier releases kept the entries in the heap and wrote snapshots. A store created by a constructor does the same
  * until it {@linkplain Migrate migrates}, so it can open their data. Use {@link #onMap} for a new cluster.
  */
 public final class KeyValueStore extends MapService {
@@ -40,12 +40,12 @@ public final class KeyValueStore extends MapService {
     private final boolean beginsOnMap;
     private final KeyedCalls keyed = new KeyedCalls(this, KvLayout.OUTCOMES);
 
-    /** A store in the old form that holds at most {@link KvLimits#DEFAULT_STORE_BYTES}. */
+    /** Creates a store in the legacy heap form, with a quota of {@link KvLimits#DEFAULT_STORE_BYTES}. */
     public KeyValueStore() {
         this(KvLimits.DEFAULT_STORE_BYTES);
     }
 
-    /** A store in the old form. See {@link #onMap} for the parameter. */
+    /** Creates a store in the legacy heap form. See {@link #onMap} for the parameter. */
     public KeyValueStore(long maxStoreBytes) {
         this(maxStoreBytes, false, false);
     }
@@ -59,19 +59,20 @@ public final class KeyValueStore extends MapService {
     }
 
     /**
-     * A store that begins on the map. All replicas of a cluster must be made in the same way, at every start: a cluster that began
-     * with a constructor keeps using it, even after it has migrated.
+     * Creates a store that keeps its entries in the map from the start. All replicas must create their store the same way at
+     * every start, so a cluster that began with a constructor keeps using it even after migrating.
      *
-     * @param maxStoreBytes the quota: keys, values, and {@link KvLimits#ENTRY_OVERHEAD_BYTES} for each entry. Replicas with
-     *     different quotas refuse each other, or below level 3 notice that at the first checkpoint. {@link Limit#QUOTA_MIB} replaces it
+     * @param maxStoreBytes the quota, counting keys, values and {@link KvLimits#ENTRY_OVERHEAD_BYTES} per entry. Replicas with
+     *     different quotas refuse each other; below feature level 3, they notice at the first checkpoint.
+     *     {@link Limit#QUOTA_MIB} overrides it
      */
     public static KeyValueStore onMap(long maxStoreBytes) {
         return new KeyValueStore(maxStoreBytes, true, false);
     }
 
     /**
-     * An empty store like this one that also executes {@link Fill}: for measurements only, because a small request then makes much
-     * work. Use it at all replicas or at none.
+     * Returns an empty store like this one that also executes {@link Fill}. Use it only for benchmarks, because a small
+     * request can then cause a lot of work, and on either all replicas or none.
      */
     public KeyValueStore permittingFill() {
         return new KeyValueStore(maxStoreBytes, isMigrated(), true);
@@ -87,7 +88,7 @@ public final class KeyValueStore extends MapService {
         return OperationFormat.nameOf(KeyedCalls.withoutKey(operation).bytes());
     }
 
-    /** Whether all entries are in the map. Any thread may call this. */
+    /** Returns whether all entries are in the map. Thread-safe. */
     public boolean isMigrated() {
         return migration.isDone();
     }
@@ -108,7 +109,7 @@ public final class KeyValueStore extends MapService {
         }
     }
 
-    /** Answers a get or a scan. The store does not know when its size last changed, so that is ordered. */
+    /** Answers a get or a scan. The store does not know when its size last changed, so size queries are ordered. */
     @Override
     protected ReadResult read(Operation operation, StateMap state) throws FormatException {
         KvOperation decoded = OperationFormat.decode(operation.bytes());
@@ -151,7 +152,7 @@ public final class KeyValueStore extends MapService {
         return migration.hasBegun();
     }
 
-    /** Declares no exception, because programs call it without one. */
+    /** Declares no checked exception, for source compatibility with existing callers. */
     @Override
     public Optional<StateView> freeze() {
         try {
@@ -179,7 +180,7 @@ public final class KeyValueStore extends MapService {
         return super.answerRefused(operation, refusal);
     }
 
-    /** As in {@link MapService}, but declares no checked exception. From level 3 on it may still throw an {@link OperationRefusedException}. */
+    /** As in {@link MapService}, but declares no checked exception. From feature level 3, it may still throw an {@link OperationRefusedException}. */
     @Override
     public byte[] execute(Operation operation) {
         try {

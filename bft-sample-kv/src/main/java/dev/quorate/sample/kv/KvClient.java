@@ -29,9 +29,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * The key-value store as its clients see it: {@link BftClient} with types. Thread-safe.
+ * A typed client for the key-value store, built on {@link BftClient}. Thread-safe.
  *
- * <p>The futures complete with what the cluster agreed on, or exceptionally with {@link InvocationException} (no result)
+ * <p>The futures complete with the agreed result, or exceptionally with {@link InvocationException} (no result)
  * or {@link KvException} (the store refused). {@link #await} waits for one.
  *
  * <p>For idempotent calls, pass {@code new CallKey(id).on(client)} to the constructor. {@link #get} and {@link #readRange} ignore the
@@ -44,7 +44,7 @@ public final class KvClient implements AutoCloseable {
         this.client = client;
     }
 
-    /** See {@link BftClient#connect}. */
+    /** Connects to a cluster. See {@link BftClient#connect}. */
     public static KvClient connect(ClusterConfig cluster, Identity identity) {
         return new KvClient(BftClient.connect(cluster, identity));
     }
@@ -55,51 +55,54 @@ public final class KvClient implements AutoCloseable {
     }
 
     /**
-     * The value of a key, if it has one. In a cluster with fast reads it is not ordered (see {@link BftClient#read}): it
-     * sees what has completed, but perhaps not what this client asked for before and does not know to have completed.
+     * Returns the value of a key, if present. With fast reads, the call skips consensus (see {@link BftClient#read}): it sees
+     * all completed writes, but may miss this client's earlier writes that are still in flight.
      */
     public CompletableFuture<Optional<Bytes>> get(Bytes key) {
         return client.read(OperationFormat.encode(new KvOperation.Get(key)))
                 .thenApply(answer -> read(answer, Value.class).value());
     }
 
-    /** Removes a key; tells whether it was there. */
+    /** Removes a key, and returns whether it was present. */
     public CompletableFuture<Boolean> delete(Bytes key) {
         return invoke(new KvOperation.Delete(key), Applied.class).thenApply(Applied::applied);
     }
 
-    /** Sets the value of a key if it is the expected one (empty: if the key is absent); tells whether it was. */
+    /**
+     * Sets a key if it has the expected value, and returns whether it did. An empty {@code expected} requires the key to be
+     * absent.
+     */
     public CompletableFuture<Boolean> compareAndSet(Bytes key, Optional<Bytes> expected, Bytes update) {
         return invoke(new KvOperation.CompareAndSet(key, expected, update), Applied.class)
                 .thenApply(Applied::applied);
     }
 
-    /** Entries from {@code from} (inclusive) to {@code to} (exclusive), at most {@code limit}, in order. */
+    /** Returns up to {@code limit} entries from {@code from} (inclusive) to {@code to} (exclusive), in key order. */
     public CompletableFuture<Page> scan(Bytes from, Optional<Bytes> to, int limit) {
         return invoke(new KvOperation.Scan(from, to, limit), Page.class);
     }
 
-    /** Like {@link #scan}, but in a cluster with fast reads it is not ordered: see {@link #get}. */
+    /** Like {@link #scan}, but skips consensus in a cluster with fast reads. See {@link #get}. */
     public CompletableFuture<Page> readRange(Bytes from, Optional<Bytes> to, int limit) {
         return client.read(OperationFormat.encode(new KvOperation.Scan(from, to, limit)))
                 .thenApply(answer -> read(answer, Page.class));
     }
 
     /**
-     * A proof of the value of a key, or of its absence: see {@link BftClient#prove(ProofQuery)}. Read it with {@link
-     * ProvenRange#check}.
+     * Returns a proof of a key's value or absence, to be read with {@link ProvenRange#check}. See
+     * {@link BftClient#prove(ProofQuery)}.
      */
     public CompletableFuture<StateProof> proveGet(Bytes key) {
         return prove(ProvenRange.queryOfKey(key), Optional.empty());
     }
 
-    /** A proof of the entries of a {@link #scan}. The proof may end before {@code limit}. */
+    /** Returns a proof of the entries of a {@link #scan}. The proof may end before {@code limit}. */
     public CompletableFuture<StateProof> proveScan(Bytes from, Optional<Bytes> to, int limit) {
         return prove(ProvenRange.queryOfRange(from, to, limit), Optional.empty());
     }
 
     /**
-     * A proof for a query from {@link KvLayout}. Fails with a {@link KvException} if the replicas refuse it.
+     * Returns a proof for a query from {@link KvLayout}. Fails with a {@link KvException} if the replicas refuse it.
      *
      * @param checker see {@link BftClient#prove(ProofQuery, ClusterConfig)}
      */
@@ -129,7 +132,7 @@ public final class KvClient implements AutoCloseable {
         return new KvException("the replicas refuse the proof: " + refusal.getMessage() + hint, refusal);
     }
 
-    /** A position from which to watch a range of keys: see {@link BftClient#watch(KeyRange)}. */
+    /** Returns a position from which to watch a range of keys: see {@link BftClient#watch(KeyRange)}. */
     public CompletableFuture<MapChanges> watch(KeyRange keys) {
         return client.watch(inMap(keys));
     }
@@ -158,12 +161,12 @@ public final class KvClient implements AutoCloseable {
         return new MapChanges(changes, told.position(), told.hasGap());
     }
 
-    /** How many keys there are. */
+    /** Returns the number of keys. */
     public CompletableFuture<Long> size() {
         return invoke(new KvOperation.Size(), Count.class).thenApply(Count::count);
     }
 
-    /** Has nothing done, with a request and a result of the given sizes (see {@link KvOperation.Noop}). */
+    /** Executes a {@linkplain KvOperation.Noop no-op} with the given request padding and result size. */
     public CompletableFuture<Void> noop(Bytes padding, int resultBytes) {
         return invoke(new KvOperation.Noop(padding, resultBytes), Padding.class).thenApply(result -> null);
     }
@@ -174,7 +177,7 @@ public final class KvClient implements AutoCloseable {
                 .thenApply(done -> null);
     }
 
-    /** Takes one step of the {@linkplain KvOperation.Migrate migration}, and tells how many entries are left. */
+    /** Runs one step of the {@linkplain KvOperation.Migrate migration}, and returns the number of entries left. */
     public CompletableFuture<Long> migrate() {
         return invoke(new KvOperation.Migrate(), Count.class).thenApply(Count::count);
     }
@@ -204,8 +207,8 @@ public final class KvClient implements AutoCloseable {
     /**
      * Waits for a result.
      *
-     * @throws InvocationException if there is none within {@code timeout}, or the operation ended without
-     * @throws KvException if the store refused
+     * @throws InvocationException if there is none within {@code timeout}, or the operation ended without one
+     * @throws KvException if the store refused the operation
      */
     public static <T> T await(CompletableFuture<T> future, Duration timeout) throws InterruptedException {
         try {
@@ -223,7 +226,7 @@ public final class KvClient implements AutoCloseable {
         }
     }
 
-    /** The client underneath. */
+    /** Returns the underlying client. */
     public BftClient bft() {
         return client;
     }

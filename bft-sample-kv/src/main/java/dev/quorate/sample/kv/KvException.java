@@ -1,6 +1,6 @@
 package dev.quorate.sample.kv;
 
-/** The store refused an operation, or its answer makes no sense. The message is for people. */
+/** Thrown when the store refuses an operation or returns an invalid result. The message is not meant to be parsed. */
 public final class KvException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -4,20 +4,17 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Limit;
 
-/**
- * What the store accepts. The same at every replica, as it has to be: a limit that differed from machine to machine
- * would make replicas answer differently.
- */
+/** The store's size limits. They are constants, because replicas with different limits would diverge. */
 public final class KvLimits {
     public static final int MAX_KEY_BYTES = 1 << 10;
     public static final int MAX_VALUE_BYTES = 256 << 10;
-    /** No result exceeds this: a scan stops before, and says that there is more. */
+    /** The maximum size of a result. A scan stops short of it, and reports that more entries follow. */
     public static final int MAX_RESULT_BYTES = 512 << 10;
-    /** Entries that one scan returns at most. */
+    /** The maximum number of entries that one scan returns. */
     public static final int MAX_SCAN_ENTRIES = 10_000;
-    /** What a store holds if nobody says otherwise: keys, values, and {@link #ENTRY_OVERHEAD_BYTES} for each entry. */
+    /** The default quota, counting keys, values and {@link #ENTRY_OVERHEAD_BYTES} per entry. */
     public static final long DEFAULT_STORE_BYTES = 256L << 20;
-    /** What an entry counts towards the quota beside its key and its value. */
+    /** The bytes charged to the quota for each entry, in addition to its key and value. */
     public static final int ENTRY_OVERHEAD_BYTES = 128;
 
     /** The largest operation, a compare-and-set, has a key and two values; 64 bytes are for codes and lengths. */
@@ -25,7 +22,7 @@ public final class KvLimits {
 
     private KvLimits() {}
 
-    /** Throws {@link ConfigException} if the cluster would not let the store's largest operations or results pass. */
+    /** Throws {@link ConfigException} if the cluster's limits are too low for the store's largest operations or results. */
     public static void requireRoom(ClusterConfig cluster) {
         require(cluster, Limit.MAX_OPERATION_BYTES, MAX_OPERATION_BYTES);
         require(cluster, Limit.MAX_RESULT_BYTES, MAX_RESULT_BYTES);

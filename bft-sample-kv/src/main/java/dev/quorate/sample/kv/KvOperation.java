@@ -5,9 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * What a client may ask of the store. Keys and values are any bytes; keys are ordered byte by byte, unsigned.
+ * An operation on the store. Keys and values are arbitrary bytes, and keys are in unsigned lexicographic order.
  *
- * <p>An operation that exceeds {@link KvLimits} cannot be made: the constructors throw {@link IllegalArgumentException}.
+ * <p>The constructors throw {@link IllegalArgumentException} if an operation exceeds {@link KvLimits}.
  */
 public sealed interface KvOperation {
     /** Sets the value of a key, whether or not it had one. Result: {@link KvResult.Done}. */
@@ -18,14 +18,14 @@ public sealed interface KvOperation {
         }
     }
 
-    /** Result: {@link KvResult.Value}. */
+    /** Reads the value of a key. Result: {@link KvResult.Value}. */
     record Get(Bytes key) implements KvOperation {
         public Get {
             requireAtMost(KvLimits.MAX_KEY_BYTES, key, "the key");
         }
     }
 
-    /** Result: {@link KvResult.Applied}, which says whether the key was there. */
+    /** Removes a key. Result: {@link KvResult.Applied}, which says whether it was present. */
     record Delete(Bytes key) implements KvOperation {
         public Delete {
             requireAtMost(KvLimits.MAX_KEY_BYTES, key, "the key");
@@ -35,7 +35,7 @@ public sealed interface KvOperation {
     /**
      * Sets the value of a key if its value is the expected one. Result: {@link KvResult.Applied}.
      *
-     * @param expected empty if the key has to be absent
+     * @param expected empty if the key must be absent
      */
     record CompareAndSet(Bytes key, Optional<Bytes> expected, Bytes update) implements KvOperation {
         public CompareAndSet {
@@ -46,7 +46,7 @@ public sealed interface KvOperation {
     }
 
     /**
-     * Lists entries in the order of their keys. Result: {@link KvResult.Page}.
+     * Lists entries in key order. Result: {@link KvResult.Page}.
      *
      * @param from the first key, inclusive; empty for the beginning
      * @param to the end, exclusive; absent for the end of the store
@@ -67,10 +67,10 @@ public sealed interface KvOperation {
     record Size() implements KvOperation {}
 
     /**
-     * Does nothing: for measuring what replication itself costs. Result: {@link KvResult.Padding}.
+     * Does nothing, to measure the cost of replication itself. Result: {@link KvResult.Padding}.
      *
-     * @param padding makes the request as large as one likes
-     * @param resultBytes how large a result to return
+     * @param padding ignored bytes that enlarge the request
+     * @param resultBytes the size of the result
      */
     record Noop(Bytes padding, int resultBytes) implements KvOperation {
         public Noop {
@@ -80,8 +80,8 @@ public sealed interface KvOperation {
     }
 
     /**
-     * Puts generated entries, to make a large store for measurements. The result is {@link KvResult.Done}, or a refusal unless the
-     * store {@linkplain KeyValueStore#permittingFill permits this}, and has room for all of them as new entries.
+     * Puts generated entries, to build a large store for benchmarks. The result is {@link KvResult.Done}, or a refusal unless the
+     * store {@linkplain KeyValueStore#permittingFill permits this}, and has space for all of them as new entries.
      *
      * @param first the number of the first entry: see {@link #key}
      * @param count from 1 to {@link #maxCount}
@@ -98,12 +98,12 @@ public sealed interface KvOperation {
             }
         }
 
-        /** How many entries with such values one operation may put. */
+        /** Returns the maximum number of entries that one operation may put with values of this size. */
         public static int maxCount(int valueBytes) {
             return Math.min(MAX_COUNT, MAX_BYTES / Math.max(1, valueBytes));
         }
 
-        /** The key of an entry: its number in 8 bytes, big-endian. */
+        /** Returns the key of an entry: its number in 8 bytes, big-endian. */
         public static Bytes key(long number) {
             return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
         }
@@ -122,7 +122,7 @@ public sealed interface KvOperation {
     }
 
     /**
-     * Moves some entries of a store in the old form to the map: see {@link KeyValueStore}. Result: a {@link KvResult.Count} of the
+     * Moves some entries of a store in the legacy form to the map: see {@link KeyValueStore}. Result: a {@link KvResult.Count} of the
      * entries that are left, which is 0 once the store has migrated. Send it only when all replicas run a release that knows it.
      */
     record Migrate() implements KvOperation {}

@@ -4,9 +4,9 @@ import dev.quorate.crypto.Bytes;
 import java.util.List;
 import java.util.Optional;
 
-/** What the store answers. */
+/** The result of a {@link KvOperation}. */
 public sealed interface KvResult {
-    /** It is done, and there is nothing to tell. */
+    /** The operation succeeded, and has no return value. */
     record Done() implements KvResult {}
 
     /** Whether the operation changed something. */
@@ -18,9 +18,9 @@ public sealed interface KvResult {
     record Count(long count) implements KvResult {}
 
     /**
-     * Entries in the order of their keys.
+     * Entries in key order.
      *
-     * @param more whether the range goes on after the last of these
+     * @param more whether the range continues after the last entry
      */
     record Page(List<Entry> entries, boolean more) implements KvResult {
         public Page {
@@ -33,14 +33,14 @@ public sealed interface KvResult {
 
     record Padding(Bytes padding) implements KvResult {}
 
-    /** The operation did nothing. */
+    /** The operation was refused, and had no effect. */
     record Refused(Reason reason) implements KvResult {}
 
-    /** Why an operation did nothing, with its code in the format. */
+    /** The reason for a refusal, with its wire code. */
     enum Reason {
         /** The bytes are not an operation, or exceed {@link KvLimits}. */
         INVALID_OPERATION(1),
-        /** The store would exceed its quota, {@link KvLimits#DEFAULT_STORE_BYTES} as a rule. */
+        /** The store would exceed its quota, {@link KvLimits#DEFAULT_STORE_BYTES} by default. */
         STORE_FULL(2);
 
         private final int code;

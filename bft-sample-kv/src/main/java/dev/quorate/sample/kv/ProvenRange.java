@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param epoch the epoch whose replicas vouch for it
  * @param from inclusive
  * @param to exclusive; empty for the end of the store
- * @param more whether a limit has cut the proof short, so that the range that was asked for goes on at {@code to}
+ * @param more whether a limit truncated the proof, so that the requested range continues at {@code to}
  */
 public record ProvenRange(
         Epoch epoch, SequenceNumber position, Bytes from, Optional<Bytes> to, List<Entry> entries, boolean more) {
@@ -30,21 +30,22 @@ public record ProvenRange(
         entries = List.copyOf(entries);
     }
 
-    /** Asks for a proof of a user's key. Throws {@link IllegalArgumentException} where a get would. */
+    /** Returns the proof query for a key. Throws {@link IllegalArgumentException} if a get would. */
     public static ProofQuery queryOfKey(Bytes userKey) {
         return ProofQuery.key(KvLayout.key(new KvOperation.Get(userKey).key()));
     }
 
-    /** Asks for a proof of a range of users' keys. Throws {@link IllegalArgumentException} where a scan would, or if it is empty. */
+    /** Returns the proof query for a key range. Throws {@link IllegalArgumentException} if a scan would, or if the range is empty. */
     public static ProofQuery queryOfRange(Bytes from, Optional<Bytes> to, int limit) {
         KvOperation.Scan scan = new KvOperation.Scan(from, to, limit);
         return new ProofQuery(KvLayout.key(scan.from()), scan.to().map(KvLayout::key), scan.limit());
     }
 
     /**
-     * Checks a proof as {@link StateProof#check} does, and reads the store's keys and values in it.
+     * Verifies a proof as {@link StateProof#check} does, and decodes its keys and values.
      *
-     * @throws InvalidProofException also if the map is not that of a store that has migrated. It may lack keys that exist
+     * @throws InvalidProofException if the proof is invalid, or is not from a fully migrated store, so that it might omit
+     *     existing keys
      */
     public static ProvenRange check(StateProof proof, ClusterConfig cluster) throws InvalidProofException {
         ProvenEntries proven = proof.check(cluster);
@@ -73,7 +74,7 @@ public record ProvenRange(
         return KvLayout.userKey(key).orElseThrow(IllegalArgumentException::new);
     }
 
-    /** Whether the range holds no key but {@link #from}, as in the proof of a value or an absence. */
+    /** Returns whether the range holds no key but {@link #from}, as in the proof of a value or an absence. */
     public boolean isSingleKey() {
         return ProofQuery.range(from, to).isSingleKey();
     }

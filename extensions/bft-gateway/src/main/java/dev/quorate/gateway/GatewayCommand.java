@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /**
- * The command {@code gateway}, which serves replicated interfaces over HTTP and JSON. Add it to the operators' commands, or to any
+ * The {@code gateway} command, which serves replicated interfaces over HTTP and JSON. Add it to the operator commands, or to any
  * program with picocli:
  *
  * <pre>{@code
@@ -19,19 +19,24 @@ import picocli.CommandLine.Mixin;
  */
 @Command(
         name = "gateway",
-        description = {"Serve the service over HTTP and JSON, until Ctrl-C.", GatewayOptions.TRUST})
+        description = {"Expose the service over HTTP and JSON, until Ctrl-C.", GatewayOptions.TRUST})
 public final class GatewayCommand implements Callable<Integer> {
     private final List<Class<?>> interfaces;
 
     @Mixin
     private GatewayOptions options;
 
-    /** @param interfaces of the service's objects. Compile them with {@code -parameters}, or their parameters are named {@code arg0} and so on */
+    /**
+     * Creates the command.
+     *
+     * @param interfaces the interfaces of the service's objects. Compile them with {@code -parameters}, or their parameters
+     *     are named {@code arg0} and so on
+     */
     public GatewayCommand(Class<?>... interfaces) {
         this.interfaces = List.of(interfaces);
     }
 
-    /** For picocli. Serves until the process ends or the thread is interrupted. */
+    /** Serves until the process ends or the thread is interrupted. Called by picocli. */
     @Override
     public Integer call() throws IOException {
         try {

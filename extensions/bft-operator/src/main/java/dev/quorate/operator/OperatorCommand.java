@@ -50,19 +50,19 @@ import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
 /**
- * All operators' commands, as a program of their own or as a part of yours. In a program with picocli:
+ * The operator commands, as a standalone program or as part of yours. To add them to a picocli program:
  *
  * <pre>{@code
  * CommandLine seats = OperatorCommand.addTo(new CommandLine(new Seats()));
  * System.exit(OneLineErrors.in(seats).execute(args));
  * }</pre>
  *
- * <p>Texts that name the program use the name of its top command. If that implements {@link
- * dev.quorate.operator.cli.Program}, it can say more.
+ * <p>Help and messages name the program after its top-level command. If that implements {@link
+ * dev.quorate.operator.cli.Program}, it can customise them further.
  */
 @Command(
         name = "quorate",
-        description = "Set up, watch and change clusters, whatever their service is.",
+        description = "Create, monitor and reconfigure clusters of any service.",
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
         versionProvider = OperatorCommand.Version.class,
@@ -102,12 +102,12 @@ import picocli.CommandLine.Spec;
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:done",
-            "1:it did not work, for example because too few replicas answer",
+            "0:success",
+            "1:failure, for example because too few replicas answer",
             "2:invalid arguments or input file"
         })
 public final class OperatorCommand implements Runnable {
-    /** Programs that are older than these commands may have given their names to others. */
+    /** Programs that predate these commands may already use their names. */
     private static final Set<Class<?>> OFFERED = Set.of(
             DumpBackupCommand.class,
             CheckReceiptCommand.class,
@@ -118,30 +118,30 @@ public final class OperatorCommand implements Runnable {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--verbose", scope = ScopeType.INHERIT, description = "Show where in the program an error arose.")
+    @Option(names = "--verbose", scope = ScopeType.INHERIT, description = "Print a stack trace with errors.")
     @SuppressWarnings("UnusedVariable") // OneLineErrors looks at the option.
     private boolean verbose;
 
-    /** Runs one command, and ends this process with its exit code. */
+    /** Runs one command, and exits the process with its exit code. */
     public static void main(String[] args) {
         HostNames.cacheBriefly();
         System.exit(commandLine().execute(args));
     }
 
     /**
-     * Runs one command for a program that knows its service, and returns the exit code. The program needs no picocli.
+     * Runs one command for the given service, and returns the exit code. The caller need not use picocli.
      *
-     * @param name of the program, for help and error messages
-     * @param service makes the service in its initial state, which {@code replica}, {@code restore} and {@code recover} need
+     * @param name the program's name, for help and error messages
+     * @param service creates the service in its initial state, for {@code replica}, {@code restore} and {@code recover}
      */
     public static int execute(String name, Supplier<? extends ReplicatedService> service, String... args) {
         return execute(name, service, List.of(), args);
     }
 
     /**
-     * Runs one command for a program with further commands.
+     * Runs one command in a program with additional commands, and returns the exit code.
      *
-     * @param more objects with picocli's {@code @Command}, such as the {@code GatewayCommand} of {@code bft-gateway}
+     * @param more objects annotated with picocli's {@code @Command}, such as {@code GatewayCommand} from {@code bft-gateway}
      */
     public static int execute(
             String name, Supplier<? extends ReplicatedService> service, List<?> more, String... args) {
@@ -183,19 +183,19 @@ public final class OperatorCommand implements Runnable {
             program.addSubcommand(own);
         }
         CommandGroups.in(program, CommandGroups.OF_OPERATORS);
-        // The name of a folder may begin with @.
+        // The name of a directory may begin with @.
         return OneLineErrors.in(program.setExpandAtFiles(false));
     }
 
-    /** Adds to a program those of the commands whose names it has not given to others. Returns the program. */
+    /** Adds the operator commands to a program, except those whose names it already uses. Returns the program. */
     public static CommandLine addTo(CommandLine program) {
         return addAll(program, CommandLine.defaultFactory());
     }
 
     /**
-     * Adds the operator's commands, for a program that knows its service, which {@code replica}, {@code restore} and {@code recover} need.
+     * Adds the operator commands for the given service. Returns the program.
      *
-     * @param service makes the service in its initial state
+     * @param service creates the service in its initial state, for {@code replica}, {@code restore} and {@code recover}
      */
     public static CommandLine addTo(CommandLine program, Supplier<? extends ReplicatedService> service) {
         if (!program.getSubcommands().containsKey("recover")) {
@@ -242,7 +242,7 @@ public final class OperatorCommand implements Runnable {
         throw new ParameterException(spec.commandLine(), "a command is missing");
     }
 
-    /** What the jar says that it is. */
+    /** Reads the version from the jar's manifest. */
     static final class Version implements IVersionProvider {
         @Override
         public String[] getVersion() {

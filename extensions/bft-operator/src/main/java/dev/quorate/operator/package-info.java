@@ -1,5 +1,5 @@
 /**
- * The commands with which operators set up, watch and change a cluster, whatever its service is.
+ * Operator commands that create, monitor and reconfigure clusters of any service.
  *
  * <p>API level: internal, except for {@link dev.quorate.operator.OperatorCommand}, which is stable.
  */

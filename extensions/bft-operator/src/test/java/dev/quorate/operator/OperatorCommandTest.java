@@ -141,7 +141,7 @@ class OperatorCommandTest {
     @Test
     void textsNameTheProgramThatTheCommandsAreAPartOf() {
         assertThat(run(new Seats(), "members", "add", "--help").out())
-                .contains("Usage: seats members add", "'seats card' made", "'seats keys new' made")
+                .contains("Usage: seats members add", "'seats card'", "'seats keys new'")
                 .doesNotContain("quorate");
         String none = temporary.resolve("none").toString();
         Ended missing = run(new Seats(), "status", none);

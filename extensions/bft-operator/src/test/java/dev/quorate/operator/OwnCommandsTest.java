@@ -49,7 +49,7 @@ class OwnCommandsTest {
         assertThat(OperatorCommand.addTo(new CommandLine(new InspectingTest.Top()))
                         .addSubcommand("book", new Own())
                         .getUsageMessage())
-                .containsSubsequence("Commands:", "  book", "Run and watch a cluster:", "  status");
+                .containsSubsequence("Commands:", "  book", "Run and monitor a cluster:", "  status");
     }
 
     @Test

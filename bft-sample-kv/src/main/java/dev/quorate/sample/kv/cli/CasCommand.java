@@ -14,8 +14,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "cas",
         description = {
-            "Compare and set: set the value of a key if its value is the expected one.",
-            "The exit code is 3, and nothing changes, if it is not."
+            "Compare and set: update a key only if it has the expected value.",
+            "Otherwise nothing changes, and the exit code is 3."
         })
 final class CasCommand implements Callable<Integer> {
     @Mixin
@@ -27,7 +27,10 @@ final class CasCommand implements Callable<Integer> {
     @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
     private String key;
 
-    @Parameters(index = "2", paramLabel = "VALUE", description = "Its new value; behind -- if it begins with -.")
+    @Parameters(
+            index = "2",
+            paramLabel = "VALUE",
+            description = "The new value. Put -- before a value that begins with -.")
     private String value;
 
     @ArgGroup(multiplicity = "1")
@@ -35,14 +38,10 @@ final class CasCommand implements Callable<Integer> {
 
     /** Exactly one of these. */
     static final class Condition {
-        @Option(
-                names = "--expect",
-                paramLabel = "VALUE",
-                required = true,
-                description = "Only if this is the present value.")
+        @Option(names = "--expect", paramLabel = "VALUE", required = true, description = "Require this current value.")
         private String expected;
 
-        @Option(names = "--expect-absent", required = true, description = "Only if the key is not there.")
+        @Option(names = "--expect-absent", required = true, description = "Require the key to be absent.")
         private boolean absent;
     }
 

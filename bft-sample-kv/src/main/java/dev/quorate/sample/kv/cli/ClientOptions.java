@@ -40,7 +40,7 @@ final class ClientOptions {
             description = "How long to wait for a result (default: ${DEFAULT-VALUE}).")
     private Duration timeout;
 
-    @Option(names = "--hex", description = "Keys and values are given and shown in hexadecimal digits.")
+    @Option(names = "--hex", description = "Read and print keys and values in hexadecimal.")
     private boolean hex;
 
     /** What a command does with its connection. */

@@ -15,8 +15,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "get",
         description = {
-            "Print the value of a key: its bytes as they are and a line end, or hexadecimal digits with --hex.",
-            "The exit code is 3 if the key is not there."
+            "Print the value of a key, as raw bytes followed by a newline, or in hexadecimal with --hex.",
+            "The exit code is 3 if the key is absent."
         })
 final class GetCommand implements Callable<Integer> {
     @Mixin
@@ -28,7 +28,7 @@ final class GetCommand implements Callable<Integer> {
     @Mixin
     private ProofOptions proof;
 
-    @Option(names = "--raw", description = "Print the bytes only, without a line end.")
+    @Option(names = "--raw", description = "Omit the newline.")
     private boolean raw;
 
     @Parameters(index = "1", paramLabel = "KEY", description = "The key.")

@@ -30,10 +30,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "check-proof",
         description = {
-            "Check a proof from 'kv get --proof' or 'kv scan --proof', and print what it shows. Needs no key and no connection.",
-            "The proof of a replicated object is printed as JSON. Other programs print every proof like that.",
-            "The exit code is 2 if the proof is refused, and 3 if it shows that its key is not there.",
-            "A proof does not show that its values are the newest."
+            "Check a proof from 'kv get --proof' or 'kv scan --proof', and print what it shows. Works offline, without a key.",
+            "Proofs of replicated objects are printed as JSON, the format that other programs use for all proofs.",
+            "The exit code is 2 if the proof is invalid, and 3 if it shows that the key is absent.",
+            "A proof does not show that its values are still current."
         })
 final class KvCheckProofCommand implements Callable<Integer> {
     @Spec
@@ -42,7 +42,7 @@ final class KvCheckProofCommand implements Callable<Integer> {
     @Mixin
     private Evidence evidence;
 
-    @Option(names = "--hex", description = "Show keys and values in hexadecimal digits.")
+    @Option(names = "--hex", description = "Print keys and values in hexadecimal.")
     private boolean hex;
 
     @Override

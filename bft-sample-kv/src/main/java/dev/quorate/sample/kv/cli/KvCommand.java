@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 /** {@code kv} itself. */
 @Command(
         name = "kv",
-        description = "A key-value store, replicated so that it tolerates replicas that fail in any way.",
+        description = "A replicated key-value store that tolerates Byzantine faults.",
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
         versionProvider = KvCommand.Version.class,
@@ -34,10 +34,10 @@ import picocli.CommandLine.Spec;
         usageHelpAutoWidth = true,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:done",
-            "1:it did not work, for example because too few replicas answer",
+            "0:success",
+            "1:failure, for example because too few replicas answer",
             "2:invalid arguments or input file",
-            "3:the key is not there, or the condition of cas did not hold"
+            "3:the key is absent, or the comparison in cas failed"
         })
 final class KvCommand extends KvProgram implements Runnable {
     /** The operators' commands that the store extends. */
@@ -81,14 +81,14 @@ final class KvCommand extends KvProgram implements Runnable {
                     CommandGroups.OF_OPERATORS,
                     List.of(
                             new Group("Measure and test", "bench", "workload", "soak"),
-                            new Group("Convert a store of an earlier release", "migrate")))
+                            new Group("Convert a store from an earlier release", "migrate")))
             .flatMap(List::stream)
             .toList();
 
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--verbose", scope = ScopeType.INHERIT, description = "Show where in the program an error arose.")
+    @Option(names = "--verbose", scope = ScopeType.INHERIT, description = "Print a stack trace with errors.")
     @SuppressWarnings("UnusedVariable") // OneLineErrors looks at the option.
     private boolean verbose;
 

@@ -27,9 +27,9 @@ import picocli.CommandLine.Option;
             "Logs go to standard error; the environment variable KV_LOG sets their level (default: INFO)."
         },
         exitCodeList = {
-            "0:it has stopped after Ctrl-C or SIGTERM, or was removed from the cluster",
-            "1:it has failed, and another start may help",
-            "2:an argument or a file has to be corrected, or a port is in use"
+            "0:graceful shutdown after Ctrl-C or SIGTERM, or the replica was removed from the cluster",
+            "1:the replica failed; a restart may help",
+            "2:invalid arguments or input file, or the port, store or USIG is unavailable"
         })
 final class KvReplicaCommand extends ReplicaCommand {
     /** Whoever started this process is gone at the end of its input. */
@@ -40,7 +40,7 @@ final class KvReplicaCommand extends ReplicaCommand {
     public Integer call() throws IOException, InterruptedException {
         LogLevel.choose("INFO");
         if (untilEndOfInput) {
-            exitAtEndOfInput(); // Already now, or an orphan would write to a folder that the next run deletes.
+            exitAtEndOfInput(); // Already now, or an orphan would write to a directory that the next run deletes.
         }
         return super.call();
     }

@@ -23,7 +23,7 @@ final class LogLevel {
         System.setProperty(OF_TRANSPORT, of(System.getenv(VARIABLE), usualOfTransport));
     }
 
-    /** The level that a text names. Logback would take one that it does not know for DEBUG. */
+    /** The level that a string names. Logback would take one that it does not know for DEBUG. */
     static String of(String text, String usual) {
         String level = text == null || text.isBlank() ? usual : text.strip().toUpperCase(Locale.ROOT);
         if (!KNOWN.contains(level)) {

@@ -33,8 +33,8 @@ public final class Main {
                 .usageMessage()
                 .footer(
                         "",
-                        "To see it work:      kv demo",
-                        "To make a cluster:   kv init DIR",
+                        "To see it work:        kv demo",
+                        "To create a cluster:   kv init DIR",
                         "Warnings go to standard error. KV_LOG=INFO shows more, and KV_LOG=OFF none.");
         return commands.execute(args);
     }

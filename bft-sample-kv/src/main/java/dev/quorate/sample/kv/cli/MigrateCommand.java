@@ -25,8 +25,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "migrate",
         description = {
-            "Move the entries of a cluster that an earlier release made from the heap to disk.",
-            "All replicas must run this release. Clients can go on meanwhile. It is safe to interrupt and to repeat."
+            "Move the entries from heap to disk, in a cluster created by an earlier release.",
+            "All replicas must run this release. Clients can keep working, and the command is safe to interrupt and rerun."
         })
 final class MigrateCommand implements Callable<Integer> {
     private static final Duration GRACE = Duration.ofSeconds(1);

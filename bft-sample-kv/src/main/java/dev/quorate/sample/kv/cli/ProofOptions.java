@@ -33,8 +33,8 @@ final class ProofOptions {
     @Option(
             names = "--proof",
             paramLabel = "FILE",
-            description =
-                    "Write a proof of the answer to this file, for 'kv check-proof'; - prints it as text. It also shows nearby entries.")
+            description = "Write a proof of the answer to this file, for 'kv check-proof';"
+                    + " - prints it as text. A proof also reveals nearby entries.")
     private Path file;
 
     @Option(names = "--text", description = "With --proof: write it as text, which can be mailed or pasted.")
@@ -43,9 +43,8 @@ final class ProofOptions {
     @Option(
             names = "--since",
             paramLabel = "CLUSTER",
-            description =
-                    "With --proof: the checker's cluster.yaml. Makes sure that the proof is valid with it, and leaves"
-                            + " out earlier changes of the cluster.")
+            description = "With --proof: the verifier's cluster.yaml. Ensures that the"
+                    + " proof is valid against it, and omits earlier reconfigurations.")
     private Path since;
 
     boolean isWanted() {

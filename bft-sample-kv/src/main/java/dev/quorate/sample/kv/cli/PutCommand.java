@@ -18,7 +18,10 @@ final class PutCommand implements Callable<Integer> {
     @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
     private String key;
 
-    @Parameters(index = "2", paramLabel = "VALUE", description = "Its new value; behind -- if it begins with -.")
+    @Parameters(
+            index = "2",
+            paramLabel = "VALUE",
+            description = "The new value. Put -- before a value that begins with -.")
     private String value;
 
     @Override

@@ -22,7 +22,7 @@ public final class Rehearsal {
 
     private Rehearsal() {}
 
-    /** Uses the folder {@code args[0]}, which does not exist yet. */
+    /** Uses the directory {@code args[0]}, which does not exist yet. */
     public static void main(String[] args) throws IOException {
         Path path = Path.of(args[0]);
         List<String> addresses = FreePorts.find(REPLICAS).stream()

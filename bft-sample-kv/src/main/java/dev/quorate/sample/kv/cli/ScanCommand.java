@@ -22,9 +22,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "scan",
         description = {
-            "List keys and values in the order of the keys: one a line, with a tab between key and value.",
-            "Bytes that are not printable text are shown as \\xNN; --hex shows all in hexadecimal digits.",
-            "A long list is read in several operations, so it is no snapshot. To copy the store, use 'kv backup'."
+            "List entries in key order, one per line, with a tab between key and value.",
+            "Unprintable bytes are shown as \\xNN; --hex shows everything in hexadecimal.",
+            "A long list is read in several operations, so it is not a snapshot. To copy the store, use 'kv backup'."
         })
 final class ScanCommand implements Callable<Integer> {
     @Spec
@@ -36,10 +36,18 @@ final class ScanCommand implements Callable<Integer> {
     @Mixin
     private ProofOptions proof;
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "FROM", description = "The first key (default: the first).")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "FROM",
+            description = "Start at this key (default: the first).")
     private String from;
 
-    @Parameters(index = "2", arity = "0..1", paramLabel = "TO", description = "Stop before this key (default: never).")
+    @Parameters(
+            index = "2",
+            arity = "0..1",
+            paramLabel = "TO",
+            description = "Stop before this key (default: scan to the end).")
     private String to;
 
     @Option(names = "--limit", paramLabel = "N", description = "List only the first N entries (default: all).")

@@ -10,7 +10,7 @@ import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.IFactory;
 
-/** Runs lines as the commands of {@code kv} that they would be with the folder behind the first word. */
+/** Runs lines as the commands of {@code kv} that they would be with the directory behind the first word. */
 final class Shell {
     private static final Set<String> COMMANDS = Set.of("put", "get", "delete", "cas", "scan", "size", "status");
 

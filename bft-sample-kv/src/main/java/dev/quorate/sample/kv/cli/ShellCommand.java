@@ -28,9 +28,9 @@ import picocli.CommandLine.Spec;
         description = {
             "Type put, get, delete, cas, scan, size and status at a prompt, without DIR: 'put greeting \"good"
                     + " morning\"'.",
-            "The arrow keys bring back earlier lines, and Tab completes commands, options and keys. 'help' lists the "
-                    + "commands, 'exit' ends.",
-            "Input may also come from a file or a pipe. The exit code is that of the last command, or of the first that has failed."
+            "The arrow keys recall earlier lines, and Tab completes commands,"
+                    + " options and keys. 'help' lists the commands, and 'exit' quits.",
+            "Input may also come from a file or a pipe. The exit code is that of the last command, or of the first that failed."
         })
 final class ShellCommand implements Callable<Integer> {
     private static final String PROMPT = "kv> ";

@@ -8,7 +8,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** {@code kv size}. */
-@Command(name = "size", description = "Print how many keys there are.")
+@Command(name = "size", description = "Print the number of keys.")
 final class SizeCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;

@@ -11,9 +11,8 @@ final class StoreOptions {
     @Option(
             names = "--store-mib",
             paramLabel = "N",
-            description =
-                    "How much the store may hold, in MiB (default: ${DEFAULT-VALUE}). 'limits set DIR quotaMib=N' changes it later. The"
-                            + " entries are on disk, and take space only when they are written.")
+            description = "The store's quota in MiB (default: ${DEFAULT-VALUE}). Change it later with"
+                    + " 'limits set DIR quotaMib=N'. Entries take disk space only once written.")
     private int storeMib = KvFolder.DEFAULT_STORE_MIB;
 
     void requireValid() {

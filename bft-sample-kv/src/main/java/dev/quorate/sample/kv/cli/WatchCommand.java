@@ -22,8 +22,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "watch",
         description = {
-            "Print the changes of a key, a prefix or a range as they happen, until Ctrl-C.",
-            "A line has the position, 'put' or 'delete', the key and the value, with tabs between them.",
+            "Print changes to a key, a prefix or a range as they happen, until Ctrl-C.",
+            "Each line has the position, 'put' or 'delete', the key and the value, separated by tabs.",
             "A line with 'gap' means that changes up to its position may be missing."
         })
 final class WatchCommand implements Callable<Integer> {
@@ -45,7 +45,7 @@ final class WatchCommand implements Callable<Integer> {
     @Option(names = "--prefix", description = "Watch all keys that begin with KEY.")
     private boolean prefix;
 
-    @Option(names = "--to", paramLabel = "END", description = "Watch the keys from KEY up to, but without, END.")
+    @Option(names = "--to", paramLabel = "END", description = "Watch the keys from KEY (inclusive) to END (exclusive).")
     private String to;
 
     @Option(
@@ -54,7 +54,10 @@ final class WatchCommand implements Callable<Integer> {
             description = "Resume after this position of an earlier watch (default: begin now).")
     private Long after;
 
-    @Option(names = "--count", paramLabel = "N", description = "Exit after the position that has the Nth line.")
+    @Option(
+            names = "--count",
+            paramLabel = "N",
+            description = "Exit after N lines, once the rest of that position's changes have been printed.")
     private long count = Long.MAX_VALUE;
 
     /** Everything up to here has been printed. Guarded by this. */

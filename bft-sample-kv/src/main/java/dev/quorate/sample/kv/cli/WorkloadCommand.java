@@ -39,11 +39,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "workload",
         description = {
-            "Check that a running cluster is linearizable: that it behaves like one store that does one thing after"
-                    + " the other.",
-            "Several clients put, get, delete and cas the same few keys at random. These are new keys, and are removed "
-                    + "afterwards. Kill and restart replicas meanwhile.",
-            "The exit code is 1, and the results that contradict each other are listed, if it is not linearizable."
+            "Check that a running cluster is linearizable, that is, behaves like a single store running one operation at a time.",
+            "Several clients randomly put, get, delete and cas the same few keys, which are"
+                    + " new and are removed afterwards. Try killing and restarting replicas meanwhile.",
+            "If the cluster is not linearizable, the conflicting results are listed and the exit code is 1."
         })
 final class WorkloadCommand implements Callable<Integer> {
     private static final int MAX_KEYS = 50;
@@ -53,14 +52,14 @@ final class WorkloadCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "DIR", description = "The folder that 'kv init' made.")
+    @Parameters(paramLabel = "DIR", description = "A cluster directory created by 'kv init'.")
     private Path path;
 
     @Option(
             names = "--clients",
             paramLabel = "C",
             defaultValue = "4",
-            description = "How many clients, up to " + Workload.MAX_CLIENTS + " (default: ${DEFAULT-VALUE}).")
+            description = "The number of clients, up to " + Workload.MAX_CLIENTS + " (default: ${DEFAULT-VALUE}).")
     private int clients;
 
     @Option(
@@ -75,7 +74,7 @@ final class WorkloadCommand implements Callable<Integer> {
             paramLabel = "S",
             defaultValue = "10",
             converter = Seconds.class,
-            description = "How long to go on (default: ${DEFAULT-VALUE}).")
+            description = "How long to run (default: ${DEFAULT-VALUE}).")
     private Duration duration;
 
     @Option(

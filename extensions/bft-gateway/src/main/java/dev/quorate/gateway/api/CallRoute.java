@@ -50,7 +50,7 @@ final class CallRoute {
     }
 
     List<Route> routes() {
-        String summary = call.isReadOnly() ? "Reads, and changes nothing" : "Calls the method";
+        String summary = call.isReadOnly() ? "Calls the read-only method" : "Calls the method";
         ObjectNode both = Json.schema("object");
         both.putObject("properties")
                 .setAll(new TreeMap<>(Map.of("result", result.schema(), RECEIPT, Json.schema("string"))));
@@ -72,7 +72,7 @@ final class CallRoute {
                             operation,
                             "header",
                             KEY,
-                            "Of all calls with this key, only the first runs. The others get its outcome")
+                            "The idempotency key. Only the first call with this key runs, and retries get its outcome")
                     .set("schema", Json.schema("string"));
         }
         if (!call.exceptions().isEmpty()) {

@@ -59,7 +59,7 @@ final class CollectionRoutes<K, V> {
     List<Route> routes(String path) {
         ObjectNode watch = OpenApi.operation(
                 path + "/watch",
-                "Streams the server-sent events start, changes, gap and problem. The schema is that of the data of changes",
+                "Streams the server-sent events start, changes, gap and problem. The schema describes the data of a changes event",
                 Routes.EVENTS,
                 changes.schema());
         OpenApi.parameter(watch, "header", Events.LAST_EVENT, "Resumes after the event with this id")
@@ -77,9 +77,9 @@ final class CollectionRoutes<K, V> {
             describe(operation, "after", "The keys after this one", key);
             describe(operation, "to", "The keys before this one", key);
         }
-        OpenApi.parameter(read, "query", "cursor", "The member next of the page before")
+        OpenApi.parameter(read, "query", "cursor", "The value of 'next' in the previous page")
                 .set("schema", Json.schema("string"));
-        OpenApi.parameter(read, "query", "limit", "The most entries in this page")
+        OpenApi.parameter(read, "query", "limit", "The maximum number of entries in the page")
                 .set(
                         "schema",
                         Json.schema("integer")

@@ -28,9 +28,9 @@ record OutcomeRoute(BftClient client, Map<String, CallRoute> calls) {
         members.putObject("result").put("description", "What the method returned, unless there is a problem");
         members.set("problem", Json.reference(OpenApi.PROBLEM));
         schema.putArray("required").add("method").add("time");
-        ObjectNode operation =
-                OpenApi.operation(PATH, "Tells what became of the first call with a key", OpenApi.JSON, schema);
-        OpenApi.parameter(operation, "header", CallRoute.KEY, "The key of the call")
+        ObjectNode operation = OpenApi.operation(
+                PATH, "Gets the outcome of the first call with an idempotency key", OpenApi.JSON, schema);
+        OpenApi.parameter(operation, "header", CallRoute.KEY, "The call's idempotency key")
                 .put("required", true)
                 .set("schema", Json.schema("string"));
         return new Route(Route.Kind.QUERY, PATH, operation, this::answer);

@@ -81,7 +81,7 @@ record StoredEntries<K, V>(Entries<K, V> entries) implements Watchable<K, V> {
                 .orElseGet(() -> entries.read(client, span(keys), cursor, limit));
     }
 
-    /** The prefix of a record. That of a text is a span. */
+    /** The prefix of a record. That of a string is a span. */
     @SuppressWarnings("unchecked") // The prefix was read for the type of the keys.
     private Optional<Prefix<K>> components(Keys<K> keys) {
         return keys.prefix().filter(Object[].class::isInstance).map(first ->

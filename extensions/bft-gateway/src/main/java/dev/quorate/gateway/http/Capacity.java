@@ -46,7 +46,7 @@ public final class Capacity {
         this.memory = memory;
     }
 
-    /** Limits that fit a heap of 128 MiB. A body has room for the largest operation in Base64. */
+    /** Limits that fit a heap of 128 MiB. A body has space for the largest operation in Base64. */
     public static Capacity of(Limits limits) {
         int bodyBytes = 2 * limits.get(Limit.MAX_OPERATION_BYTES);
         Memory memory = new Memory(Runtime.getRuntime().maxMemory() / 4, WAIT_FOR_MEMORY);

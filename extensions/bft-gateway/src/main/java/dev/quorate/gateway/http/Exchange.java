@@ -42,7 +42,7 @@ final class Exchange {
 
     private Body body;
 
-    /** Withdraws the step that is under way; null if there is none. */
+    /** Withdraws the step that is in flight; null if there is none. */
     private Runnable withdrawal;
 
     private boolean hasToken;

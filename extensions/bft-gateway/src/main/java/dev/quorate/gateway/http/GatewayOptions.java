@@ -33,8 +33,8 @@ import picocli.CommandLine.Spec;
 
 /** The options of a command that runs a gateway, whatever it serves. */
 public final class GatewayOptions {
-    public static final String TRUST =
-            "Whoever has its token acts with your client's key, and has to trust its answers. Run it beside your own programs.";
+    public static final String TRUST = "Anybody with a token acts with your client key, and must trust"
+            + " the gateway's answers. Run it next to your own programs.";
 
     /** How long the start waits for the replicas to admit or refuse the key. */
     private static final int KEY_CHECK_MILLIS = 3000;
@@ -57,8 +57,8 @@ public final class GatewayOptions {
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description =
-                    "The tokens that callers need, one in a line; made if it is missing (default: DIR/gateway.token).")
+            description = "The accepted bearer tokens, one per line, each optionally followed"
+                    + " by 'read-only'. Created if missing (default: DIR/gateway.token).")
     private Path tokenFile;
 
     @Option(names = "--tls-cert", paramLabel = "FILE", description = "The certificate chain for HTTPS, in PEM.")
@@ -67,13 +67,13 @@ public final class GatewayOptions {
     @Option(
             names = "--tls-key",
             paramLabel = "FILE",
-            description = "Its private key, in PEM as PKCS #8 without a password.")
+            description = "The certificate's private key, as unencrypted PKCS #8 in PEM.")
     private Path privateKey;
 
     @Option(
             names = "--name",
             paramLabel = "HOST",
-            description = "A further host name by which callers reach it. May be repeated.")
+            description = "An additional host name by which callers reach the gateway. Repeatable.")
     private List<String> names = new ArrayList<>();
 
     @Option(
@@ -85,7 +85,7 @@ public final class GatewayOptions {
                     "After SIGTERM, serve at least this long while a load balancer moves the callers (default: ${DEFAULT-VALUE}). With 0, stop as after Ctrl-C.")
     private Duration drain;
 
-    @Option(names = "--openapi", help = true, description = "Print the description in OpenAPI, and exit. Needs no DIR.")
+    @Option(names = "--openapi", help = true, description = "Print the OpenAPI description, and exit. Needs no DIR.")
     private boolean describes;
 
     /** For each secret whose files cannot be read any more, what the log has said about that. */
@@ -97,7 +97,7 @@ public final class GatewayOptions {
     }
 
     /**
-     * Serves until the process ends or the thread is interrupted. Calls that are under way then get their answers.
+     * Serves until the process ends or the thread is interrupted. Calls that are in flight then get their answers.
      *
      * @throws CliException when the gateway can no longer serve
      */

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Bounds the bodies and answers that all connections hold together. Bytes are counted before they are allocated. Thread-safe. */
 final class Memory {
-    /** A message up to this size always has room, so that large ones cannot block small ones. */
+    /** A message up to this size is always admitted, so that large ones cannot block small ones. */
     static final int SMALL_BYTES = 16 << 10;
 
     private final long maxBytes;
@@ -41,7 +41,7 @@ final class Memory {
         private long waitNanos;
         private boolean isClosed;
 
-        /** Counts a part of a request's body. Bodies get only half of the memory, so that their answers have room. */
+        /** Counts a part of a request's body. Bodies get only half of the memory, so that their answers have space. */
         boolean tryTake(int more) {
             return tryTake(more, maxBytes / 2);
         }

@@ -19,7 +19,7 @@ final class Meters {
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final Timer times = Timer.builder("quorate.gateway.request")
-            .description("From the head of a request to the head of its answer")
+            .description("Time from the request headers to the response headers")
             .serviceLevelObjectives(LongStream.of(2, 5, 10, 25, 100, 250, 1000, 2500, 10_000)
                     .mapToObj(Duration::ofMillis)
                     .toArray(Duration[]::new))
@@ -32,11 +32,11 @@ final class Meters {
         new JvmMemoryMetrics().bindTo(registry);
         gauge(
                 "ready",
-                "1 while the gateway reaches a cluster that works",
+                "1 while the gateway can reach a working cluster",
                 () -> health.whyNotReady().isEmpty() ? 1 : 0);
         gauge("connections", "Open connections", () -> capacity.connections().size());
         gauge("watches", "Open watches", capacity::watches);
-        gauge("held.bytes", "Bodies and unread answers", capacity.memory()::usedBytes);
+        gauge("held.bytes", "Bytes held for request bodies and unread responses", capacity.memory()::usedBytes);
     }
 
     private void gauge(String name, String description, Supplier<Number> value) {
@@ -61,7 +61,7 @@ final class Meters {
                 .increment();
     }
 
-    /** Anybody may ask, so a text is used again for four times as long as it took to make. */
+    /** Anybody may scrape, so the output is cached for four times as long as it took to produce. */
     byte[] scrape() {
         long start = System.nanoTime();
         if (start - staleAtNanos >= 0) {

@@ -119,7 +119,7 @@ public final class Server implements AutoCloseable {
         awaitClosed(shared.capacity()::connectionsExceptWatches);
     }
 
-    /** Takes no more requests, ends the watches, and waits a while for the calls that are under way. */
+    /** Takes no more requests, ends the watches, and waits a while for the calls that are in flight. */
     @Override
     public synchronized void close() {
         if (isClosed) {

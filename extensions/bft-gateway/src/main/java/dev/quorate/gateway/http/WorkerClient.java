@@ -100,7 +100,10 @@ final class WorkerClient extends ClientView {
                 .sum();
     }
 
-    /** The client repeats no forgotten call that would lose its turn by that. But the gateway's callers are unrelated, and need no order. */
+    /**
+     * The client does not retry a forgotten call if that would reorder it. The gateway's callers are unrelated, so they need
+     * no order.
+     */
     private <T> CompletableFuture<T> repeatable(Supplier<CompletableFuture<T>> send, ToLongFunction<T> size) {
         CompletableFuture<T> first = send.get();
         return handOver(

@@ -93,7 +93,7 @@ public final class Mappings {
         } else if (type.isCollectionLikeType()) {
             return Composites.array(of(type.getContentType()), () -> collection(raw));
         } else if (type.isMapLikeType()) {
-            // Sorted, so that a repeated call is the same call even if its caller lists the keys in another order.
+            // Sorted, so that a retried call is the same call even if its caller lists the keys in another order.
             Supplier<Map<Object, Object>> empty = raw == LinkedHashMap.class ? LinkedHashMap::new : TreeMap::new;
             return type.getKeyType().hasRawClass(String.class)
                     ? Composites.dictionary(of(type.getContentType()), empty)

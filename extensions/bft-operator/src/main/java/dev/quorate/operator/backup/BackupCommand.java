@@ -38,10 +38,11 @@ import picocli.CommandLine.Spec;
         name = "backup",
         description = {
             "Write the cluster's whole state to a file that anybody can verify.",
-            "It has every write that was acknowledged before the command began, and the *.properties in DIR.",
+            "The backup includes every write acknowledged before the command began, and the *.properties files in DIR.",
             "A new FILE appears only when it is complete and verified. It is not encrypted, and only you may read it.",
             "Until then it is in the directory FILE.N.partial, which is deleted afterwards, even on failure.",
-            "Progress appears only on a terminal, as does the summary when FILE is -. Warns if DIR lacks one of the service's settings files."
+            "Progress appears only on a terminal, as does the summary when FILE is -."
+                    + " The command warns if DIR lacks one of the service's settings files."
         })
 public final class BackupCommand implements Callable<Integer> {
     @Spec
@@ -68,7 +69,7 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(
             names = {"--wait", "--timeout"},
             paramLabel = "SECONDS",
-            description = "How long to wait for the backups of others to end (default: 3600).")
+            description = "How long to wait for other backups to finish (default: 3600).")
     private long waitSeconds = 3600;
 
     private BackupOutput output;

@@ -21,7 +21,8 @@ final class ChangesOption {
             names = "--accept-changes",
             paramLabel = "POSITIONS",
             converter = Numbers.class,
-            description = "Accept other results at these positions than clients may have been told, as in 12-14,17.")
+            description =
+                    "Accept that results at these positions differ from what clients may have received, as in 12-14,17.")
     private NumberRanges accepted = NumberRanges.NONE;
 
     /** Reads numbers and ranges. */

@@ -27,8 +27,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "dump-backup",
         description = {
-            "Print the state in a backup as JSON Lines: the fields, collections and journal of objects, or else bytes. Needs no key and no connection.",
-            "Each line is verified before it is printed. The last one has the position, and appears only if the file is whole."
+            "Print the state in a backup as JSON Lines: the fields, collections and journal of"
+                    + " replicated objects, or raw bytes for other services. Works offline, without a key.",
+            "Each line is verified before it is printed."
+                    + " The last one gives the position, and appears only if the file is intact."
         })
 public final class DumpBackupCommand implements Callable<Integer> {
     private static final int PIECE_BYTES = 48 << 10;

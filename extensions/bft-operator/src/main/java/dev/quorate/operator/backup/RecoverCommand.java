@@ -47,9 +47,12 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "recover",
         description = {
-            "End a halt, a hang or a split: execute the log again, with this program's service and without the refused calls.",
-            "Stop all replicas, and exchange the files of 'backup --stores' first. This command lists the results that change, and signs the decision with the administrators' keys in DIR.",
-            "Once FILE has enough signatures, it carries out the decision for the replicas in DIR. Then start them. While signatures are missing, the exit code is 1."
+            "Recover from a poison request that made replicas halt, hang or diverge:"
+                    + " replay the log with this program's service, skipping the refused calls.",
+            "First stop all replicas and exchange the files from 'backup --stores'."
+                    + " This command lists the results that change, and signs the decision with the administrator keys in DIR.",
+            "Once the decision has enough signatures, the command applies it to the"
+                    + " replicas in DIR, which you can then start. Until then, the exit code is 1."
         })
 public final class RecoverCommand implements Callable<Integer> {
     private static final long SLOW_CALL_SECONDS = 5;
@@ -59,7 +62,7 @@ public final class RecoverCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "DIR", description = "Your folder of the cluster.")
+    @Parameters(index = "0", paramLabel = "DIR", description = "Your cluster directory.")
     private Path path;
 
     @Parameters(
@@ -84,7 +87,7 @@ public final class RecoverCommand implements Callable<Integer> {
             description = "Revoke these clients, as in 3 or 3,5.")
     private NumberRanges revoked = NumberRanges.NONE;
 
-    @Option(names = "--up-to", paramLabel = "POSITION", description = "Give up the batches after this position.")
+    @Option(names = "--up-to", paramLabel = "POSITION", description = "Discard the batches after this position.")
     private Long upTo;
 
     @Mixin
@@ -95,10 +98,10 @@ public final class RecoverCommand implements Callable<Integer> {
             paramLabel = "HEX",
             converter = FingerprintArgument.class,
             preprocessor = FingerprintArgument.Groups.class,
-            description = "Sign the decision with this fingerprint, even if it does more than your options say.")
+            description = "Sign the decision that has this fingerprint, even if it goes beyond your options.")
     private Fingerprint fingerprint;
 
-    @Option(names = "--dry-run", description = "Say what would happen, and neither sign nor change anything.")
+    @Option(names = "--dry-run", description = "Show what would happen, without signing or changing anything.")
     private boolean dryRun;
 
     private Progress progress;
@@ -124,7 +127,7 @@ public final class RecoverCommand implements Callable<Integer> {
         this.service = Optional.of(service);
     }
 
-    /** Carries out a decision for the replicas in a folder, and signs nothing. For a command that starts a replica next. */
+    /** Carries out a decision for the replicas in a directory, and signs nothing. For a command that starts a replica next. */
     public void carryOut(CommandSpec command, Path folder, List<Path> files) throws IOException {
         spec = command;
         path = folder;
@@ -222,7 +225,7 @@ public final class RecoverCommand implements Callable<Integer> {
         }
     }
 
-    /** Names the folder's replicas that are not among {@code bound}. */
+    /** Names the directory's replicas that are not among {@code bound}. */
     private void warnOfOthers(List<Integer> bound, ClusterConfig inForce) throws IOException {
         for (int number : new ClusterFolder(path).numbersOfKeys(Card.Role.REPLICA)) {
             if (inForce.replicaNumbered(number).isPresent() && !bound.contains(number)) {
@@ -338,7 +341,7 @@ public final class RecoverCommand implements Callable<Integer> {
         }
         SignedChange own = decision.signed().signedBy(inForce, new ClusterFolder(path).signers(inForce));
         Decision signed = decision.with(own);
-        // Each administrator's file has another name, so that all fit into one folder.
+        // Each administrator's file has another name, so that all fit into one directory.
         String signer = own.signatures().isEmpty()
                 ? "unsigned"
                 : "admin-" + own.signatures().firstKey();

@@ -48,9 +48,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "restore",
         description = {
-            "Found a new cluster from backups, when more than f replicas have lost their stores.",
-            "With --cards, each party runs this at home, and all get the same fingerprint.",
-            "Without, the folder of --from must have all keys, which is for trying things out."
+            "Create a new cluster from backups, for disaster recovery after more than f replicas have lost their stores.",
+            "With --cards, each party runs this on its own machine, and all get the same cluster fingerprint.",
+            "Without --cards, the --from directory must hold all keys, as in a trial cluster."
         })
 public final class RestoreCommand implements Callable<Integer> {
     private static final String SETTINGS = ".properties";
@@ -63,22 +63,21 @@ public final class RestoreCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "DIR",
-            description = "The new cluster's folder: that of your new card, or a new one.")
+            description = "The new cluster directory: the one with your new card, or a new one.")
     private Path path;
 
     @Parameters(
             index = "1..*",
             arity = "1..*",
             paramLabel = "FILE",
-            description = "The backups, which are merged; - is standard input.")
+            description = "The backups to merge; - is standard input.")
     private List<Path> files;
 
     @Option(
             names = "--from",
             paramLabel = "OLD",
-            description =
-                    "Your folder of the old cluster. Its cluster.yaml verifies the backups. Its service settings, and"
-                            + " the keys that stay valid, are copied.")
+            description = "Your old cluster directory. Its cluster.yaml verifies the backups,"
+                    + " and its service settings and the keys that stay valid are copied.")
     private Path from;
 
     @Option(
@@ -86,7 +85,7 @@ public final class RestoreCommand implements Callable<Integer> {
             paramLabel = "FINGERPRINT",
             converter = FingerprintArgument.class,
             preprocessor = FingerprintArgument.Groups.class,
-            description = "Verify the backups with their fingerprint instead.")
+            description = "Verify the backups against this cluster fingerprint instead.")
     private Fingerprint fingerprint;
 
     @Option(names = "--cards", arity = "1..*", paramLabel = "CARD", description = "The cards of all parties.")
@@ -95,16 +94,17 @@ public final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--threshold",
             paramLabel = "M",
-            description = "How many of the cards' administrators have to sign a change (default: more than half).")
+            description = "How many of the cards' administrators must sign a reconfiguration (default: a majority).")
     private Integer threshold;
 
     @Option(
             names = "--replace-client",
             paramLabel = "ID=NAME",
-            description = "The client on NAME's card takes over the id of an old client, and all that it owns.")
+            description =
+                    "Let the client on NAME's card take over an old client's id, and everything it owns. Repeatable.")
     private Map<Integer, String> successors = new TreeMap<>();
 
-    @Option(names = "--up-to", paramLabel = "POSITION", description = "Give up the batches after this position.")
+    @Option(names = "--up-to", paramLabel = "POSITION", description = "Discard the batches after this position.")
     private Long upTo;
 
     @Mixin
@@ -128,7 +128,7 @@ public final class RestoreCommand implements Callable<Integer> {
             loaded.add(Card.load(card));
         }
         if (old.isPresent()) {
-            old.get().config(); // Throws before a wrong folder becomes the model of a new one.
+            old.get().config(); // Throws before a wrong directory becomes the model of a new one.
             PrivateFiles.createFolderLike(path, from);
         } else if (!Files.isDirectory(path)) {
             throw CliException.mistake(
@@ -187,7 +187,7 @@ public final class RestoreCommand implements Callable<Integer> {
         return upTo == null ? restore : restore.upTo(new SequenceNumber(upTo));
     }
 
-    /** Reads the old folder's stores as {@code backup --stores --up-to} does; empty if it has none. */
+    /** Reads the old directory's stores as {@code backup --stores --up-to} does; empty if it has none. */
     private Optional<Path> earlierState(ClusterFolder old, Pipes pipes, Progress progress) throws IOException {
         List<Integer> stores = StoppedStores.present(old);
         if (stores.isEmpty()) {
@@ -253,7 +253,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 : Program.of(spec).service(path).orElseThrow();
     }
 
-    /** The old folder's settings come first, because a client's backup may have none. */
+    /** The old directory's settings come first, because a client's backup may have none. */
     private void copySettings(Restore restore) throws IOException {
         SortedMap<String, Bytes> settings = new TreeMap<>(restore.serviceFiles());
         if (from != null) {

@@ -20,17 +20,20 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "seed",
         description = {
-            "Put a backup into the empty store of a replica, so that it fetches only what has changed since.",
-            "The replica is about to be added, or has lost its disk. In that case it still rejoins."
+            "Fill a replica's empty store from a backup, so that it fetches only what has changed since.",
+            "Use this for a replica that is about to be added, or one that has lost its disk. The latter still has to rejoin."
         })
 public final class SeedCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "DIR", description = "The replica's folder, with the current cluster.yaml.")
+    @Parameters(
+            index = "0",
+            paramLabel = "DIR",
+            description = "The replica's cluster directory, with the current cluster.yaml.")
     private Path path;
 
-    @Parameters(index = "1", paramLabel = "ID", description = "The number that the replica has, or will get.")
+    @Parameters(index = "1", paramLabel = "ID", description = "The replica's current or future number.")
     private int id;
 
     @Parameters(

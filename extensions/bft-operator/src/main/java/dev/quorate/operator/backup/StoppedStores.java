@@ -28,21 +28,21 @@ final class StoppedStores {
     @Option(
             names = "--stores",
             description =
-                    "Read the stores of stopped replicas in DIR, instead of asking the cluster. Changes nothing in them.")
+                    "Read the stores of stopped replicas in DIR instead of asking the cluster. The stores are not modified.")
     private boolean isWanted;
 
     @Option(
             names = "--replicas",
             paramLabel = "ID",
             split = ",",
-            description = "With --stores: whose stores to read (default: all that are in DIR).")
+            description = "With --stores: the replicas whose stores to read (default: all in DIR).")
     private List<Integer> replicas = List.of();
 
     @Option(
             names = "--with",
             paramLabel = "OTHER",
-            description =
-                    "With --stores: a backup of another store. It may prove a newer state in yours, or replace damaged parts.")
+            description = "With --stores: a backup of another store, which may prove a"
+                    + " newer state in yours or replace damaged parts. Repeatable.")
     private List<Path> others = List.of();
 
     @Option(
@@ -107,7 +107,7 @@ final class StoppedStores {
         return config.n() - config.protocol().quorum(config.n()) + 1;
     }
 
-    /** The numbers of the replicas that have a store in the folder. */
+    /** The numbers of the replicas that have a store in the directory. */
     static List<Integer> present(ClusterFolder folder) throws IOException {
         List<Integer> found = new ArrayList<>();
         for (ReplicaInfo replica : folder.config().replicas()) {

@@ -25,7 +25,7 @@ final class TrustedBackup {
     @Option(
             names = "--cluster",
             paramLabel = "CLUSTER",
-            description = "A cluster.yaml that you trust, or its folder. It may be of an earlier or a later epoch.")
+            description = "A cluster.yaml that you trust, or its directory. It may be from an earlier or later epoch.")
     private Path cluster;
 
     @Option(
@@ -33,7 +33,7 @@ final class TrustedBackup {
             paramLabel = "FINGERPRINT",
             converter = FingerprintArgument.class,
             preprocessor = FingerprintArgument.Groups.class,
-            description = "The fingerprint that the cluster's folder had when the backup was taken.")
+            description = "The cluster fingerprint at the time of the backup. Give either this or --cluster.")
     private Fingerprint fingerprint;
 
     /** Reads a backup to its end. */

@@ -14,14 +14,14 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "verify-backup",
         description = {
-            "Read a whole backup, and say what it proves. Needs no key and no connection.",
-            "The configuration inside a backup proves nothing by itself, so name one that you trust, or a fingerprint."
+            "Verify a whole backup, and report what it proves. Works offline, without a key.",
+            "The configuration inside a backup proves nothing by itself, so pass --cluster or --fingerprint."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:the file is whole, and its state and configuration are proven",
-            "2:the file is refused, or the arguments are invalid",
-            "4:the file is whole and its state is proven, but its configuration is not; or it has no state"
+            "0:the file is intact, and its state and configuration are proven",
+            "2:invalid backup or arguments",
+            "4:the file is intact and its state is proven, but its configuration is not; or it has no state"
         })
 public final class VerifyBackupCommand implements Callable<Integer> {
     static final int PARTLY_PROVEN = 4;

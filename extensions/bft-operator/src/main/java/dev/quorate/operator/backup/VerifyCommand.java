@@ -25,19 +25,19 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "verify",
         description = {
-            "Read the store of a replica that does not run, and say what is wrong with it. Changes nothing.",
-            "A replica checks its store at each start, too, except for the contents of its snapshots.",
-            "Of the map of a MapService, this only checks that it has files. The running replica checks its content in the background."
+            "Check a stopped replica's store for damage, without modifying it.",
+            "A replica also checks its store at each start, except for the contents of its snapshots.",
+            "For the map, this checks only that it has files. The running replica verifies their contents in the background."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:the store is sound",
+            "0:the store is intact",
             "1:something is damaged, but the record of the replica's votes is complete; the next start repairs the rest",
-            "2:the store could not be checked, for example because the replica runs",
+            "2:the store could not be checked, for example because the replica is running",
             "4:the record of the replica's votes is incomplete: the replica counts as faulty when it is started"
         })
 public final class VerifyCommand implements Callable<Integer> {
-    /** The exit code for a store that is mended when the replica is started. */
+    /** The exit code for damage that the replica's next start repairs. */
     public static final int DAMAGED = 1;
     /** The exit code for a replica that counts as faulty when it is started. */
     public static final int FORGOTTEN = 4;

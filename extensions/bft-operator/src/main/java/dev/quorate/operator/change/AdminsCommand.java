@@ -26,7 +26,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Add or remove administrators of a running cluster, or replace all of them with new keys.",
             "Without options, this replaces the only administrator's key. On a terminal it asks first, unless you pass --admins 1.",
-            "In a cluster without administrators, a quorum of the replicas' keys signs this change, each on its own machine with '${ROOT-COMMAND-NAME} sign'."
+            "In a cluster without administrators, a quorum of the replicas' keys signs this"
+                    + " reconfiguration, each on its own machine with '${ROOT-COMMAND-NAME} sign'."
         })
 public final class AdminsCommand implements Callable<Integer> {
     @Spec
@@ -39,35 +40,35 @@ public final class AdminsCommand implements Callable<Integer> {
             names = "--admins",
             paramLabel = "K",
             description =
-                    "How many administrators there will be (default: one for each --key). Required to replace several without --key.")
+                    "The new number of administrators (default: one per --key). Required to replace several without --key.")
     private Integer admins;
 
     @Option(
             names = "--key",
             paramLabel = "HEX",
             converter = HexBytes.class,
-            description = "The public part of a key that '${ROOT-COMMAND-NAME} keys new admin-N.key' made on an"
-                    + " administrator's machine; repeat it for each. The other keys are made here.")
+            description = "A public key printed by '${ROOT-COMMAND-NAME} keys new admin-N.key' on an"
+                    + " administrator's machine. Repeatable. Any remaining keys are generated here.")
     private List<Bytes> madeElsewhere = List.of();
 
     @Option(
             names = "--add",
             paramLabel = "CARD",
-            description = "Admit this card, and keep the other administrators; repeat it for each.")
+            description = "Admit this card, keeping the other administrators. Repeatable.")
     private List<Path> added = List.of();
 
     @Option(
             names = "--remove",
             paramLabel = "N",
-            description =
-                    "Remove the administrator that '${ROOT-COMMAND-NAME} fingerprint' shows with this number, and keep the others; repeat it for each.")
+            description = "Remove the administrator that '${ROOT-COMMAND-NAME} fingerprint'"
+                    + " lists under this number, keeping the others. Repeatable.")
     private List<Integer> removed = List.of();
 
     @Option(
             names = "--threshold",
             paramLabel = "M",
             description =
-                    "How many have to sign a change. Required with --add and --remove; otherwise the default is 1.")
+                    "How many administrators must sign a reconfiguration (default: 1). Required with --add, --remove and --keep.")
     private Integer threshold;
 
     @Option(names = "--keep", description = "Keep all administrators, and change only the threshold.")

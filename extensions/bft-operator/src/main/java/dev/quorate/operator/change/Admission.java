@@ -21,13 +21,14 @@ final class Admission {
             names = "--card",
             paramLabel = "FILE",
             description =
-                    "The card that '${ROOT-COMMAND-NAME} card' made on the newcomer's machine. All its keys are admitted.")
+                    "The card written by '${ROOT-COMMAND-NAME} card' on the new party's machine. All its keys are admitted.")
     private Path file;
 
     @Option(
             names = "--threshold",
             paramLabel = "M",
-            description = "If the card has an administrator: how many have to sign each later change.")
+            description =
+                    "How many administrators must sign later reconfigurations. Required if the card has an administrator.")
     private Integer threshold;
 
     /** Whether a card was given. */

@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
 /** {@code apply}: a change that enough administrators have signed. */
 @Command(
         name = "apply",
-        description = "Carry out a change that administrators have signed with '${ROOT-COMMAND-NAME} sign'.")
+        description = "Submit a reconfiguration that administrators have signed with '${ROOT-COMMAND-NAME} sign'.")
 public final class ApplyCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
@@ -20,7 +20,7 @@ public final class ApplyCommand implements Callable<Integer> {
     @Mixin
     private ChangeOptions.Risky options;
 
-    @Parameters(index = "1", paramLabel = "FILE", description = "The signed change.")
+    @Parameters(index = "1", paramLabel = "FILE", description = "The signed reconfiguration.")
     private Path file;
 
     @Override

@@ -12,7 +12,7 @@ class ChangeOptions {
     @Mixin
     private ClientKey key;
 
-    @Option(names = "--dry-run", description = "Say what would happen, and change nothing.")
+    @Option(names = "--dry-run", description = "Show what would happen, without changing anything.")
     private boolean dryRun;
 
     @Option(
@@ -21,7 +21,7 @@ class ChangeOptions {
             defaultValue = "60",
             converter = Seconds.class,
             description =
-                    "How long to wait for replicas, before, during and after the change (default: ${DEFAULT-VALUE}).")
+                    "How long to wait for replicas before, during and after the reconfiguration (default: ${DEFAULT-VALUE}).")
     private Duration wait;
 
     /** For the commands that can replace a replica, or lock somebody out. */
@@ -29,7 +29,7 @@ class ChangeOptions {
         @Option(
                 names = "--force",
                 description =
-                        "Go on although one more fault, or a wrong key or address, could stop the cluster for good.")
+                        "Proceed even if one more fault, or a wrong key or address, could stop the cluster permanently.")
         private boolean force;
 
         @Override

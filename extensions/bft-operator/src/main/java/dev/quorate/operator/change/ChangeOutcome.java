@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Whether a change that is in force has succeeded. It has when these replicas answer in the new epoch: all that answered
+ * Whether a change that is in effect has succeeded. It has when these replicas answer in the new epoch: all that answered
  * before it, and all whose key, address or USIG it replaces. New replicas do not count, because they are started later.
  *
  * @param answered the replicas that answered before the change, by their ids then

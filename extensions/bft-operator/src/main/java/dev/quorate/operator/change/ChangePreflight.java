@@ -70,7 +70,7 @@ record ChangePreflight(ClusterConfig inForce, ClusterConfig next) {
         }
     }
 
-    /** Requires that the folder can send and sign the next change, too: a key that is not there may be a wrong one. */
+    /** Requires that the directory can send and sign the next change, too: a key that is not there may be a wrong one. */
     void requireNextKeys(ClusterFolder folder, int client, Set<PublicKey> proven) throws IOException {
         if (!keepsClient(folder, client)) {
             throw CliException.mistake("nothing has been changed: client " + client
@@ -90,12 +90,12 @@ record ChangePreflight(ClusterConfig inForce, ClusterConfig next) {
         }
     }
 
-    /** Whether the folder has the key that the next configuration lists for this client. */
+    /** Whether the directory has the key that the next configuration lists for this client. */
     boolean keepsClient(ClusterFolder folder, int client) throws IOException {
         return has(() -> folder.clientIdentity(next, client));
     }
 
-    /** Whether a replica, a client or an administrator joins whose key is not in this folder. */
+    /** Whether a replica, a client or an administrator joins whose key is not in this directory. */
     boolean admitsOthers(ClusterFolder folder) throws IOException {
         boolean replica = next.replicas().stream()
                 .map(ReplicaInfo::number)
@@ -118,7 +118,7 @@ record ChangePreflight(ClusterConfig inForce, ClusterConfig next) {
                 >= inForce.protocol().quorum(inForce.n());
     }
 
-    /** The numbers of the replicas that a typing error would stop: they move, or get a key that is not in this folder. */
+    /** The numbers of the replicas that a typing error would stop: they move, or get a key that is not in this directory. */
     List<Integer> atRisk(ClusterFolder folder) throws IOException {
         List<Integer> numbers = new ArrayList<>();
         for (ReplicaInfo replica : staying().toList()) {

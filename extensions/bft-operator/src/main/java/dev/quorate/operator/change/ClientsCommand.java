@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 /** {@code clients}: who may use a cluster. */
 @Command(
         name = "clients",
-        description = "Show who may use a cluster, or change that while it runs.",
+        description = "List or change the clients of a running cluster.",
         subcommands = {
             ClientsCommand.Add.class,
             ClientsCommand.Name.class,
@@ -51,7 +51,7 @@ public final class ClientsCommand implements Callable<Integer> {
     }
 
     /** {@code clients add}. */
-    @Command(name = "add", description = "Admit a new client, or several at once.")
+    @Command(name = "add", description = "Admit one or more clients.")
     static final class Add implements Callable<Integer> {
         @Spec
         private CommandSpec spec;
@@ -62,20 +62,21 @@ public final class ClientsCommand implements Callable<Integer> {
         @Parameters(
                 index = "1..*",
                 paramLabel = "N",
-                description = "The number of each new client (default: the next one that is free).")
+                description = "The number of each new client (default: the next free one).")
         private List<Integer> numbers = List.of();
 
         @Option(
                 names = "--key",
                 paramLabel = "HEX",
                 converter = HexBytes.class,
-                description =
-                        "The public part of its key, if '${ROOT-COMMAND-NAME} keys new' made that on its machine.")
+                description = "The client's public key, printed by '${ROOT-COMMAND-NAME}"
+                        + " keys new' on its machine (default: generate a key in DIR).")
         private Bytes key;
 
         @Option(
                 names = "--readmit",
-                description = "N was revoked. Give it its id again, and so all that the service keeps for it.")
+                description =
+                        "Readmit the revoked client N, which regains its id and all data that the service keeps for it.")
         private boolean readmit;
 
         @Option(names = "--name", paramLabel = "NAME", description = Name.DESCRIPTION)
@@ -121,12 +122,10 @@ public final class ClientsCommand implements Callable<Integer> {
     }
 
     /** {@code clients name}. */
-    @Command(
-            name = "name",
-            description = "Give a client a name, and so the rights that the service grants to that name.")
+    @Command(name = "name", description = "Name a client, giving it the rights that the service grants to that name.")
     static final class Name implements Callable<Integer> {
-        static final String DESCRIPTION =
-                "What the service and receipts call the client: 1 to 64 of a-z, 0-9 and hyphens. Needs level 4.";
+        static final String DESCRIPTION = "The client's name in the service and in receipts: 1 to 64"
+                + " characters from a-z, 0-9 and hyphens. Requires feature level 4.";
 
         @Spec
         private CommandSpec spec;
@@ -170,7 +169,7 @@ public final class ClientsCommand implements Callable<Integer> {
         @Parameters(index = "1", paramLabel = "N", description = "The client's number.")
         private int number;
 
-        @Option(names = "--revoke", description = "Take the right away instead.")
+        @Option(names = "--revoke", description = "Revoke the right instead.")
         private boolean revoke;
 
         @Override
@@ -181,7 +180,7 @@ public final class ClientsCommand implements Callable<Integer> {
     }
 
     /** {@code clients revoke}. */
-    @Command(name = "revoke", description = "Refuse clients from now on, for example because a key was stolen.")
+    @Command(name = "revoke", description = "Revoke clients, for example because a key was stolen.")
     static final class Revoke implements Callable<Integer> {
         @Spec
         private CommandSpec spec;

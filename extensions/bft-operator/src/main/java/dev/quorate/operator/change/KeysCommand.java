@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
 /** {@code keys}: other keys for replicas and clients. */
 @Command(
         name = "keys",
-        description = "Make keys, and give the members of a running cluster other ones.",
+        description = "Generate keys and USIGs, or rotate the keys of a running cluster.",
         subcommands = {KeysCommand.New.class, KeysCommand.NewUsig.class, RotateCommand.class})
 public final class KeysCommand implements Runnable {
     @Spec
@@ -38,15 +38,14 @@ public final class KeysCommand implements Runnable {
     @Command(
             name = "new",
             description = {
-                "Make a key, and show its public part, which another machine may know.",
-                "FILE is replica-N.key, client-N.key or admin-N.key for a new member; for one that gets another key, the same with "
-                        + ".next at the end."
+                "Generate a private key, and print its public key.",
+                "For a new member, FILE is replica-N.key, client-N.key or admin-N.key. To rotate a key, append .next to that name."
             })
     static final class New implements Callable<Integer> {
         @Spec
         private CommandSpec spec;
 
-        @Parameters(paramLabel = "FILE", description = "A file that is not there yet.")
+        @Parameters(paramLabel = "FILE", description = "The file to write, which must not exist.")
         private Path file;
 
         @Override
@@ -60,7 +59,7 @@ public final class KeysCommand implements Runnable {
             return 0;
         }
 
-        /** A client that was idle during its rotation still has the key in force under the name of the next one. */
+        /** A client that was idle during its rotation still has the key in effect under the name of the next one. */
         private void makeRoom() throws IOException {
             ClusterFolder folder = new ClusterFolder(file.toAbsolutePath().getParent());
             if (Files.exists(folder.configFile())) {
@@ -77,18 +76,20 @@ public final class KeysCommand implements Runnable {
     @Command(
             name = "usig",
             description = {
-                "Make a trusted counter, and show its identity, which another machine may know.",
-                "For a replica that joins a cluster of minbft, or whose cluster goes on with that. DIR is its own"
-                        + " folder."
+                "Create a USIG, and print its public identity.",
+                "Run this on the machine of a replica that is joining a MinBFT cluster, or whose cluster is switching to MinBFT."
             })
     static final class NewUsig implements Callable<Integer> {
         @Spec
         private CommandSpec spec;
 
-        @Parameters(index = "0", paramLabel = "DIR", description = "A folder with the current cluster.yaml.")
+        @Parameters(
+                index = "0",
+                paramLabel = "DIR",
+                description = "The replica's cluster directory, with the current cluster.yaml.")
         private Path path;
 
-        @Parameters(index = "1", paramLabel = "N", description = "The number of the replica.")
+        @Parameters(index = "1", paramLabel = "N", description = "The replica's number.")
         private int number;
 
         @Mixin

@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
 /** {@code limits}: what bounds a cluster. */
 @Command(
         name = "limits",
-        description = "Show the limits and periods of a cluster, or change them while it runs.",
+        description = "List or change the limits of a running cluster.",
         subcommands = LimitsCommand.Set.class)
 public final class LimitsCommand implements Callable<Integer> {
     @Spec
@@ -40,7 +40,7 @@ public final class LimitsCommand implements Callable<Integer> {
     }
 
     /** {@code limits set}. */
-    @Command(name = "set", description = "Change limits, several at once if they depend on each other.")
+    @Command(name = "set", description = "Change limits. Set limits that depend on each other in one command.")
     static final class Set implements Callable<Integer> {
         @Spec
         private CommandSpec spec;
@@ -52,7 +52,7 @@ public final class LimitsCommand implements Callable<Integer> {
                 index = "1..*",
                 arity = "1..*",
                 paramLabel = "NAME=VALUE",
-                description = "A limit as '${ROOT-COMMAND-NAME} limits DIR' shows it, and its new value.")
+                description = "A limit listed by '${ROOT-COMMAND-NAME} limits DIR', and its new value.")
         private Map<String, Integer> values;
 
         @Override

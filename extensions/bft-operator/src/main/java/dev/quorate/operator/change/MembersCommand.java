@@ -28,9 +28,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "members",
         description = {
-            "Show the replicas of a cluster, or change them while it runs.",
-            "A replica keeps its number for as long as it is a member. Its files are named after this number, and you"
-                    + " start it by this number."
+            "List or change the replicas of a running cluster.",
+            "A replica keeps its number as long as it is a member. The number names its files, and identifies it in commands."
         },
         subcommands = {
             MembersCommand.Add.class,
@@ -63,7 +62,9 @@ public final class MembersCommand implements Callable<Integer> {
     }
 
     /** {@code members add}. */
-    @Command(name = "add", description = "Add a replica. It starts with the current cluster.yaml, and gets the state.")
+    @Command(
+            name = "add",
+            description = "Add a replica. Start it with the current cluster.yaml, and it fetches the state.")
     static final class Add implements Callable<Integer> {
         @Spec
         private CommandSpec spec;
@@ -98,7 +99,7 @@ public final class MembersCommand implements Callable<Integer> {
         @Mixin
         private ChangeOptions options;
 
-        @Parameters(index = "1", paramLabel = "N", description = "The number of the replica.")
+        @Parameters(index = "1", paramLabel = "N", description = "The replica's number.")
         private int number;
 
         @Override
@@ -109,9 +110,7 @@ public final class MembersCommand implements Callable<Integer> {
     }
 
     /** {@code members replace}. */
-    @Command(
-            name = "replace",
-            description = "Put another machine in the place of a replica, which may be broken or lost.")
+    @Command(name = "replace", description = "Replace a replica, which may be broken or lost, with a new one.")
     static final class Replace implements Callable<Integer> {
         @Spec
         private CommandSpec spec;
@@ -119,7 +118,7 @@ public final class MembersCommand implements Callable<Integer> {
         @Mixin
         private ChangeOptions.Risky options;
 
-        @Parameters(index = "1", paramLabel = "N", description = "The number of the replica that leaves.")
+        @Parameters(index = "1", paramLabel = "N", description = "The number of the replica to replace.")
         private int leaving;
 
         @Parameters(
@@ -144,7 +143,7 @@ public final class MembersCommand implements Callable<Integer> {
     @Command(
             name = "usig",
             description =
-                    "Accept a new trusted counter for a replica that has lost its own, and cannot make one that the others trust.")
+                    "Accept a new USIG for a replica that has lost its own and cannot create one that the others trust.")
     static final class NewUsig implements Callable<Integer> {
         @Spec
         private CommandSpec spec;
@@ -152,14 +151,14 @@ public final class MembersCommand implements Callable<Integer> {
         @Mixin
         private ChangeOptions options;
 
-        @Parameters(index = "1", paramLabel = "N", description = "The number of the replica.")
+        @Parameters(index = "1", paramLabel = "N", description = "The replica's number.")
         private int number;
 
         @Parameters(
                 index = "2",
                 paramLabel = "HEX",
                 converter = HexBytes.class,
-                description = "The identity of the new counter, such as 'usig-isolated init --generation' prints it.")
+                description = "The new USIG's identity, as printed by 'usig-isolated init --generation', for example.")
         private Bytes encoded;
 
         @Override
@@ -188,9 +187,9 @@ public final class MembersCommand implements Callable<Integer> {
     @Command(
             name = "move",
             description = {
-                "Tell everybody that a replica has another address.",
-                "It listens there from then on. To take it to another machine, stop it, copy all of its files, change"
-                        + " the address, and start it there. Never start it on both."
+                "Change a replica's address.",
+                "The replica listens there from then on. To move it to another machine, stop it,"
+                        + " copy all its files, change the address, and start it there. Never start it on both."
             })
     static final class Move implements Callable<Integer> {
         @Spec
@@ -199,7 +198,7 @@ public final class MembersCommand implements Callable<Integer> {
         @Mixin
         private ChangeOptions.Risky options;
 
-        @Parameters(index = "1", paramLabel = "N", description = "The number of the replica.")
+        @Parameters(index = "1", paramLabel = "N", description = "The replica's number.")
         private int number;
 
         @Parameters(

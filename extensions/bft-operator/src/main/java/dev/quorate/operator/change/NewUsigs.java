@@ -19,7 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Makes trusted counters for replicas that get them while their cluster runs. */
+/** Creates USIGs for the replicas of a running cluster. */
 final class NewUsigs {
     /** How often a replica may have rejoined with another counter, if the cluster had some before. */
     private static final int EPOCHS_AHEAD = 1 << 16;

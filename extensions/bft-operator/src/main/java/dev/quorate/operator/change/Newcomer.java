@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 
 /** A replica that joins a running cluster: by its card, or with files that the command makes. */
 final class Newcomer {
-    static final String ADDRESS = AddressArgument.DESCRIPTION + " Leave it out with --card.";
+    static final String ADDRESS = AddressArgument.DESCRIPTION + " Omit it with --card.";
 
     @Mixin
     private Admission admission;
@@ -35,14 +35,16 @@ final class Newcomer {
             names = "--key",
             paramLabel = "HEX",
             converter = HexBytes.class,
-            description = "The public part of its key, if '${ROOT-COMMAND-NAME} keys new' made that on its machine.")
+            description = "The replica's public key, printed by '${ROOT-COMMAND-NAME}"
+                    + " keys new' on its machine (default: generate a key in DIR).")
     private Bytes key;
 
     @Option(
             names = "--identity",
             paramLabel = "HEX",
             converter = HexBytes.class,
-            description = "With minbft: what '${ROOT-COMMAND-NAME} keys usig' has shown on its machine.")
+            description =
+                    "With minbft: the USIG identity printed by '${ROOT-COMMAND-NAME} keys usig' on the replica's machine.")
     private Bytes usig;
 
     /** Null if an earlier run of the command has made the change. */

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
  * A change that is being made.
  *
  * @param answers of the replicas that run
- * @param made files and folders that are of no use if nothing comes of it
- * @param provenKeys keys that are not in the folder, but have signed a card
+ * @param made files and directories that are of no use if nothing comes of it
+ * @param provenKeys keys that are not in the directory, but have signed a card
  */
 record PendingChange(
         ClusterFolder folder,
@@ -46,7 +46,7 @@ record PendingChange(
     /**
      * The number of a new client.
      *
-     * @param avoidsFiles whether to skip the numbers of key files in the folder, which revoked clients may have left
+     * @param avoidsFiles whether to skip the numbers of key files in the directory, which revoked clients may have left
      */
     int newClientNumber(boolean avoidsFiles) throws IOException {
         int number = inForce.nextClientId().value();
@@ -56,7 +56,7 @@ record PendingChange(
         return number;
     }
 
-    /** Makes a key in that file, and returns its public part; or that which was made elsewhere, if it is given. */
+    /** Returns the given public key if there is one. Otherwise generates a key in the file, and returns its public key. */
     PublicKey newKey(Path file, Bytes madeElsewhere) throws IOException {
         if (madeElsewhere != null) {
             return new PublicKey(inForce.signatureScheme(), madeElsewhere);

@@ -32,8 +32,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "protocol",
         description = {
-            "Show by which protocol a cluster orders requests, or change that while it runs.",
-            "For minbft this makes a trusted counter for each replica. If the cluster has minbft already, --usig-setting changes a setting, such as the budget of a TPM."
+            "Show or switch the consensus protocol of a running cluster.",
+            "Switching to minbft creates a USIG for each replica. If the cluster already"
+                    + " uses minbft, --usig-setting changes a setting, such as a TPM's write budget."
         })
 public final class ProtocolCommand implements Callable<Integer> {
     @Spec
@@ -56,8 +57,8 @@ public final class ProtocolCommand implements Callable<Integer> {
     @Option(
             names = "--identity",
             paramLabel = "N=HEX",
-            description = "What '${ROOT-COMMAND-NAME} keys usig' has shown for replica N, if its files are on another"
-                    + " machine.")
+            description = "The USIG identity printed by '${ROOT-COMMAND-NAME} keys usig'"
+                    + " for replica N, if its files are on another machine. Repeatable.")
     private Map<Integer, String> identities = Map.of();
 
     @Override
@@ -125,7 +126,7 @@ public final class ProtocolCommand implements Callable<Integer> {
                 (number, identity) -> pending.change().usig(number, UsigIdentity.decode(Bytes.fromHex(identity))));
     }
 
-    /** A replica that cannot keep its counter would stop as soon as the change is in force. */
+    /** A replica that cannot keep its counter would stop as soon as the change is in effect. */
     private static void requireSyncedStores(PendingChange pending) {
         pending.answers().forEach((id, status) -> {
             if (!status.durability().equals(Optional.of(Durability.SYNC))) {

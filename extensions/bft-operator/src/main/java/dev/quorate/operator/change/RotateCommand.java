@@ -32,11 +32,11 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "rotate",
         description = {
-            "Give replicas and clients other keys. An old key stops working as soon as its new one is in force.",
-            "Replicas and clients find their new keys in their folders, and go on.",
-            "So that the cluster stays fast, this takes several steps: the clients in up to "
+            "Rotate the keys of replicas and clients. An old key stops working as soon as the new one takes effect.",
+            "Replicas and clients pick up their new keys from their cluster directories, and keep running.",
+            "To keep the cluster fast, keys are rotated in steps: the clients in up to "
                     + RotateCommand.CLIENT_STEPS
-                    + " groups, then f replicas at a time. If others have to sign, too, all get their keys at once."
+                    + " groups, then f replicas at a time. If other administrators must sign too, all keys are rotated at once."
         })
 final class RotateCommand implements Callable<Integer> {
     /** Few, because absent members can follow only a limited number of changes. */
@@ -55,15 +55,15 @@ final class RotateCommand implements Callable<Integer> {
             index = "1..*",
             arity = "1..*",
             paramLabel = "WHOSE",
-            description = "replica-N, client-N, or all for all replicas and clients.")
+            description = "replica-N, client-N, or 'all' for every replica and client.")
     private List<String> names;
 
     @Option(
             names = "--key",
             paramLabel = "HEX",
             converter = HexBytes.class,
-            description = "The public part of the new key, if '${ROOT-COMMAND-NAME} keys new' made that on the member's"
-                    + " machine.")
+            description = "The new public key of a single member, printed by '${ROOT-COMMAND-NAME}"
+                    + " keys new' on its machine (default: generate keys in DIR).")
     private Bytes key;
 
     /** Who still has the old key, step by step; null before the first step. */

@@ -32,23 +32,26 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "sign",
         description = {
-            "Show what a change does that another administrator has made, and sign it with the keys in DIR.",
-            "DIR/cluster.yaml has to be the current one. With a client's key in DIR, this asks the replicas for it."
+            "Show another administrator's reconfiguration, and sign it with the keys in DIR.",
+            "DIR/cluster.yaml must be current. If DIR has a client key, the command fetches it from the replicas."
         })
 public final class SignCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "DIR", description = "The folder with cluster.yaml and your keys.")
+    @Parameters(
+            index = "0",
+            paramLabel = "DIR",
+            description = "The cluster directory, with cluster.yaml and your keys.")
     private Path path;
 
     @Parameters(
             index = "1",
             paramLabel = "FILE",
-            description = "The change or the decision; the signatures are added to it.")
+            description = "The reconfiguration or recovery decision. Signatures are added to this file.")
     private Path file;
 
-    @Option(names = "--dry-run", description = "Show what the change does, and do not sign it.")
+    @Option(names = "--dry-run", description = "Show what FILE would change, without signing it.")
     private boolean dryRun;
 
     @ArgGroup
@@ -59,13 +62,13 @@ public final class SignCommand implements Callable<Integer> {
         @Option(
                 names = "--export",
                 paramLabel = "BYTES",
-                description = "Do not sign, but write the bytes that a key elsewhere has to sign to this new file.")
+                description = "Instead of signing, write the bytes for an external key to sign to this new file.")
         private Path export;
 
         @Option(
                 names = "--signature",
                 paramLabel = "SIGNATURE",
-                description = "Add the signature of those bytes from this file: raw, in hexadecimal or in Base64.")
+                description = "Add the external key's signature from this file: raw, hexadecimal or Base64.")
         private Path signature;
     }
 

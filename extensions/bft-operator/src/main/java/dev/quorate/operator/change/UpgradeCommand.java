@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "upgrade",
         description =
-                "Show the level and the service version that are in force, or raise one once all replicas can run it.",
+                "Show the feature level and service version in effect, or raise one after all replicas have been upgraded.",
         subcommands = {UpgradeCommand.Level.class, UpgradeCommand.Service.class})
 public final class UpgradeCommand implements Callable<Integer> {
     @Spec
@@ -43,7 +43,7 @@ public final class UpgradeCommand implements Callable<Integer> {
         @Mixin
         private ChangeOptions.Risky options;
 
-        @Parameters(index = "1", paramLabel = "NUMBER", description = "The new one: one more than that in force.")
+        @Parameters(index = "1", paramLabel = "NUMBER", description = "The new value, one above the current one.")
         private int target;
 
         int raise(String name, ToIntFunction<Versions> which, Consumer<ClusterChange> raise)
@@ -64,7 +64,8 @@ public final class UpgradeCommand implements Callable<Integer> {
     /** {@code upgrade level}. */
     @Command(
             name = "level",
-            description = "Raise the level of Quorate's formats and rules. Older releases cannot come back afterwards.")
+            description = "Raise the feature level, which selects Quorate's formats and rules."
+                    + " You cannot roll back to older releases afterwards.")
     static final class Level extends Raise {
         @Override
         public Integer call() throws IOException, InterruptedException {
@@ -76,7 +77,7 @@ public final class UpgradeCommand implements Callable<Integer> {
     @Command(
             name = "service",
             description =
-                    "Raise the version of the service, which migrates its state. Older code cannot come back afterwards.")
+                    "Raise the service version, which migrates the state. You cannot roll back to older code afterwards.")
     static final class Service extends Raise {
         @Override
         public Integer call() throws IOException, InterruptedException {

@@ -12,13 +12,16 @@ import picocli.CommandLine.Parameters;
 
 /** Which cluster, and as which of its clients: for all commands that connect to one. */
 public final class ClientKey {
-    @Parameters(index = "0", paramLabel = "DIR", description = "The folder with cluster.yaml and your keys.")
+    @Parameters(
+            index = "0",
+            paramLabel = "DIR",
+            description = "The cluster directory, with cluster.yaml and your keys.")
     private Path path;
 
     @Option(
             names = "--client",
             paramLabel = "N",
-            description = "Which client's key to use (default: the only one in DIR, or else 0).")
+            description = "The client whose key to use (default: the only one in DIR, otherwise 0).")
     private Integer client;
 
     /** What the commands of a shell share. */
@@ -49,7 +52,7 @@ public final class ClientKey {
         return path;
     }
 
-    /** The client's number: as given, or the folder's default. */
+    /** The client's number: as given, or the directory's default. */
     public int client(ClusterConfig config) throws IOException {
         if (client == null) {
             client = new ClusterFolder(path).ownClient(config);
@@ -57,7 +60,7 @@ public final class ClientKey {
         return client;
     }
 
-    /** The configuration of the cluster in the folder, for a command of a program. */
+    /** The configuration of the cluster in the directory, for a command of a program. */
     public ClusterConfig config(CommandSpec command) throws IOException {
         return Program.of(command).config(path);
     }

@@ -19,7 +19,7 @@ public final class CommandGroups {
 
     /** The everyday tasks come first. */
     public static final List<Group> OF_OPERATORS = List.of(
-            new Group("Run and watch a cluster", "init", "replica", "gateway", "status", "top", "dash", "may-stop"),
+            new Group("Run and monitor a cluster", "init", "replica", "gateway", "status", "top", "dash", "may-stop"),
             new Group(
                     "Back up and repair",
                     "backup",
@@ -30,7 +30,7 @@ public final class CommandGroups {
                     "restore",
                     "recover"),
             new Group(
-                    "Change a running cluster",
+                    "Reconfigure a running cluster",
                     "members",
                     "clients",
                     "keys",
@@ -40,7 +40,7 @@ public final class CommandGroups {
                     "admins",
                     "sign",
                     "apply"),
-            new Group("Found a cluster with other parties", "card", "found", "fingerprint", "join", "usig"),
+            new Group("Create a cluster with other parties", "card", "found", "fingerprint", "join", "usig"),
             new Group("Audit", "check-receipt", "check-proof", "export-journal", "check-journal"));
 
     private CommandGroups() {}

@@ -8,8 +8,8 @@ import picocli.CommandLine.TypeConversionException;
 /** A durability, by its name. */
 public final class DurabilityName implements ITypeConverter<Durability> {
     public static final String DESCRIPTION =
-            "What a replica's memory survives: sync (default; a loss of power), async (the end of its process), or memory "
-                    + "(nothing: one that is started again counts as faulty).";
+            "What a replica's store survives: sync (default; a power failure), async (a"
+                    + " process crash) or memory (nothing, so a restarted replica counts as faulty).";
 
     @Override
     public Durability convert(String name) {

@@ -11,8 +11,8 @@ import picocli.CommandLine.TypeConversionException;
 
 /** The value of {@code --fingerprint}. */
 public final class FingerprintArgument implements ITypeConverter<Fingerprint> {
-    public static final String DESCRIPTION = "The fingerprint that you have confirmed with the other parties. It is"
-            + " compared with the files in DIR, which also have to list everything on your card.";
+    public static final String DESCRIPTION = "The cluster fingerprint that you confirmed with the other parties."
+            + " The files in DIR must match it, and list everything on your card.";
 
     /** Joins groups that were pasted without quotes. */
     public static final class Groups implements IParameterPreprocessor {

@@ -22,7 +22,7 @@ public final class FolderToShow {
             index = "0",
             arity = "0..1",
             paramLabel = "DIR",
-            description = "The folder with cluster.yaml and your keys.")
+            description = "The cluster directory, with cluster.yaml and your keys.")
     private Path path;
 
     public ClusterConfig inForce(CommandSpec spec) throws IOException, InterruptedException {
@@ -32,7 +32,7 @@ public final class FolderToShow {
         return inForce(spec, new ClusterFolder(path));
     }
 
-    /** The configuration in force, if the cluster runs and a client's key is here; else that in the folder, with a warning. */
+    /** The configuration in effect, if the cluster runs and a client's key is here; else that in the directory, with a warning. */
     public static ClusterConfig inForce(CommandSpec spec, ClusterFolder folder)
             throws IOException, InterruptedException {
         ClusterConfig known = folder.config();

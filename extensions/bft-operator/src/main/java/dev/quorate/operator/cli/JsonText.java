@@ -98,7 +98,7 @@ public final class JsonText {
         }
     }
 
-    /** The members of the one small object in a text: strings as they are, and others as JSON. Empty for any other text. */
+    /** The members of the one small object in a string: strings as they are, and others as JSON. Empty for any other text. */
     public static Map<String, String> members(String text) {
         Map<String, String> members = new TreeMap<>();
         try (JsonParser in = JSON.createParser(text)) {
@@ -126,7 +126,7 @@ public final class JsonText {
         }
     }
 
-    /** Whether not even the first value in a text is whole. */
+    /** Whether not even the first value in a string is whole. */
     public static boolean isCut(String text) {
         try (JsonParser in = JSON.createParser(text)) {
             in.nextToken();
@@ -145,7 +145,7 @@ public final class JsonText {
         return text.toString();
     }
 
-    /** The one object in a text, as maps, lists, strings, booleans and null. A number becomes its text. Empty for any other text. */
+    /** The one object in a string, as maps, lists, strings, booleans and null. A number becomes its text. Empty for any other text. */
     public static Map<String, Object> read(String text) {
         // A map's key may have half a surrogate pair, which Jackson refuses in a name if it is escaped.
         String unescaped = ESCAPED_SURROGATE

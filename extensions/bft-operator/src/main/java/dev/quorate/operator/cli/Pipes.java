@@ -21,7 +21,7 @@ public final class Pipes implements Closeable {
     private final Path folder;
     private final List<Scratch> copies = new ArrayList<>();
 
-    /** @param folder gets the copies. It holds the same data anyway, whereas the system's temporary folder must not */
+    /** @param folder gets the copies. It holds the same data anyway, whereas the system's temporary directory must not */
     public Pipes(Path folder) {
         this.folder = folder;
     }

@@ -59,12 +59,12 @@ public interface Program {
         return startedAs() + " join";
     }
 
-    /** The service in its initial state, with the settings in a cluster's folder; empty if the program has none. */
+    /** The service in its initial state, with the settings in a cluster's directory; empty if the program has none. */
     default Optional<ReplicatedService> service(Path folder) throws IOException {
         return Optional.empty();
     }
 
-    /** The names of the settings that the program's service reads from a cluster's folder. */
+    /** The names of the settings that the program's service reads from a cluster's directory. */
     default List<String> settingsFiles() {
         return List.of();
     }
@@ -90,7 +90,7 @@ public interface Program {
         }
     }
 
-    /** The configuration of the cluster in a folder, in which the service can run. */
+    /** The configuration of the cluster in a directory, in which the service can run. */
     default ClusterConfig config(Path folder) throws IOException {
         if (!PrivateFiles.exists(folder)) {
             throw CliException.mistake("there is no folder " + folder + "; to make a cluster: " + startedAs() + " init "

@@ -6,9 +6,8 @@ import picocli.CommandLine.TypeConversionException;
 
 /** The value of {@code --protocol}. */
 public final class ProtocolName implements ITypeConverter<Protocol> {
-    public static final String DESCRIPTION =
-            "How requests are ordered: pbft (default; 3f+1 replicas tolerate f faulty ones) or "
-                    + "minbft (2f+1, each with a trusted counter, a USIG).";
+    public static final String DESCRIPTION = "The consensus protocol: pbft (default; 3f+1 replicas tolerate f faults)"
+            + " or minbft (2f+1 replicas, each with a trusted counter, its USIG).";
 
     @Override
     public Protocol convert(String name) {

@@ -8,7 +8,10 @@ import picocli.CommandLine.Parameters;
 
 /** Which replica of which cluster: for all commands that are about one. */
 public final class ReplicaChoice {
-    @Parameters(index = "0", paramLabel = "DIR", description = "The folder with cluster.yaml and your keys.")
+    @Parameters(
+            index = "0",
+            paramLabel = "DIR",
+            description = "The cluster directory, with cluster.yaml and your keys.")
     private Path path;
 
     @Parameters(
@@ -18,12 +21,12 @@ public final class ReplicaChoice {
             description = "The replica's number (default: the only one whose key is in DIR).")
     private Integer id;
 
-    /** The folder of the cluster. */
+    /** The directory of the cluster. */
     public Path path() {
         return path;
     }
 
-    /** The replica's number. Throws a {@link dev.quorate.core.ConfigException} if it was not given, and the folder does not tell. */
+    /** The replica's number. Throws a {@link dev.quorate.core.ConfigException} if it was not given, and the directory does not tell. */
     public int id() {
         if (id == null) {
             try {

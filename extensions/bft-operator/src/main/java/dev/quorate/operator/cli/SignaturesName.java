@@ -5,8 +5,8 @@ import dev.quorate.crypto.corretto.Ed25519Corretto;
 
 /** By what everybody in a new cluster signs. */
 public final class SignaturesName {
-    public static final String DESCRIPTION = "How everybody signs: " + SignatureScheme.DEFAULT
-            + " (default), which uses native code where that runs, or " + Ed25519Corretto.NAME
+    public static final String DESCRIPTION = "The signature scheme: " + SignatureScheme.DEFAULT
+            + " (default), which uses native code where available, or " + Ed25519Corretto.NAME
             + ", which always does, and needs Linux on x86-64 for every replica and client.";
 
     private SignaturesName() {}

@@ -27,12 +27,12 @@ public final class Text {
         return escape(text);
     }
 
-    /** Escapes backslashes in a text, and whatever a terminal would act upon. */
+    /** Escapes backslashes in a string, and whatever a terminal would act upon. */
     public static String escape(String text) {
         return escape(text, StandardCharsets.UTF_8, Character.MAX_CODE_POINT);
     }
 
-    /** Escapes only what could steer a terminal. So a message may quote a hostile file, or a text that is escaped already. */
+    /** Escapes only what could steer a terminal. So a message may quote a hostile file, or a string that is escaped already. */
     static String printable(String message) {
         return message.codePoints()
                 .mapToObj(c -> LogText.isPlain(c) ? Character.toString(c) : escape(Character.toString(c)))

@@ -30,14 +30,13 @@ public record UsigChoice(String provider, Map<String, String> settings) {
     private static final List<String> SOFTWARE = List.of(DEFAULT, "hmac");
 
     public static final String COUNTER_DESCRIPTION =
-            "Where ed25519 and hmac keep the counter: log (default; in the replica's log, needs --durability sync), "
-                    + "synced (in a file of its own, which each message waits for) or volatile (nowhere: the replica "
-                    + "rejoins after every stop, and the cluster is lost if more than f are stopped at once). With tpm: durable"
-                    + " (default) or orderly.";
+            "Where ed25519 and hmac USIGs keep their counter: log (default; in the replica's log, requires"
+                    + " --durability sync), synced (in a separate file, which each message waits for) or volatile (in"
+                    + " memory: the replica rejoins after every stop, and the cluster is lost if more than f stop at once)."
+                    + " With tpm: durable (default) or orderly (less wear, but a power failure loses the counter).";
 
     public static final String DESCRIPTION =
-            "Which trusted counter the replicas of minbft have: ed25519 (default), hmac, or one whose jar is on the"
-                    + " class path, such as tpm.";
+            "The USIG provider for minbft: ed25519 (default), hmac, or another on the class path, such as tpm.";
 
     /** What a cluster of that protocol has if nobody says otherwise. */
     public static Optional<UsigChoice> defaultFor(Protocol protocol) {

@@ -44,22 +44,22 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "card",
         description = {
-            "Make a party's keys on its own machine, and a public card that names them.",
-            "'${ROOT-COMMAND-NAME} found' joins the cards of all parties into a cluster. A running cluster admits a"
-                    + " card with 'members add', 'clients add' or 'admins'."
+            "Generate a party's private keys and its public card, on its own machine.",
+            "'${ROOT-COMMAND-NAME} found' combines the cards of all parties into a cluster."
+                    + " A running cluster admits a card with 'members add', 'clients add' or 'admins'."
         })
 public final class CardCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "DIR", description = "A folder that is empty or not there yet.")
+    @Parameters(index = "0", paramLabel = "DIR", description = "A new or empty directory.")
     private Path path;
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "NAME",
-            description = "The party's name, of a-z, 0-9 and hyphens. Replicas are numbered in the order of the names.")
+            description = "The party's name, using a-z, 0-9 and hyphens. Replicas are numbered in name order.")
     private String name;
 
     @Parameters(
@@ -76,7 +76,7 @@ public final class CardCommand implements Callable<Integer> {
             split = ",",
             converter = RoleName.class,
             defaultValue = "replica,client,admin",
-            description = "Which keys to make (default: ${DEFAULT-VALUE}).")
+            description = "The keys to generate (default: ${DEFAULT-VALUE}).")
     private List<Role> roles;
 
     @Mixin
@@ -92,7 +92,7 @@ public final class CardCommand implements Callable<Integer> {
             names = "--identity",
             paramLabel = "HEX",
             converter = HexBytes.class,
-            description = "The identity of a new USIG that another program has made, such as 'usig-isolated init'.")
+            description = "The identity of a new USIG created by another program, such as 'usig-isolated init'.")
     private Bytes usigIdentity;
 
     @Option(names = "--signatures", paramLabel = "NAME", description = SignaturesName.DESCRIPTION)
@@ -101,14 +101,14 @@ public final class CardCommand implements Callable<Integer> {
     @Option(
             names = "--admin-key",
             paramLabel = "FILE",
-            description = "The public key of an administrator whose private key stays elsewhere, in PEM. That key has"
-                    + " to sign the card.")
+            description = "The public key, in PEM or hexadecimal, of an administrator whose"
+                    + " private key is kept elsewhere. That key must sign the card.")
     private Path administratorKey;
 
     @Option(
             names = "--admin-signature",
             paramLabel = "FILE",
-            description = "Complete the card in DIR with that key's signature of DIR/card.bytes.")
+            description = "Complete the card in DIR with the external key's signature of DIR/card.bytes.")
     private Path administratorSignature;
 
     @Override

@@ -14,18 +14,18 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code fingerprint}: what a folder's files say, to compare it with other parties. */
+/** {@code fingerprint}: what a directory's files say, to compare it with other parties. */
 @Command(
         name = "fingerprint",
         description = {
-            "Show what cluster.yaml and the service's *.properties in a folder say, and their fingerprint.",
-            "Before you have joined, this also checks that the files list everything on your card."
+            "Show the configuration, the service settings (*.properties) and the cluster fingerprint.",
+            "Until you have joined, this also checks that the files list everything on your card."
         })
 public final class FingerprintCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "DIR", description = "A folder with cluster.yaml.")
+    @Parameters(paramLabel = "DIR", description = "A directory with cluster.yaml.")
     private Path path;
 
     @Override

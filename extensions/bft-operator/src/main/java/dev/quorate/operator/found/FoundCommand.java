@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "found",
         description = {
-            "Join the cards of several parties into the configuration of a new cluster, and show its fingerprint.",
+            "Create a cluster's configuration from the parties' cards, and show the cluster fingerprint.",
             "This needs no private key. The same cards and options give the same fingerprint on every machine."
         })
 public class FoundCommand implements Callable<Integer> {
@@ -39,7 +39,7 @@ public class FoundCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "DIR",
-            description = "Where to write cluster.yaml: a new folder, or that of your own card.")
+            description = "Where to write cluster.yaml: a new directory, or the one with your own card.")
     private Path path;
 
     @Parameters(
@@ -52,7 +52,7 @@ public class FoundCommand implements Callable<Integer> {
     @Option(
             names = "--threshold",
             paramLabel = "M",
-            description = "How many administrators have to sign a change (default: more than half).")
+            description = "How many administrators must sign a reconfiguration (default: a majority).")
     private Integer threshold;
 
     @Mixin

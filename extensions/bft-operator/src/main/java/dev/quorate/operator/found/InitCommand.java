@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "init",
         description = {
-            "Make the keys and the configuration of a new cluster on this machine, to try things out.",
+            "Create the keys and configuration of a trial cluster on this machine.",
             "Parties that keep their keys to themselves use 'card' and 'found' instead."
         })
 public class InitCommand implements Callable<Integer> {
@@ -52,7 +52,7 @@ public class InitCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "DIR", description = "A folder that is empty or not there yet.")
+    @Parameters(paramLabel = "DIR", description = "A new or empty directory.")
     private Path path;
 
     @Mixin
@@ -61,7 +61,8 @@ public class InitCommand implements Callable<Integer> {
     @Option(
             names = "--replicas",
             paramLabel = "N",
-            description = "How many; f faulty ones are tolerated by 3f+1, with minbft by 2f+1 (default: for f = 1).")
+            description =
+                    "The number of replicas. Tolerating f faults takes 3f+1, or 2f+1 with minbft (default: 4, or 3 with minbft).")
     private Integer replicas;
 
     @Mixin
@@ -71,7 +72,8 @@ public class InitCommand implements Callable<Integer> {
             names = "--clients",
             paramLabel = "C",
             defaultValue = "4",
-            description = "How many client keys to make, up to " + MAX_CLIENT_KEYS + " (default: ${DEFAULT-VALUE}).")
+            description =
+                    "How many client keys to generate, up to " + MAX_CLIENT_KEYS + " (default: ${DEFAULT-VALUE}).")
     private int clients;
 
     @Option(
@@ -91,15 +93,15 @@ public class InitCommand implements Callable<Integer> {
             names = "--admins",
             paramLabel = "K",
             defaultValue = "1",
-            description = "How many administrators' keys to make, for changes while the cluster runs (default:"
-                    + " ${DEFAULT-VALUE}).")
+            description =
+                    "How many administrator keys to generate, for signing reconfigurations (default: ${DEFAULT-VALUE}).")
     private int administrators;
 
     @Option(
             names = "--threshold",
             paramLabel = "M",
             defaultValue = "1",
-            description = "How many administrators have to sign a change (default: ${DEFAULT-VALUE}).")
+            description = "How many administrators must sign a reconfiguration (default: ${DEFAULT-VALUE}).")
     private int threshold;
 
     @Override

@@ -21,14 +21,12 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code join}: a party accepts the configuration that it was sent. */
-@Command(
-        name = "join",
-        description = "Check the cluster.yaml that you were sent, and give the keys of your card their numbers.")
+@Command(name = "join", description = "Verify the cluster.yaml you were sent, and number your card's keys accordingly.")
 public final class JoinCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "DIR", description = "The folder of your card, with the files that you were sent.")
+    @Parameters(paramLabel = "DIR", description = "The directory with your card and the files you were sent.")
     private Path path;
 
     @Option(

@@ -9,21 +9,20 @@ final class NewClusterOptions {
     @Option(
             names = "--fast-reads",
             description =
-                    "Answer reads without ordering them; everything else then waits for more replies (PBFT: 2f+1, not"
-                            + " f+1).")
+                    "Answer reads without consensus. All other calls then wait for more replies (PBFT: 2f+1 instead of f+1).")
     private boolean fastReads;
 
     @Option(
             names = "--level",
             paramLabel = "L",
-            description = "The level of formats and rules (default: ${DEFAULT-VALUE}, the newest). Choose a lower one"
-                    + " if a replica runs an earlier release.")
+            description =
+                    "The feature level (default: ${DEFAULT-VALUE}, the newest). Choose a lower one if a replica runs an earlier release.")
     private int level = Versions.newestLevel();
 
     @Option(
             names = "--service-version",
             paramLabel = "V",
-            description = "The version of the service with which the cluster begins (default: ${DEFAULT-VALUE}).")
+            description = "The initial service version (default: ${DEFAULT-VALUE}).")
     private int serviceVersion;
 
     boolean fastReads() {

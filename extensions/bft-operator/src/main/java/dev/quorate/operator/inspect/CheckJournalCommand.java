@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "check-journal",
         description = {
-            "Check that an export of the journal is what the replicas have signed. Needs no key and no connection.",
+            "Verify a journal export against the replicas' signatures. Works offline, without a key.",
             "Read completeAt in the output: the file proves nothing about later calls."
         },
         exitCodeListHeading = "%nExit codes:%n",
@@ -43,13 +43,10 @@ public final class CheckJournalCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "CLUSTER", description = "A cluster.yaml that you trust, or its folder.")
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "A cluster.yaml that you trust, or its directory.")
     private Path cluster;
 
-    @Parameters(
-            index = "1",
-            paramLabel = "FILE",
-            description = "What export-journal has written; - for standard input.")
+    @Parameters(index = "1", paramLabel = "FILE", description = "A file from export-journal, or - for standard input.")
     private Path file;
 
     @Mixin

@@ -27,9 +27,9 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "check-proof",
         description = {
-            "Check a proof, and print its range and entries as JSON. Needs no key and no connection.",
-            "The exit code is 2 if the proof is refused, and 3 if it shows that its key is not there.",
-            "A proof does not show that its values are the newest."
+            "Check a proof, and print its range and entries as JSON. Works offline, without a key.",
+            "The exit code is 2 if the proof is invalid, and 3 if it shows that the key is absent.",
+            "A proof does not show that its values are still current."
         })
 public final class CheckProofCommand implements Callable<Integer> {
     static final String OF_OBJECTS = "QUORATE ENTRIES";

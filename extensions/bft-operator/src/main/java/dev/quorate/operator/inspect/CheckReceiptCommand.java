@@ -17,8 +17,8 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "check-receipt",
         description = {
-            "Check a receipt, and print its call and outcome as JSON. Needs no key and no connection.",
-            "The exit code is 2 if the receipt is refused. A valid receipt may show a call that has failed, so read its outcome."
+            "Check a receipt, and print its call and outcome as JSON. Works offline, without a key.",
+            "The exit code is 2 if the receipt is invalid. A valid receipt may show a failed call, so read its outcome."
         })
 public class CheckReceiptCommand implements Callable<Integer> {
     @Mixin

@@ -21,8 +21,7 @@ final class DecisionOption {
     @Option(
             names = "--decision",
             paramLabel = "FILE",
-            description =
-                    "The decision of a recovery. Evidence of a call that it withdraws is refused. May be repeated.")
+            description = "A recovery decision. Evidence of any call that it withdrew is rejected. Repeatable.")
     private List<Path> files = new ArrayList<>();
 
     private final Map<Path, Decision> decisions = new LinkedHashMap<>();

@@ -28,13 +28,13 @@ public final class Evidence {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "CLUSTER", description = "A cluster.yaml that you trust, or its folder.")
+    @Parameters(index = "0", paramLabel = "CLUSTER", description = "A cluster.yaml that you trust, or its directory.")
     private Path cluster;
 
     @Parameters(
             index = "1",
             paramLabel = "FILE",
-            description = "What to check: binary, as text, or in a gateway's answer; - for standard input.")
+            description = "The evidence, as binary, text or a saved gateway response; - for standard input.")
     private Path file;
 
     /** Has no members unless {@link #unwrap} has found a gateway's answer. */
@@ -50,7 +50,7 @@ public final class Evidence {
         return cluster;
     }
 
-    /** Reads a cluster.yaml, or the one in a folder. */
+    /** Reads a cluster.yaml, or the one in a directory. */
     public static ClusterConfig configuration(Path path) throws IOException {
         return Files.isDirectory(path) ? new ClusterFolder(path).config() : ClusterConfig.load(path);
     }

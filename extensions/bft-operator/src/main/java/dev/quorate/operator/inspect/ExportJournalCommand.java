@@ -36,14 +36,14 @@ import picocli.CommandLine.Spec;
         name = "export-journal",
         description = {
             "Append the journal's new entries to a file, as JSON Lines that the replicas have signed.",
-            "The same command checks the file and resumes, also after a crash. The client must be a reader of the journal."
+            "Run it again to check the file and resume, even after a crash. The client must be one of the journal's readers."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:the file has all entries from before the command began",
             "1:the replicas refuse, or too few answer",
-            "2:the file is altered, or of another cluster or history, or the arguments are invalid",
-            "4:done, but some entries had expired"
+            "2:the file was altered or belongs to another cluster or history, or the arguments are invalid",
+            "4:success, but some entries had expired"
         })
 public final class ExportJournalCommand implements Callable<Integer> {
     static final int MISSED = 4;

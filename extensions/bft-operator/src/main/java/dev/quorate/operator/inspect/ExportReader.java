@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
  * from each page's receipts. Unsigned lines may only precede the first page.
  */
 final class ExportReader {
-    /** An entry's size depends on the cluster's limits, so the heap is the bound. Parsed JSON takes many times the room of its text. */
+    /** An entry's size depends on the cluster's limits, so the heap is the bound. Parsed JSON takes many times the space of its text. */
     private static final long MAX_LINE_CHARS = Math.min(Runtime.getRuntime().maxMemory() / 12, 1 << 30);
 
     /** Decides what to believe. */

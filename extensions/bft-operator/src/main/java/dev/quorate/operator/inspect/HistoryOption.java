@@ -19,11 +19,11 @@ final class HistoryOption {
     @Option(
             names = "--history",
             paramLabel = "HISTORY",
-            description =
-                    "A copy of a replica's folder 'history', from anybody. It leads from your cluster.yaml to the keys of later epochs.")
+            description = "A copy of any replica's 'history' directory, which links your"
+                    + " cluster.yaml to the keys of later epochs. Its source need not be trusted.")
     private Path directory;
 
-    /** Verifies the history from a trusted cluster.yaml, or a trusted folder. */
+    /** Verifies the history from a trusted cluster.yaml, or a trusted directory. */
     ClusterHistory load(Path cluster) throws IOException {
         ClusterHistory trusted = Files.isDirectory(cluster)
                 ? ClusterHistory.of(new ClusterFolder(cluster))

@@ -30,7 +30,7 @@ final class ResumeChecker implements ExportReader.Checker {
     private Journal.Page fetched = new Journal.Page(List.of(), 0, 0, 0);
     private long unconfirmed;
 
-    /** @param history may lack epochs: a client's folder need not have any earlier one */
+    /** @param history may lack epochs: a client's directory need not have any earlier one */
     ResumeChecker(Path path, ClusterConfig current, ClusterHistory history, LongFunction<Journal.Page> journal) {
         this.path = path;
         this.current = current;

@@ -42,9 +42,9 @@ import picocli.CommandLine.Spec;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:the replica was removed from the cluster",
-            "1:it has failed, and another start may help",
-            "2:an argument or a file has to be corrected",
-            "143:it has stopped after SIGTERM"
+            "1:the replica failed; a restart may help",
+            "2:invalid arguments or input file",
+            "143:graceful shutdown after SIGTERM"
         })
 public class ReplicaCommand implements Callable<Integer>, Program.RunsReplica {
     protected static final long CHECK_MILLIS = 200;
@@ -75,7 +75,7 @@ public class ReplicaCommand implements Callable<Integer>, Program.RunsReplica {
 
     @Option(
             names = "--accept-changed-results",
-            description = "Go on even if replaying the log gives other results than clients may have been told.")
+            description = "Continue even if replaying the log changes results that clients may have received.")
     private boolean acceptChangedResults;
 
     @Option(
@@ -83,21 +83,21 @@ public class ReplicaCommand implements Callable<Integer>, Program.RunsReplica {
             arity = "1..*",
             paramLabel = "FILE",
             description =
-                    "First carry out the administrators' decision: name the backups and the signed files of 'recover'.")
+                    "Apply a recovery decision before starting. Pass the backups and the signed files from 'recover'.")
     private List<Path> recovery = List.of();
 
     @Option(
             names = "--bootstrap",
-            description = "This replica never ran before, although replica-ID.new, which says so, is not there.")
+            description = "Declare that this replica has never run, even though the file"
+                    + " replica-ID.new is missing. Never use this after losing a store.")
     private boolean bootstrap;
 
     @Option(
             names = "--http",
             paramLabel = HttpAddress.LABEL,
             converter = HttpAddress.class,
-            description =
-                    "Answer GET /metrics (for Prometheus), /live and /ready (for probes) there; only on this machine "
-                            + "unless HOST says otherwise.")
+            description = "Serve /metrics (for Prometheus) and the probes /live, /ready and"
+                    + " /may-stop at this address. Without HOST, only this machine can connect.")
     private InetSocketAddress http;
 
     /** Takes the service from the {@link Program}. */

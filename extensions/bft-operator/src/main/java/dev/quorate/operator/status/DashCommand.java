@@ -19,10 +19,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "dash",
         description = {
-            "Show the cluster live on a web page, until Ctrl-C: its health, who leads, who is behind, who suspects whom, throughput,"
-                    + " round trips, and what a new epoch changed.",
-            "Works with every service. It only asks the replicas, and has nothing ordered.",
-            "There is no password: whoever reaches the page sees all of it."
+            "Serve a live dashboard until Ctrl-C: health, the primary, lagging and"
+                    + " suspected replicas, throughput, round trips and reconfigurations.",
+            "It works with any service, because it only queries the replicas' status and submits no calls.",
+            "There is no password, so anybody who can reach the page sees all of it."
         })
 public final class DashCommand implements Callable<Integer> {
     @Spec

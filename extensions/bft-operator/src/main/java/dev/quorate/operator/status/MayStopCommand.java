@@ -27,9 +27,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "may-stop",
         description = {
-            "Tell whether the cluster keeps working if a replica stops now.",
-            "The exit code is 0 if a quorum of the other replicas is ready and hears each other, and 1 if not. The answer reserves nothing: stop"
-                    + " one replica at a time, and ask again before the next."
+            "Check whether the cluster would keep working if a replica stopped now.",
+            "The exit code is 0 if a quorum of the other replicas is ready and connected to each other, and 1 if not."
+                    + " The answer reserves nothing: stop one replica at a time, and ask again before the next."
         })
 public final class MayStopCommand implements Callable<Integer> {
     @Spec
@@ -46,7 +46,7 @@ public final class MayStopCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             defaultValue = "5",
             converter = Seconds.class,
-            description = "How long to wait until the answer is yes (default: ${DEFAULT-VALUE}).")
+            description = "How long to wait for stopping to become safe (default: ${DEFAULT-VALUE}).")
     private Duration timeout;
 
     @Override

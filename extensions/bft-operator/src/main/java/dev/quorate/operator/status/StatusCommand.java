@@ -33,14 +33,24 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "status",
         description = {
-            "Show the health of the cluster, and where each replica stands.",
-            "ordered, executed, stable: the highest sequence numbers that have a proposal, were executed, and are part "
-                    + "of a stable checkpoint. pending: requests that wait. rejected: messages that should not have "
-                    + "come, since its start. surplus: messages that it had already, had no room for, or that came "
-                    + "too early or too late: nothing to worry about. levels, service: the versions that its code can run.",
-            "A replica is named as faulty if others have caught it lying within the last hour: it signed contradictions, or"
-                    + " vouched for a wrong state or wrong results.",
-            "The exit code is 1 if the cluster is unavailable: less than a quorum of its replicas is ready."
+            "Show the cluster's health and each replica's progress.",
+            "Columns:",
+            "  view, primary  the replica's current view, and that view's primary",
+            "  ordered        the highest position with a proposal",
+            "  executed       the highest position executed",
+            "  stable         the position of the last stable checkpoint",
+            "  pending        requests waiting to be ordered or executed",
+            "  connected to   the peers it has connections to",
+            "  clients        connected clients",
+            "  rejected       invalid messages received since its start",
+            "  surplus        duplicate, early, late or excess messages (harmless)",
+            "  durability     its --durability mode",
+            "  levels         the feature levels that its code supports",
+            "  service        the service versions that its code supports",
+            "  health         its health state, such as 'ready'",
+            "A replica is reported as faulty if others have detected it misbehaving within the last"
+                    + " hour: it signed contradictory messages, or vouched for a wrong state or wrong results.",
+            "The exit code is 1 if the cluster is unavailable because no quorum of replicas is ready."
         })
 public final class StatusCommand implements Callable<Integer> {
     private static final int MAX_HALT_BYTES = 1 << 20;
@@ -62,7 +72,8 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Option(
             names = "--healthy",
-            description = "Wait until all replicas are ready, hear each other, and none is faulty, and fail otherwise.")
+            description =
+                    "Wait until all replicas are ready and connected to each other and none is faulty, or fail after --timeout.")
     private boolean mustBeHealthy;
 
     @Override

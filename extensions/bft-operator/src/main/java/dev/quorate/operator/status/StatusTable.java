@@ -41,7 +41,7 @@ final class StatusTable {
 
     private StatusTable() {}
 
-    /** One line about the configuration in force. */
+    /** One line about the configuration in effect. */
     static String heading(ClusterConfig config) {
         return config.protocol().configName() + ", " + config.n() + " replicas, tolerates " + config.f() + " faulty; "
                 + config.epoch() + ", level " + config.versions().level() + ", service version "

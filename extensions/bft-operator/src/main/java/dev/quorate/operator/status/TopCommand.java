@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "top",
         description =
-                "Show where each replica stands, every second, until Ctrl-C. '${ROOT-COMMAND-NAME} status --help' explains the columns.")
+                "Show each replica's progress every second, until Ctrl-C. '${ROOT-COMMAND-NAME} status --help' explains the columns.")
 public final class TopCommand implements Callable<Integer> {
     private static final String CLEAR = "\033[H\033[2J";
     private static final Duration ROUND = Duration.ofSeconds(1);
@@ -52,7 +52,7 @@ public final class TopCommand implements Callable<Integer> {
                 long most = answers.values().stream()
                         .map(status -> status.executed().value())
                         .sorted(Comparator.reverseOrder())
-                        .skip(config.f()) // These may be lies.
+                        .skip(config.f()) // A Byzantine replica may report false values.
                         .findFirst()
                         .orElse(executed);
                 out.print(CLEAR);

@@ -21,7 +21,7 @@ import org.bouncycastle.util.encoders.DecoderException;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemReader;
 
-/** Reads X.509 certificates from files in PEM or DER, and from folders of such files. */
+/** Reads X.509 certificates from files in PEM or DER, and from directories of such files. */
 public final class CertificateFiles {
     private static final int MAX_FILE_BYTES = 8 << 20;
     private static final Pattern MARKER = Pattern.compile("-----(BEGIN|END) [A-Z0-9 ]++-----");

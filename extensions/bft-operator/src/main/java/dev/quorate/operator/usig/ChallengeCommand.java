@@ -26,14 +26,17 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "challenge",
         description = {
-            "Check the makers' certificates on other parties' cards, and write a challenge for each party's device.",
+            "Check the manufacturers' certificates on other parties' cards, and write a challenge for each party's device.",
             "This needs no device and no network."
         })
 final class ChallengeCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "DIR", description = "Your folder. It keeps the challenges' secrets.")
+    @Parameters(
+            index = "0",
+            paramLabel = "DIR",
+            description = "Your cluster directory, which keeps the challenges' secrets.")
     private Path path;
 
     @Parameters(
@@ -47,14 +50,15 @@ final class ChallengeCommand implements Callable<Integer> {
             names = "--roots",
             required = true,
             paramLabel = "PATH",
-            description = "Certificates of the makers that you trust: a file in PEM or DER, or a folder of them. The"
-                    + " self-signed ones are the roots. Never take them from another party.")
+            description = "Certificates of the manufacturers you trust, as a PEM or DER file or a directory of them."
+                    + " The self-signed ones are the roots. Never take them from another party. Repeatable.")
     private List<Path> trusted;
 
     @Option(
             names = "--intermediates",
             paramLabel = "PATH",
-            description = "More certificates that a chain may need. They are not trusted, so anybody may send them.")
+            description =
+                    "Further certificates that a chain may need. They are not trusted, so they may come from anybody. Repeatable.")
     private List<Path> untrusted = List.of();
 
     @Override

@@ -10,7 +10,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** The option for a device that does not store its maker's certificate. */
+/** The option for a device that does not store its manufacturer's certificate. */
 public final class DeviceCertificate {
     @Option(
             names = "--ek-certificate",

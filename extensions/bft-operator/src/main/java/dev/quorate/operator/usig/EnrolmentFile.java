@@ -45,7 +45,7 @@ public enum EnrolmentFile {
         return "." + noun();
     }
 
-    /** Only the folder's owner can read the file. */
+    /** Only the directory's owner can read the file. */
     public void write(Path file, List<Bytes> content) throws IOException {
         String joined = content.stream().map(value -> value.toHex() + ",").collect(Collectors.joining());
         String body = joined + checksum(joined);

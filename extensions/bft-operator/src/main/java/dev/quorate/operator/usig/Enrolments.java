@@ -29,7 +29,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** A party's private record of the USIGs that it has challenged and verified, in the directory {@code enrolment} of its folder. */
+/** A party's private record of the USIGs that it has challenged and verified, in the directory {@code enrolment} of its directory. */
 public record Enrolments(Path folder) {
     /** A claim whose challenge was answered. */
     record Proven(UsigClaim claim, String certifiedBy) {}

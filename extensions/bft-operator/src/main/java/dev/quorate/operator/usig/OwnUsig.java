@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A USIG in a device, which a party has made in its own folder with {@code card} or {@code keys usig}. */
+/** A USIG in a device, which a party has made in its own directory with {@code card} or {@code keys usig}. */
 record OwnUsig(UsigClaim claim, Path directory) {
     private static final Pattern NUMBERED = Pattern.compile("usig-(0|[1-9][0-9]{0,8})");
 

@@ -18,11 +18,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code usig}: enrols and removes trusted counters that are in devices. */
+/** {@code usig}: enrols and removes hardware USIGs. */
 @Command(
         name = "usig",
-        description = "Verify that another party's trusted counter is in a genuine device, such as a TPM, or remove"
-                + " your own.",
+        description = "Verify that another party's USIG is in a genuine device, such as a TPM, or remove your own.",
         subcommands = {
             ChallengeCommand.class,
             UsigCommand.Answer.class,
@@ -55,12 +54,12 @@ public final class UsigCommand implements Runnable {
     }
 
     /** {@code usig answer}. */
-    @Command(name = "answer", description = "Have your device answer challenges. Your replica may keep running.")
+    @Command(name = "answer", description = "Answer challenges with your device. Your replica may keep running.")
     static final class Answer implements Callable<Integer> {
         @Spec
         private CommandSpec spec;
 
-        @Parameters(index = "0", paramLabel = "DIR", description = "Your folder, on the replica's machine.")
+        @Parameters(index = "0", paramLabel = "DIR", description = "Your cluster directory, on the replica's machine.")
         private Path path;
 
         @Parameters(index = "1..*", arity = "1..*", paramLabel = "CHALLENGE", description = "The files you were sent.")
@@ -109,7 +108,7 @@ public final class UsigCommand implements Runnable {
         @Spec
         private CommandSpec spec;
 
-        @Parameters(index = "0", paramLabel = "DIR", description = "The folder in which you made the challenges.")
+        @Parameters(index = "0", paramLabel = "DIR", description = "The directory in which you created the challenges.")
         private Path path;
 
         @Parameters(index = "1..*", arity = "1..*", paramLabel = "ANSWER", description = "The files you were sent.")
@@ -136,24 +135,24 @@ public final class UsigCommand implements Runnable {
     }
 
     /** {@code usig remove}. */
-    @Command(
-            name = "remove",
-            description = "Delete your trusted counter from its device, for good. Stop its replica first.")
+    @Command(name = "remove", description = "Permanently delete your USIG from its device. Stop its replica first.")
     static final class Remove implements Callable<Integer> {
         @Spec
         private CommandSpec spec;
 
-        @Parameters(index = "0", paramLabel = "DIR", description = "Your folder, on the replica's machine.")
+        @Parameters(index = "0", paramLabel = "DIR", description = "Your cluster directory, on the replica's machine.")
         private Path path;
 
         @Parameters(
                 index = "1",
                 arity = "0..1",
                 paramLabel = "N",
-                description = "The number of the replica, if the folder has several USIGs.")
+                description = "The replica's number, if DIR has several USIGs.")
         private Integer number;
 
-        @Option(names = "--yes", description = "Delete it. Without this, the command only says what it would delete.")
+        @Option(
+                names = "--yes",
+                description = "Confirm the deletion. Without this, the command only shows what it would delete.")
         private boolean isConfirmed;
 
         @Override

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import picocli.CommandLine.Option;
 
-/** Which trusted counters are made. */
+/** The options that select and configure the USIG provider. */
 public final class UsigOptions {
     @Option(names = "--usig", paramLabel = "NAME", description = UsigChoice.DESCRIPTION)
     private String name;
@@ -24,8 +24,8 @@ public final class UsigOptions {
     @Option(
             names = "--usig-setting",
             paramLabel = "NAME=VALUE",
-            description =
-                    "A setting of the USIG's provider, such as socket=PATH or enduranceWrites=N. All parties need the same.")
+            description = "A setting for the USIG provider, such as socket=PATH or enduranceWrites=N."
+                    + " All parties must use the same settings. Repeatable.")
     private Map<String, String> settings = Map.of();
 
     /** The one that was chosen, or the usual one for the protocol. */

@@ -1,5 +1,5 @@
 /**
- * The commands that enrol and check the trusted counters of MinBFT.
+ * The commands that enrol and check the USIGs of MinBFT.
  *
  * <p>API level: internal.
  */

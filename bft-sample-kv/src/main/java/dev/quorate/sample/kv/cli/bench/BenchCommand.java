@@ -39,12 +39,11 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "bench",
         description = {
-            "Measure throughput and latency. Each client has a key and connections of its own, and sends its next"
-                    + " request when it has the result of the last one; --pipeline and --rate change that.",
-            "Requests are ordered, signed and answered like any other, but without --state the store does nothing for"
-                    + " them: --request "
-                    + "bytes are ignored, --reply bytes of zeros come back (the store's format adds 9 and 5 bytes).",
-            "All clients are in one process; it and replicas on the same machine compete for its cores."
+            "Measure throughput and latency. Each client has its own key and connections, and waits"
+                    + " for a result before sending its next request, unless you pass --pipeline or --rate.",
+            "Requests are ordered, signed and answered as usual. Without --state they are no-ops: the store"
+                    + " ignores the --request bytes and returns --reply zero bytes (its format adds 9 and 5 bytes).",
+            "All clients run in one process, which competes for cores with any replicas on the same machine."
         })
 public final class BenchCommand implements Callable<Integer> {
     private static final int MAX_RUNS = 100;
@@ -58,13 +57,15 @@ public final class BenchCommand implements Callable<Integer> {
 
     /** Exactly one of these. */
     static final class Target {
-        @Parameters(paramLabel = "DIR", description = "Measure the running cluster that 'kv init' made here.")
+        @Parameters(
+                paramLabel = "DIR",
+                description = "Measure the running cluster that 'kv init' created in this directory.")
         private Path path;
 
         @Option(
                 names = "--local",
                 required = true,
-                description = "Measure replicas started for this, here: four, or three with minbft.")
+                description = "Start and measure a temporary cluster on this machine.")
         private boolean local;
     }
 
@@ -78,16 +79,15 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(
             names = "--counter",
             paramLabel = "MODE",
-            description =
-                    "With --local --protocol minbft: log (default with --durability sync), synced, where each message"
-                            + " of a replica waits for a file of its own, or volatile (default otherwise), which is safe"
-                            + " where no replica is started again.")
+            description = "With --local --protocol minbft. Where USIGs keep their counter: log (default"
+                    + " with --durability sync), synced (a separate file, which each message"
+                    + " waits for) or volatile (default otherwise; safe if no replica restarts).")
     private String counter;
 
     @Option(
             names = "--replicas",
             paramLabel = "N",
-            description = "With --local. How many (default: as many as tolerate one faulty replica).")
+            description = "With --local. The number of replicas (default: 4, or 3 with minbft).")
     private Integer replicas;
 
     @Option(names = "--signatures", paramLabel = "NAME", description = "With --local. " + SignaturesName.DESCRIPTION)
@@ -100,7 +100,7 @@ public final class BenchCommand implements Callable<Integer> {
             description = "With --local. " + DurabilityName.DESCRIPTION)
     private Durability durability;
 
-    @Option(names = "--fast-reads", description = "With --local. Answer reads without ordering them.")
+    @Option(names = "--fast-reads", description = "With --local. Answer reads without consensus.")
     private boolean fastReads;
 
     @Mixin
@@ -119,31 +119,29 @@ public final class BenchCommand implements Callable<Integer> {
             paramLabel = "S",
             defaultValue = "5",
             converter = Seconds.class,
-            description =
-                    "How long to run before that (default: ${DEFAULT-VALUE}). A cluster that has just been started "
-                            + "takes a minute to get as fast as it can be.")
+            description = "How long to run before measuring (default: ${DEFAULT-VALUE})."
+                    + " A newly started cluster takes a minute to reach full speed.")
     private Duration warmup;
 
     @Option(
             names = "--runs",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Measure N times, one after the other, and show medians and ranges (default: "
-                    + "${DEFAULT-VALUE}).")
+            description = "Measure N times in a row, and show medians and ranges (default: ${DEFAULT-VALUE}).")
     private int runs;
 
     @Option(
             names = "--request",
             paramLabel = "B",
             defaultValue = "0",
-            description = "Bytes in a request (default: ${DEFAULT-VALUE}).")
+            description = "Bytes per request (default: ${DEFAULT-VALUE}).")
     private int requestBytes;
 
     @Option(
             names = "--reply",
             paramLabel = "B",
             defaultValue = "0",
-            description = "Bytes in a reply (default: ${DEFAULT-VALUE}).")
+            description = "Bytes per reply (default: ${DEFAULT-VALUE}).")
     private int replyBytes;
 
     @Mixin
@@ -159,7 +157,7 @@ public final class BenchCommand implements Callable<Integer> {
 
     @Option(
             names = "--ramp",
-            description = "Show the throughput of each second from the start: how a fresh cluster gets going.")
+            description = "Show the throughput for each second from the start, to see how a fresh cluster warms up.")
     private boolean ramp;
 
     @Option(
@@ -168,7 +166,7 @@ public final class BenchCommand implements Callable<Integer> {
             description = "Draw latency against throughput for a list of loads, such as --clients 1,4,16,64,256.")
     private Path plot;
 
-    @Option(names = "--json", description = "Print a JSON object for each load, on a line of its own.")
+    @Option(names = "--json", description = "Print one line of JSON per load.")
     private boolean json;
 
     @Override

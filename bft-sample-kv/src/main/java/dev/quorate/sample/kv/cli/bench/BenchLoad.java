@@ -5,7 +5,7 @@ import java.util.OptionalInt;
 /**
  * What clients do to a cluster while it is measured.
  *
- * @param underWay how many requests each client has under way: always, or at most if there is a rate, and the
+ * @param underWay how many requests each client has in flight: always, or at most if there is a rate, and the
  *     others wait in the client
  * @param rate how many requests all clients together send in a second; empty if each result leads to the next request
  */

@@ -19,15 +19,15 @@ public final class BenchLoadOptions {
             paramLabel = "C",
             split = ",",
             defaultValue = "16",
-            description = "How many clients (default: ${DEFAULT-VALUE}). A list measures one after the other: 1,16,64.")
+            description =
+                    "The number of clients (default: ${DEFAULT-VALUE}). A list such as 1,16,64 measures each load in turn.")
     private List<Integer> clients;
 
     @Option(
             names = "--pipeline",
             paramLabel = "K",
             description =
-                    "How many requests each client has under way (default: 1). Many are what a gateway has, which "
-                            + "speaks for its users.")
+                    "Requests in flight per client (default: 1). A high value models a gateway that serves many users.")
     private Integer pipeline;
 
     @Option(
@@ -35,9 +35,9 @@ public final class BenchLoadOptions {
             paramLabel = "R",
             split = ",",
             description =
-                    "Send R requests a second, all clients together, whether or not earlier ones have their results. "
-                            + "Latency counts from the moment at which a request was due; at high rates it may leave 0.5 ms later. "
-                            + "Clients refuse what the cluster cannot bear. A list measures one after the other.")
+                    "Send R requests per second in total, without waiting for results (open loop)."
+                            + " Latency counts from when a request was due; at high rates it may be sent 0.5 ms later."
+                            + " Clients refuse requests that the cluster cannot keep up with. A list measures each rate in turn.")
     private List<Integer> rates = List.of();
 
     /** What was asked for, from the lightest load to the heaviest, on a cluster with these limits. */

@@ -18,7 +18,7 @@ import org.HdrHistogram.Histogram;
  *
  * <p>In a closed loop a request is due when the one before it has its result. At a rate it is due at a moment that was fixed
  * from the start, and its latency counts from then even if it had to wait in the client. A cluster that stands still for a
- * second so shows in all requests of that second, not just in those under way ("coordinated omission"). The rate is offered
+ * second so shows in all requests of that second, not just in those in flight ("coordinated omission"). The rate is offered
  * whatever the cluster does, so the clients may refuse requests. Latencies are those of the requests that got a result.
  *
  * <p>All times are in nanoseconds since the start of the load.
@@ -52,7 +52,7 @@ final class BenchLoop {
     private final LongAdder answered = new LongAdder();
     private final LongAdder refused = new LongAdder();
     private final LongAdder failed = new LongAdder();
-    /** The requests under way, and one more for each sender that has not ended. */
+    /** The requests in flight, and one more for each sender that has not ended. */
     private final AtomicInteger running = new AtomicInteger();
 
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -82,7 +82,7 @@ final class BenchLoop {
                 .toList();
     }
 
-    /** Begins. What is returned completes after the last period, when no request is under way any more. */
+    /** Begins. What is returned completes after the last period, when no request is in flight any more. */
     CompletableFuture<Void> start() {
         if (load.rate().isPresent()) {
             running.set(1);
@@ -132,7 +132,7 @@ final class BenchLoop {
         return latencies.get(ofPeriod);
     }
 
-    /** In a closed loop, a client may have one more request under way. */
+    /** In a closed loop, a client may have one more request in flight. */
     private void next(Supplier<CompletableFuture<Void>> client) {
         long now = clock.nanos();
         if (now >= end || stopped) {

@@ -51,7 +51,7 @@ final class BenchPlot {
                 .mapToDouble(result -> result.spread(BenchPlot::p50).min())
                 .min()
                 .orElse(1);
-        // Room for what is written below the lowest point.
+        // Space for the label below the lowest point.
         this.latency = PlotAxis.logarithmic(least / 1.5, max(BenchPlot::p99), BOTTOM, TOP);
     }
 

@@ -21,7 +21,7 @@ record BenchResult(
         Throwable lastFailure,
         double warmupViewChanges,
         double viewChanges) {
-    /** What is answered of a rate that is kept: nearly all, but for those under way at the start and at the end. */
+    /** What is answered of a rate that is kept: nearly all, but for those in flight at the start and at the end. */
     private static final double KEPT = 0.95;
 
     /** One of the figures, over all runs. */

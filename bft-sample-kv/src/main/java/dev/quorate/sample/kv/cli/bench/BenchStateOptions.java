@@ -24,7 +24,7 @@ final class BenchStateOptions {
             paramLabel = "MIB",
             description =
                     "With --local. Fill the store with this many MiB first, and have each request put its --request"
-                            + " bytes at a random place in it. Each replica keeps a copy in the temporary folder.")
+                            + " bytes at a random place in it. Each replica keeps a copy in the temporary directory.")
     private Integer mib;
 
     @Option(
@@ -38,9 +38,8 @@ final class BenchStateOptions {
             names = "--workload",
             paramLabel = "NAME",
             description =
-                    "With --state. Run a workload of YCSB instead of the puts. a: half reads, half updates. b: 95%% reads."
-                            + " c: only reads. e: 95%% reads of ranges of up to 100 entries, 5%% inserts."
-                            + " Values have --entry bytes.")
+                    "With --state. Run a YCSB workload instead of puts. a: half reads, half updates. b: 95%% reads."
+                            + " c: only reads. e: 95%% range reads of up to 100 entries, 5%% inserts. Values have --entry bytes.")
     private BenchMix mix;
 
     @Option(
@@ -52,7 +51,7 @@ final class BenchStateOptions {
     @Option(
             names = "--scanner",
             description =
-                    "With --state. One more client reads the largest ranges all the time. Only its failures are reported.")
+                    "With --state. Add a client that continuously reads the largest ranges. Only its failures are reported.")
     private boolean scans;
 
     @Option(names = "--heap", paramLabel = "MIB", description = "With --local. Limit the heap of each replica.")
@@ -60,9 +59,8 @@ final class BenchStateOptions {
 
     @Option(
             names = "--recovery",
-            description =
-                    "With --local. Afterwards, kill a replica and measure its restart. Then delete its store, and measure"
-                            + " how long it needs to catch up under the same load.")
+            description = "With --local. Afterwards, kill a replica and measure its restart."
+                    + " Then delete its store, and measure how long it takes to catch up under the same load.")
     private boolean recovery;
 
     /** Throws if these options are out of range, or do not go with the others. */

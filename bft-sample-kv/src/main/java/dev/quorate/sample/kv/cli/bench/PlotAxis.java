@@ -28,7 +28,7 @@ record PlotAxis(List<Double> ticks, DoubleUnaryOperator scale, double start, dou
         return new PlotAxis(ticks, DoubleUnaryOperator.identity(), start, end);
     }
 
-    /** From {@code min} or a little less to {@code max} or a little more; each power of ten takes the same room. */
+    /** From {@code min} or a little less to {@code max} or a little more; each power of ten takes the same space. */
     static PlotAxis logarithmic(double min, double max, double start, double end) {
         double first = roundNumbers().filter(number -> number <= min).max().orElse(min);
         double last = roundNumbers()

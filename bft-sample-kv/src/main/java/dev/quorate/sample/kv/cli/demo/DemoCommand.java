@@ -17,9 +17,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "demo",
         description = {
-            "See a cluster go on while a backup and then the primary are killed: four replicas (three with minbft) as "
-                    + "processes on this machine, a client that writes and reads, and a check that nothing is lost.",
-            "Takes some seconds, and leaves nothing behind."
+            "Watch a cluster keep working while a backup and then the primary are killed. Runs four replica"
+                    + " processes on this machine (three with minbft) and a client, then checks that no write was lost.",
+            "Takes a few seconds, and leaves nothing behind."
         })
 public final class DemoCommand implements Callable<Integer> {
     @Spec
@@ -31,8 +31,8 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--usig",
             paramLabel = "NAME",
-            description = "Which trusted counter the replicas of minbft have: ed25519 (default), hmac or tpm. With tpm,"
-                    + " each gets a software TPM (swtpm); this machine's TPM is never used.")
+            description = "The USIG provider for minbft: ed25519 (default), hmac or tpm."
+                    + " With tpm, each replica gets a software TPM (swtpm); this machine's TPM is never used.")
     private String usig;
 
     @Override

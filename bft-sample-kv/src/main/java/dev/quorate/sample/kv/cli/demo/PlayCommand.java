@@ -28,9 +28,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "play",
         description = {
-            "Kill, pause, isolate and restart replicas on a web page, and see what the cluster makes of it.",
-            "Runs a cluster of processes on this machine, and a client that writes all the time, until Ctrl-C. Leaves "
-                    + "nothing behind."
+            "Kill, pause, isolate and restart replicas from a web page, and watch the cluster react.",
+            "Runs a cluster of processes on this machine, and a client that"
+                    + " writes continuously, until Ctrl-C. Leaves nothing behind."
         })
 public final class PlayCommand implements Callable<Integer> {
     private static final long PAUSE_MILLIS = 10;

@@ -28,8 +28,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * A cluster on this machine: keys in a temporary folder, each replica a process of its own, all gone after {@link
- * #close} or when this process is interrupted. After {@code kill -9}, the next local cluster deletes the folder.
+ * A cluster on this machine: keys in a temporary directory, each replica a process of its own, all gone after {@link
+ * #close} or when this process is interrupted. After {@code kill -9}, the next local cluster deletes the directory.
  */
 public final class LocalCluster implements AutoCloseable {
     /** What a cluster is to be like. */
@@ -103,7 +103,7 @@ public final class LocalCluster implements AutoCloseable {
         this.plan = plan;
     }
 
-    /** Makes the keys and the configuration, in a folder whose name begins with {@code prefix}; starts no replica yet. */
+    /** Makes the keys and the configuration, in a directory whose name begins with {@code prefix}; starts no replica yet. */
     public static LocalCluster create(
             String prefix, Protocol protocol, int replicas, int clients, List<String> javaOptions) throws IOException {
         return create(prefix, Plan.of(protocol, replicas, clients, javaOptions));
@@ -127,7 +127,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Excludes {@link #remove}, because it would make the folder again. */
+    /** Excludes {@link #remove}, because it would make the directory again. */
     private synchronized void makeFiles(List<Integer> ports) throws IOException {
         if (plan.hasTpms()) {
             for (int id = 0; id < ports.size(); id++) {
@@ -165,7 +165,7 @@ public final class LocalCluster implements AutoCloseable {
         start(id, folder);
     }
 
-    /** Starts a replica from a folder of its own. */
+    /** Starts a replica from a directory of its own. */
     public void start(ReplicaId id, KvFolder own) throws IOException {
         start(id, own, List.of());
     }
@@ -222,7 +222,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Leaves the folder, with the replicas' logs, where it is: for finding out what went wrong. Does not return if this
+     * Leaves the directory, with the replicas' logs, where it is: for finding out what went wrong. Does not return if this
      * process is being interrupted: then the replicas are too, and that is nothing to find out about.
      */
     public Path keepFolder() throws InterruptedException {
@@ -237,7 +237,7 @@ public final class LocalCluster implements AutoCloseable {
         return folder.path();
     }
 
-    /** Kills the replicas and removes the folder; more calls do nothing. */
+    /** Kills the replicas and removes the directory; more calls do nothing. */
     @Override
     public void close() {
         if (closed) {

@@ -26,7 +26,7 @@ public final class Wiring implements AutoCloseable {
         int port(ReplicaInfo from, ReplicaInfo to) throws IOException;
     }
 
-    /** Takes the replicas' files out of a folder of which none has started yet. */
+    /** Takes the replicas' files out of a directory of which none has started yet. */
     public Wiring(KvFolder folder) throws IOException {
         this.folders = reroute(folder, (from, to) -> {
             Wire wire = new Wire(to.port(), () -> !isIsolated(from.id()) && !isIsolated(to.id()));
@@ -35,7 +35,7 @@ public final class Wiring implements AutoCloseable {
         });
     }
 
-    /** Moves each replica's files to a folder in which its peers have the router's ports. Returns these folders, by id. */
+    /** Moves each replica's files to a directory in which its peers have the router's ports. Returns these directories, by id. */
     public static List<KvFolder> reroute(KvFolder folder, Router router) throws IOException {
         ClusterConfig config = folder.config();
         List<KvFolder> folders = new ArrayList<>();

@@ -24,9 +24,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A folder with what a cluster needs: its configuration and everybody's keys.
+ * A directory with what a cluster needs: its configuration and everybody's keys.
  *
- * <p>That one folder holds the keys of all is for trying things on one machine. On several, each gets {@code
+ * <p>That one directory holds the keys of all is for trying things on one machine. On several, each gets {@code
  * cluster.yaml}, {@code store.properties}, its own key, the file that says that it was never started, and
  * for MinBFT its own USIG.
  */
@@ -155,7 +155,7 @@ public record KvFolder(Path path) {
                 storeFile() + " has to say " + STORE_KEY + "=N, with N from 1 to " + MAX_STORE_MIB, cause);
     }
 
-    /** The cluster's configuration, which has room for the store's operations. */
+    /** The cluster's configuration, whose limits admit the store's operations. */
     public ClusterConfig config() throws IOException {
         return KvProgram.INSTANCE.config(path);
     }

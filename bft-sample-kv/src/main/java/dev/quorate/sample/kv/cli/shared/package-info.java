@@ -1,5 +1,5 @@
 /**
- * What several commands need: the folder of a cluster, and clients that connect to it.
+ * What several commands need: the directory of a cluster, and clients that connect to it.
  *
  * <p>API level: internal.
  */

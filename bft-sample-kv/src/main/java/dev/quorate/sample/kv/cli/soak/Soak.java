@@ -125,7 +125,7 @@ final class Soak {
         return Footprint.peak(all);
     }
 
-    /** Repeats a call that is safe to repeat until it has a result. Throws if the cluster does not serve it in time. */
+    /** Retries an idempotent call until it has a result. Throws if the cluster does not serve it in time. */
     static <T> T insist(Supplier<CompletableFuture<T>> call) throws InterruptedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (true) {

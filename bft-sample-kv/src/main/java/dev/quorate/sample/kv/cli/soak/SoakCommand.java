@@ -26,7 +26,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "soak",
         description = {
-            "Check that a cluster loses nothing and leaks nothing in a long run. It starts replicas as processes on this machine, which has to run Linux. While a client keeps writing, each round has a change, a laggard, a backup, a kill and a mass deletion.",
+            "Check for data loss and resource leaks in a long run. Starts replica processes on this"
+                    + " machine, which must run Linux. While a client keeps writing, each round reconfigures"
+                    + " the cluster, pauses a replica, takes a backup, kills a replica and deletes many keys.",
             "The exit code is 1 if an acknowledged write is lost, or if disk, resident memory, threads or open files grow from the first half of the rounds to the second."
         })
 public final class SoakCommand implements Callable<Integer> {
@@ -43,7 +45,7 @@ public final class SoakCommand implements Callable<Integer> {
             names = "--minutes",
             paramLabel = "M",
             defaultValue = "30",
-            description = "No round begins after so many minutes; 0 for one round (default: ${DEFAULT-VALUE}).")
+            description = "Start no new round after this many minutes; 0 runs one round (default: ${DEFAULT-VALUE}).")
     private int minutes;
 
     @Override
