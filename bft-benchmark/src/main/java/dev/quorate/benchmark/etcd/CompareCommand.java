@@ -104,7 +104,7 @@ public final class CompareCommand implements Callable<Integer> {
         CliException.requireRange("--rounds", rounds, 1, 100);
         CliException.requireRange("--sync-delay", syncDelayMillis, 0, 100);
         if (turn.isZero()) {
-            throw CliException.mistake("--seconds has to be more than 0");
+            throw CliException.mistake("--seconds must be greater than 0");
         }
         SyncTracer tracer = new SyncTracer(countsSyncs || syncDelayMillis > 0, syncDelayMillis);
         Progress progress = new Progress(spec);
@@ -163,10 +163,10 @@ public final class CompareCommand implements Callable<Integer> {
     static String fileSystemOfStores() throws IOException {
         Path stores = Path.of(System.getProperty("java.io.tmpdir"));
         if (!Files.isDirectory(stores) || !Files.isWritable(stores)) {
-            throw CliException.mistake("cannot write in " + stores + ": set TMPDIR to a folder on a disk");
+            throw CliException.mistake("cannot write in " + stores + ": set TMPDIR to a directory on a disk");
         }
         String type = Files.getFileStore(stores).type();
-        return type.equals("tmpfs") ? "tmpfs, where syncs are free: set TMPDIR to a folder on a disk" : type;
+        return type.equals("tmpfs") ? "tmpfs, where syncs are free: set TMPDIR to a directory on a disk" : type;
     }
 
     static String version(String program, String debianPackage) throws InterruptedException {

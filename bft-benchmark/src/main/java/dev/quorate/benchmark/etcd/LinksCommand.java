@@ -38,7 +38,7 @@ final class LinksCommand implements Callable<Integer> {
             "system   n  load   turn     writes/s  share  copies  p50 s  pause s  failed  views  heap MiB  busy";
     private static final String LEGEND = """
 
-            load    clients x writes under way at each
+            load    clients x writes in flight at each
             share   of the limit, which is one uplink divided by n-1; it can exceed 1 with stripes, or while a member is down
             copies  bytes that members sent, against n-1 copies of the acknowledged values
             pause   the longest time without an acknowledgement
@@ -191,7 +191,7 @@ final class LinksCommand implements Callable<Integer> {
             clientCounts(protocol).forEach(count -> CliException.requireRange("--clients", count, 1, 1024 / pipeline));
         }
         if (length.isZero()) {
-            throw CliException.mistake("--seconds has to be more than 0");
+            throw CliException.mistake("--seconds must be greater than 0");
         }
     }
 

@@ -60,7 +60,7 @@ final class Results {
         }));
         out.println();
         out.println(
-                "A load is connections x writes under way on each. A ratio is the median (lowest-highest) of the rounds.");
+                "A load is connections x writes in flight on each. A ratio is the median (lowest-highest) of the rounds.");
         out.println("CPU is the time for a write at the busiest member, without Java's compilers.");
     }
 

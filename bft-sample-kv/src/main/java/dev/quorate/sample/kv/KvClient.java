@@ -128,7 +128,7 @@ public final class KvClient implements AutoCloseable {
     }
 
     private static Throwable explained(Throwable refusal, boolean isOfTheStore) {
-        String hint = isOfTheStore ? ". A store that an earlier release made needs kv migrate first" : "";
+        String hint = isOfTheStore ? ". A store created by an earlier release needs kv migrate first" : "";
         return new KvException("the replicas refuse the proof: " + refusal.getMessage() + hint, refusal);
     }
 
@@ -200,7 +200,7 @@ public final class KvClient implements AutoCloseable {
             }
             return expected.cast(result);
         } catch (FormatException e) {
-            throw new KvException("the cluster's answer makes no sense; does it run another service?", e);
+            throw new KvException("the cluster's answer cannot be decoded; does it run another service?", e);
         }
     }
 

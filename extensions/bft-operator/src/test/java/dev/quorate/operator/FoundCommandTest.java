@@ -30,7 +30,7 @@ class FoundCommandTest {
         for (String name : NAMES) {
             String address = "[fd23::" + NAMES.indexOf(name) + "]:17000";
             assertThat(terminal.expect(0, "card", at(name), name, address, "--protocol", "minbft"))
-                    .contains("BEGIN-QUORATE-CARD", "not against a replica that is taken over");
+                    .contains("BEGIN-QUORATE-CARD", "not against a compromised replica");
         }
     }
 
@@ -48,7 +48,7 @@ class FoundCommandTest {
         String fingerprint = Terminal.fingerprintIn(founded);
         Files.copy(temporary.resolve("alpha/cluster.yaml"), temporary.resolve("beta/cluster.yaml"));
 
-        assertThat(founded).contains("(gamma) at [fd23::2]:17000", "2 of 3 administrators", "is taken over");
+        assertThat(founded).contains("(gamma) at [fd23::2]:17000", "2 of 3 administrators", "compromised replica");
         assertThat(found(0, "repeated")).contains(fingerprint);
         assertThat(terminal.expect(0, "fingerprint", at("beta"))).contains(fingerprint, "(beta)");
         assertThat(terminal.expect(2, "status", at("beta"))).contains("has not joined");
@@ -79,11 +79,11 @@ class FoundCommandTest {
         assertThat(terminal.expect(2, "found", at("new"), at("alpha/replica.key")))
                 .contains("not a card");
         assertThat(terminal.expect(2, "found", at("alpha/alpha.card"), at("beta/beta.card")))
-                .contains("folder first");
+                .contains("directory first");
         assertThat(found(2, "new", "--threshold", "4")).contains("threshold");
         assertThat(temporary.resolve("new")).doesNotExist();
         found(0, "alpha");
-        assertThat(found(2, "alpha", "--threshold", "1")).contains("has a cluster.yaml already");
+        assertThat(found(2, "alpha", "--threshold", "1")).contains("already has a cluster.yaml");
         assertThat(terminal.expect(2, "join", at("alpha"), "--fingerprint", "1234"))
                 .contains("ten groups");
     }

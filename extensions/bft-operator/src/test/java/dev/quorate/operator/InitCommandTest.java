@@ -41,7 +41,7 @@ class InitCommandTest {
     @Test
     void warnsThatSoftwareUsigsDoNotProtectAgainstATakeover() {
         assertThat(new Terminal().expect(0, "init", temporary.toString(), "--protocol", "minbft"))
-                .containsOnlyOnce("not against a replica that is taken over");
+                .containsOnlyOnce("not against a compromised replica");
     }
 
     @Test

@@ -147,7 +147,7 @@ class OperatorCommandTest {
         Ended missing = run(new Seats(), "status", none);
         assertThat(missing.err())
                 .isEqualToIgnoringNewLines(
-                        "seats: there is no folder " + none + "; to make a cluster: seats init " + none);
+                        "seats: there is no directory " + none + "; to create a cluster: seats init " + none);
         assertThat(missing.exitCode()).isEqualTo(2);
     }
 
@@ -181,6 +181,6 @@ class OperatorCommandTest {
         CommandLine commands = OperatorCommand.commandLine().setErr(new PrintWriter(err, true));
 
         assertThat(commands.execute("status", argument)).isEqualTo(2);
-        assertThat(err.toString()).contains("there is no folder " + argument);
+        assertThat(err.toString()).contains("there is no directory " + argument);
     }
 }

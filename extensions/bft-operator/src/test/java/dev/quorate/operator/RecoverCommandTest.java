@@ -83,7 +83,7 @@ class RecoverCommandTest {
 
             assertThat(Notebook.run(0, "recover", folder(), backup, "--refuse", bad.getValue()))
                     .contains(
-                            "No result changes",
+                            "None of the results",
                             "No backup records the results at " + bad.getValue().substring(2) + ",",
                             "is carried out");
             cluster.startAll();

@@ -226,7 +226,7 @@ class RecoveryTermsTest {
             cluster.startAll();
 
             assertThat(Notebook.call(once, "paid").get()).isEqualTo("paid");
-            assertThat(report).contains("keep the earlier outcome of their key");
+            assertThat(report).contains("keep its earlier outcome");
         }
     }
 }

@@ -69,7 +69,7 @@ class SeveralAdministratorsTest {
         terminal.expect(1, "limits", "set", dir, "pipelineDepth=3");
         assertThat(terminal.expect(1, "apply", dir, change(1))).contains("1 of the 2 signatures");
 
-        assertThat(terminal.expect(2, "clients", "add", dir)).contains("holds another change");
+        assertThat(terminal.expect(2, "clients", "add", dir)).contains("holds another reconfiguration");
 
         assertThat(cluster.folder().clientKey(1)).doesNotExist();
         assertThat(terminal.expect(0, "sign", second.path().toString(), change(1)))
@@ -142,7 +142,7 @@ class SeveralAdministratorsTest {
         assertThat(planned.replicas()).doesNotContainAnyElementsOf(before.replicas());
         terminal.expect(0, "sign", second.path().toString(), change(1));
 
-        assertThat(terminal.expect(0, "keys", "rotate", dir, "all")).contains("was made earlier");
+        assertThat(terminal.expect(0, "keys", "rotate", dir, "all")).contains("was generated earlier");
 
         assertThat(cluster.folder().config().replicas()).isEqualTo(planned.replicas());
     }

@@ -57,13 +57,13 @@ class SignerSeesAllTest {
         int level = change.inForce().versions().level();
         String yaml = change.next().toYaml().replace("level: " + level, "level: " + (level + 1));
 
-        assertThat(sign(2, yaml + "rightOfALaterRelease: true\n")).contains("release that speaks");
+        assertThat(sign(2, yaml + "rightOfALaterRelease: true\n")).contains("release that supports");
     }
 
     @Test
     void anEpochThatLeavesNoRoomForRejoinsIsRefused() throws IOException {
         String yaml = change.next().toYaml().replace("  number: 1", "  number: 1\n  renewals: " + Integer.MAX_VALUE);
 
-        assertThat(sign(2, yaml)).contains("renewals");
+        assertThat(sign(2, yaml)).contains("rejoin epochs");
     }
 }

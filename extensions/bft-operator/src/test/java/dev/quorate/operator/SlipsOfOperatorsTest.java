@@ -83,7 +83,7 @@ class SlipsOfOperatorsTest {
                 ClusterFolder.newKey(temporary.resolve("other.key")).encoded().toHex();
 
         assertThat(terminal.expect(2, "keys", "rotate", dir, "client-0", "--key", key))
-                .contains("could not send the next one");
+                .contains("could not submit the next one");
     }
 
     @Test

@@ -126,7 +126,7 @@ class TimerBordersTest {
             TimerRecoveryTest.run(0, "backup", cluster.folder().path(), backup, "--stores");
             assertThat(TimerRecoveryTest.run(
                             0, "recover", cluster.folder().path(), backup, "--up-to", set, "--accept-changes", "1-999"))
-                    .doesNotContain("No result changes");
+                    .doesNotContain("None of the results");
         }
     }
 

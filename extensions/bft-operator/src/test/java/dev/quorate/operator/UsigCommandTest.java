@@ -131,7 +131,7 @@ class UsigCommandTest {
         type(0, "usig check ./alpha " + ANSWER);
         type(0, "usig challenge ./alpha ./mallory/mallory.card " + ROOTS);
         assertThat(type(2, "usig answer ./beta ./alpha/alpha-to-mallory.challenge"))
-                .contains("was made for another card");
+                .contains("is for a different card");
 
         List<Bytes> challenge = EnrolmentFile.CHALLENGE.read(file("alpha/alpha-to-mallory.challenge"));
         Bytes idOfBeta = EnrolmentFile.CHALLENGE.read(file(CHALLENGE)).get(0);
@@ -162,7 +162,7 @@ class UsigCommandTest {
         makeCardOfMallory(new Card.Usig(usigOfBeta().identity(), Map.of(), Bytes.EMPTY));
 
         assertThat(type(2, "usig challenge ./alpha ./mallory/mallory.card " + ROOTS))
-                .contains("has no certificate of its maker");
+                .contains("has no manufacturer certificate");
     }
 
     @Test
@@ -284,7 +284,7 @@ class UsigCommandTest {
         String card = "card ./gamma gamma 10.0.0.3:1 --ek-certificate src/test/resources/root.pem";
 
         assertThat(type(2, card + MINBFT)).contains("takes no certificate");
-        assertThat(type(2, card)).contains("--ek-certificate goes with");
+        assertThat(type(2, card)).contains("--ek-certificate requires");
 
         assertThat(file("gamma")).isEmptyDirectory();
     }

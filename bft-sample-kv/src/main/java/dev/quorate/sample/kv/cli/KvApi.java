@@ -117,7 +117,7 @@ record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fr
 
     private static Bytes encode(String text) {
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-            throw new Mistake("A text is not valid Unicode. Use the paths below /bytes");
+            throw new Mistake("A string is not valid Unicode. Use the paths below /bytes");
         }
         return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -282,7 +282,7 @@ record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fr
     public CompletableFuture<Entries.Page<T, T>> read(BftClient client, Keys<T> keys, Bytes cursor, int limit) {
         KeyRange range = range(keys);
         if (!cursor.isEmpty() && !range.contains(cursor)) {
-            throw new Mistake("The cursor is not one of these keys. Ask for the same keys on every page");
+            throw new Mistake("The cursor is outside the requested keys. Ask for the same keys on every page");
         }
         return Futures.map(
                 new KvClient(client).readRange(cursor.isEmpty() ? range.from() : cursor, range.to(), limit),

@@ -27,8 +27,7 @@ final class LogLevel {
     static String of(String text, String usual) {
         String level = text == null || text.isBlank() ? usual : text.strip().toUpperCase(Locale.ROOT);
         if (!KNOWN.contains(level)) {
-            throw CliException.mistake(
-                    VARIABLE + " is '" + text + "', but has to be one of " + String.join(", ", KNOWN));
+            throw CliException.mistake(VARIABLE + " is '" + text + "', but must be one of " + String.join(", ", KNOWN));
         }
         return level;
     }

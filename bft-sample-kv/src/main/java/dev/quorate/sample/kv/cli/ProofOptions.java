@@ -89,7 +89,7 @@ final class ProofOptions {
     /** A slip of the hand must not cost a key or the configuration. */
     private void requireReplaceable() throws IOException {
         if (Files.isDirectory(file) || Files.notExists(file.toAbsolutePath().getParent())) {
-            throw CliException.mistake("cannot write " + Text.quote(file) + ": name a file in a folder that exists");
+            throw CliException.mistake("cannot write " + Text.quote(file) + ": name a file in an existing directory");
         }
         if (Files.isRegularFile(file) && Files.size(file) > 0) {
             try (InputStream in = Files.newInputStream(file)) {

@@ -43,7 +43,7 @@ final class ReceiptOption {
                 && (Files.exists(file)
                         || !Files.isDirectory(file.toAbsolutePath().getParent()))) {
             throw CliException.mistake(
-                    "cannot write " + Text.quote(file) + ": name a new file in a folder that exists");
+                    "cannot write " + Text.quote(file) + ": name a new file in an existing directory");
         }
         AtomicReference<Receipt> receipt = new AtomicReference<>();
         try {

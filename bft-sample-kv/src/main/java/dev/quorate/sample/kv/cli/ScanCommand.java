@@ -85,7 +85,7 @@ final class ScanCommand implements Callable<Integer> {
         Page page = new Page(range.entries(), range.more());
         int listed = print(page);
         if (page.more() && wanted(listed) > 0) {
-            throw CliException.failure("the list is incomplete: one proof has room for only these " + listed
+            throw CliException.failure("the list is incomplete: one proof can hold only these " + listed
                     + " entries. Prove the rest in another scan, which begins with the last key");
         }
         noteLimit(page, listed);

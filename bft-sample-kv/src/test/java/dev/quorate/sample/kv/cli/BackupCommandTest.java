@@ -122,7 +122,7 @@ class BackupCommandTest {
         assertThat(file).hasBinaryContent(whole);
 
         assertThat(ends(2, "verify-backup", name).err()).contains("--cluster");
-        assertThat(ends(2, "verify-backup", dir, "--cluster", name).err()).contains("is a folder");
+        assertThat(ends(2, "verify-backup", dir, "--cluster", name).err()).contains("is a directory");
         assertThat(ends(2, "verify-backup", name, "--fingerprint", "0".repeat(40))
                         .err())
                 .contains("a different fingerprint");

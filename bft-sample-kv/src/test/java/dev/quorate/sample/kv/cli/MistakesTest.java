@@ -39,61 +39,61 @@ class MistakesTest {
         frobnicate                      | there is no command 'frobnicate'
         put                             | Missing required parameters: 'DIR', 'KEY', 'VALUE'
         put DIR a b c                   | Unmatched argument at index 4: 'c'
-        get NONE a                      | there is no folder NONE; to make a cluster: kv init NONE
+        get NONE a                      | there is no directory NONE; to create a cluster: kv init NONE
         get DIR a --hex                 | 'a' is not hexadecimal
         get DIR a --client 7            | there is no client 7; this cluster admits 4
         get DIR a --timeout soon        | 'soon' is not a number of seconds from 0 to 3600
         get DIR a --frob                | Unknown option: '--frob'
         get --hex -- DIR --frob         | '--frob' is not hexadecimal
-        get @DIR/cluster.yaml a         | there is no folder @
+        get @DIR/cluster.yaml a         | there is no directory @
         cas DIR a b                     | specify one of these
         replica DIR 0 --http x          | 'x' is not a port, or an address of this machine and a port
         dash DIR --http 127.0.0.1:70000 | '127.0.0.1:70000' is not a port
         scan DIR --limit 0              | --limit must be at least 1, not 0
-        init DIR                        | is there already and not empty
-        init DIR/cluster.yaml           | is there already, and is not a folder
+        init DIR                        | already exists and is not empty
+        init DIR/cluster.yaml           | already exists, and is not a directory
         init NEW --protocol minbft --usig hsm | no USIG provider on the class path has the name 'hsm'; known:
-        init NEW --usig hmac            | --usig and --counter go with --protocol minbft; pbft needs no USIG
-        init NEW --counter log          | --usig and --counter go with --protocol minbft; pbft needs no USIG
-        init NEW --protocol minbft --counter loose | --counter is 'loose', but has to be one of [log, synced, volatile]
+        init NEW --usig hmac            | --usig and --counter require --protocol minbft; pbft needs no USIG
+        init NEW --counter log          | --usig and --counter require --protocol minbft; pbft needs no USIG
+        init NEW --protocol minbft --counter loose | --counter is 'loose', but must be one of [log, synced, volatile]
         init NEW --protocol raft        | unknown protocol 'raft'; known: pbft, minbft
         init NEW --signatures rot13     | --signatures: unknown signature scheme 'rot13'; known: ed25519-bc,
-        init NEW --replicas 0           | --replicas is 0, but has to be from 1 to 100
+        init NEW --replicas 0           | --replicas is 0, but must be from 1 to 100
         init NEW --clients 0            | --clients is 0
-        init NEW --base-port 65533      | --base-port is 65533, but has to be from 1 to 65532
+        init NEW --base-port 65533      | --base-port is 65533, but must be from 1 to 65532
         replica DIR 4                   | there is no replica 4; this cluster has 0 to 3
         replica DIR x                   | 'x' is not an int
         replica DIR 0 --durability some | unknown durability 'some'; known: sync, async, memory
         verify DIR 4                    | there is no replica 4; this cluster has 0 to 3
-        verify NONE 0                   | there is no folder NONE
-        bench DIR --durability sync     | --durability goes with --local
+        verify NONE 0                   | there is no directory NONE
+        bench DIR --durability sync     | --durability requires --local
         bench                           | specify one of these
         bench DIR --local               | mutually exclusive
-        bench DIR --clients 5           | has keys for 4 clients, not for 5; make a cluster that has: kv init
-        bench DIR --protocol pbft       | --protocol goes with --local
-        bench --local --counter synced  | --counter goes with --local --protocol minbft
-        bench DIR --counter synced      | --counter goes with --local --protocol minbft
-        bench --local --protocol minbft --counter loose | --counter is 'loose', but has to be one of [log, synced, volatile]
-        bench --local --pipeline 65     | --pipeline is 65, but has to be from 1 to 64
+        bench DIR --clients 5           | has keys for 4 clients, not for 5; to create a cluster with enough: kv init
+        bench DIR --protocol pbft       | --protocol requires --local
+        bench --local --counter synced  | --counter requires --local --protocol minbft
+        bench DIR --counter synced      | --counter requires --local --protocol minbft
+        bench --local --protocol minbft --counter loose | --counter is 'loose', but must be one of [log, synced, volatile]
+        bench --local --pipeline 65     | --pipeline is 65, but must be from 1 to 64
         bench --local --clients 4,x     | 'x' is not an int
-        bench --local --clients 4,0     | --clients is 0, but has to be from 1 to 10000
-        bench --local --rate 0          | --rate is 0, but has to be from 1 to 1000000
-        bench --local --rate 9 --pipeline 2 | --pipeline does not go with --rate
+        bench --local --clients 4,0     | --clients is 0, but must be from 1 to 10000
+        bench --local --rate 0          | --rate is 0, but must be from 1 to 1000000
+        bench --local --rate 9 --pipeline 2 | --pipeline cannot be combined with --rate
         bench --local --rate 1,2 --clients 3,4 | give a list to --clients or to --rate, not to both
-        bench --local --clients 3,4 --ramp | --ramp goes with one load
+        bench --local --clients 3,4 --ramp | --ramp requires a single load
         bench --local --plot a.svg      | --plot draws a curve: give a list of loads
-        bench --local --plot NONE/a.svg --rate 1,2 | there is no folder for --plot NONE/a.svg
+        bench --local --plot NONE/a.svg --rate 1,2 | there is no directory for --plot NONE/a.svg
         bench DIR --state 10            | --state requires --local
-        bench --local --state 0         | --state is 0, but has to be from 1 to 102400
-        bench --local --entry 200       | --entry goes with --state
-        bench --local --workload b      | each go with --state
-        bench --local --state 1 --entry 0 | --entry is 0, but has to be from 32 to 262144
-        bench DIR --recovery            | --heap and --recovery go with --local
+        bench --local --state 0         | --state is 0, but must be from 1 to 102400
+        bench --local --entry 200       | --entry requires --state
+        bench --local --workload b      | each require --state
+        bench --local --state 1 --entry 0 | --entry is 0, but must be from 32 to 262144
+        bench DIR --recovery            | --heap and --recovery require --local
         bench --local --recovery --replicas 1 | enough replicas to tolerate a fault
-        bench --local --state 1 --reply 1 | --state goes with a --request of up to 8192 bytes, and no --reply
-        bench --local --reply 262145    | --reply is 262145, but has to be from 0 to 262144
-        workload DIR --clients 9        | --clients is 9, but has to be from 1 to 8
-        workload DIR --clients 5        | has keys for 4 clients, not for 5; make a cluster that has: kv init
+        bench --local --state 1 --reply 1 | --state requires a --request of up to 8192 bytes, and no --reply
+        bench --local --reply 262145    | --reply is 262145, but must be from 0 to 262144
+        workload DIR --clients 9        | --clients is 9, but must be from 1 to 8
+        workload DIR --clients 5        | has keys for 4 clients, not for 5; to create a cluster with enough: kv init
         demo --protocol raft            | unknown protocol 'raft'; known: pbft, minbft
         """)
     void aMistakeGetsOneLineAndExitCode2(String line, String explanation) {

@@ -207,7 +207,7 @@ class ProofCommandTest {
         assertThat(ends(2, "scan", dir, "z", "a", "--proof", proof).err()).contains("the range is empty");
         assertThat(ends(2, "get", dir, "a", "--proof", founding).err()).contains("exists and is not a proof");
         assertThat(ends(2, "get", dir, "a", "--proof", proof + "-folder/a").err())
-                .contains("a folder that exists");
+                .contains("an existing directory");
         assertThat(ends(2, "check-proof", dir, proof + "s").err()).contains("there is no proof");
         assertThat(ends(2, "get", dir, "a", "--since", founding).err()).contains("needs --proof");
         assertThat(ends(2, "check-proof", proof, founding).err()).contains("not a proof");

@@ -26,10 +26,10 @@ class ProtocolCommandTest {
             assertThat(made.folder().files().usigDirectory(0)).doesNotExist();
             assertThat(done("protocol", "minbft"))
                     .contains("switches to minbft instead of pbft", "in force after")
-                    .containsOnlyOnce("not against a replica that is taken over");
+                    .containsOnlyOnce("not against a compromised replica");
             assertThat(done("protocol"))
                     .startsWith("minbft, epoch 1")
-                    .contains("counter of the kind ed25519", "is taken over");
+                    .contains("counter of the kind ed25519", "compromised replica");
             writers.awaitMore(5);
 
             assertThat(done("members", "replace", "1", Ports.address())).contains("replica 4 at");

@@ -101,7 +101,7 @@ class RestoreCommandTest {
         }
         requireKeysAndProgress("new", 0);
         assertThat(run(2, "restore", at("new"), at("0.backup"), "--from", at("old")))
-                .contains("holds a cluster already");
+                .contains("already holds a cluster");
     }
 
     @Test
@@ -225,9 +225,9 @@ class RestoreCommandTest {
         String card = at("ann/ann.card");
 
         assertThat(run(2, "restore", at("file"), at("ann"), "--from", at("old")))
-                .contains("name the new folder first");
+                .contains("name the new directory first");
         assertThat(run(2, "restore", at("ann"), at("file"), "--from", at("old/cluster.yaml")))
-                .contains("needs the folder");
+                .contains("needs the directory");
         assertThat(run(2, "restore", at("bob"), at("file"), "--from", at("old"), "--cards", card))
                 .contains("name all cards");
         // An earlier attempt has left its settings, and the user has corrected them in the old folder since.
@@ -235,7 +235,7 @@ class RestoreCommandTest {
         assertThat(run(2, "restore", at("bob"), at("file"), "--from", at("old"), "--cards", at("bob/bob.card")))
                 .contains(KvFolder.STORE_FILE + " differs");
         assertThat(run(0, "restore", at("ann"), at("file"), "--from", at("old"), "--up-to", "0", "--cards", card))
-                .contains("tolerates no fault at all", "Later writes were given up")
+                .contains("tolerates no fault at all", "Later writes were discarded")
                 .doesNotContain("every acknowledged write");
     }
 

@@ -47,7 +47,7 @@ class UsigsTest {
         assertThat(init.out())
                 .contains("Made a cluster of 3 minbft replicas")
                 .contains("It tolerates 1 faulty.")
-                .contains("trusted counter (" + provider + ")");
+                .contains("USIG (" + provider + ")");
         ClusterConfig config = ClusterConfig.load(folder.resolve("cluster.yaml"));
         assertThat(config.usig().orElseThrow().provider()).isEqualTo(provider);
         assertThat(Files.readString(folder.resolve("cluster.yaml"))).contains("usig: \"" + provider + "\"");

@@ -160,7 +160,8 @@ final class CallRoute {
             throw e.kind() == ProblemKind.RESULT_DROPPED && !isRepeatable
                     ? new Problem(
                             ProblemKind.NO_RESULT,
-                            "The call has run, but the gateway has no room for its result. Give such calls an " + KEY)
+                            "The call has run, but the gateway has too little memory for its result. Give such calls an "
+                                    + KEY)
                     : e;
         }
     }

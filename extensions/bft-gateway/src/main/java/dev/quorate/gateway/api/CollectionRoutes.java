@@ -113,7 +113,7 @@ final class CollectionRoutes<K, V> {
         Set<String> given = new HashSet<>(request.query().keySet());
         given.removeAll(paging);
         if (given.size() > 1 && !given.equals(Set.of("from", "to")) && !given.equals(Set.of("after", "to"))) {
-            throw new Mistake("Give key or prefix alone. Only from or after goes together with to");
+            throw new Mistake("Give key or prefix alone. Only 'from' or 'after' can be combined with 'to'");
         }
         return new Watchable.Keys<>(
                 key(request, "key"),
@@ -163,7 +163,7 @@ final class CollectionRoutes<K, V> {
         try {
             return Bytes.wrap(Base64.getUrlDecoder().decode(text));
         } catch (IllegalArgumentException e) {
-            throw new Mistake("cursor: expected the member next of the page before", e);
+            throw new Mistake("cursor: expected the value of 'next' in the previous page", e);
         }
     }
 

@@ -40,10 +40,10 @@ record OutcomeRoute(BftClient client, Map<String, CallRoute> calls) {
         CallKey key =
                 CallRoute.key(request).orElseThrow(() -> new Mistake("Name the call in the header " + CallRoute.KEY));
         return Futures.map(key.outcome(client), found -> {
-            CallKey.Outcome outcome = found.orElseThrow(
-                    () -> new Problem(
-                            ProblemKind.NO_OUTCOME,
-                            "No call with this key has run so far, or its outcome has expired. One that is under way may still run, so repeat it, unless the first attempt is older than keyedCallSeconds"));
+            CallKey.Outcome outcome = found.orElseThrow(() -> new Problem(
+                    ProblemKind.NO_OUTCOME,
+                    "No call with this key has run so far, or its outcome has expired. One that is in flight"
+                            + " may still run, so retry it, unless the first attempt is older than keyedCallSeconds"));
             return request.reply(out -> write(outcome, out));
         });
     }
@@ -72,7 +72,7 @@ record OutcomeRoute(BftClient client, Map<String, CallRoute> calls) {
             // The answer may also be a declared exception.
             throw new Problem(
                     ProblemKind.OUTCOME_UNKNOWN,
-                    "The gateway has no method of this name, or several. Repeat the call to get its result");
+                    "The gateway has no method of this name, or several. Retry the call to get its result");
         }
         return calls.get(outcome.method()).decode(answer);
     }

@@ -55,7 +55,7 @@ public final class Problem extends RuntimeException {
     public static Problem resultDropped() {
         return new Problem(
                 ProblemKind.RESULT_DROPPED,
-                "The gateway holds too many large results. Repeat the call later, with the same Idempotency-Key");
+                "The gateway holds too many large results. Retry the call later, with the same Idempotency-Key");
     }
 
     /** The gateway has no memory for a request that has changed nothing. */
@@ -103,7 +103,7 @@ public final class Problem extends RuntimeException {
             case OVERLOADED ->
                 new Problem(
                         ProblemKind.OVERLOADED,
-                        "The cluster is overloaded, so the request was not sent. Repeat it later");
+                        "The cluster is overloaded, so the request was not sent. Retry it later");
             case SERVICE_FAILED ->
                 new Problem(
                         ProblemKind.SERVICE_FAILED,
@@ -115,7 +115,7 @@ public final class Problem extends RuntimeException {
                 new Problem(
                         ProblemKind.OUTCOME_UNKNOWN,
                         "The call may or may not have run (" + why
-                                + "). Repeat it if it only reads, or has an Idempotency-Key");
+                                + "). Retry it if it only reads, or has an Idempotency-Key");
         };
     }
 

@@ -89,7 +89,7 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
     private void onFailure(Throwable thrown) {
         Throwable cause = thrown instanceof CodecException && thrown.getCause() != null ? thrown.getCause() : thrown;
         if (cause instanceof Error) {
-            shared.health().fail("its network thread met " + cause);
+            shared.health().fail("its network thread threw " + cause);
             close();
         } else if (cause instanceof SSLException) {
             // Netty's message would show the plain request, with its token.

@@ -118,7 +118,7 @@ public final class Guard {
         if (!isOwn(host)) {
             throw new Problem(
                     ProblemKind.FOREIGN_REQUEST,
-                    "The header Host does not name this gateway. Use its IP address, or start it with --name");
+                    "The Host header does not name this gateway. Use its IP address, or start it with --name");
         }
         String own = (isTls ? "https://" : "http://") + host;
         if (!headers.getAll(HttpHeaderNames.ORIGIN).stream().allMatch(own::equalsIgnoreCase)) {

@@ -66,7 +66,7 @@ final class Health {
     void check() {
         if (!inspection.isDone()) {
             if (++checksInInspection > PATIENCE_CHECKS) {
-                fail("the thread of its client is blocked");
+                fail("its client thread is blocked");
             }
             return;
         }
@@ -91,7 +91,7 @@ final class Health {
     private void setReady(boolean isReady) {
         Optional<String> next = isReady
                 ? Optional.empty()
-                : Optional.of("the gateway reaches too few replicas that work: run the command status");
+                : Optional.of("the gateway reaches too few working replicas: run the status command");
         if (!next.equals(notReady) && failure().isEmpty()) {
             next.ifPresentOrElse(why -> LOG.warn("Not ready: {}", why), () -> LOG.info("Ready"));
         }

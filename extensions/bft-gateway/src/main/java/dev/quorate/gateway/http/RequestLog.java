@@ -77,7 +77,7 @@ final class RequestLog {
                     "{}{}",
                     LogText.of(line.get()),
                     count == WARNINGS_PER_MINUTE
-                            ? " (for the rest of this minute, such lines have the level INFO)"
+                            ? " (for the rest of this minute, such lines are logged at INFO)"
                             : "");
         }
     }

@@ -76,7 +76,7 @@ final class RouteQueue {
         while (!waiting.isEmpty() && ticks - waiting.values().iterator().next() > longest) {
             takeOldest()
                     .fail(new Problem(
-                            ProblemKind.OVERLOADED, "Too many requests for this path are under way. Try again later"));
+                            ProblemKind.OVERLOADED, "Too many requests for this path are in flight. Try again later"));
         }
     }
 }

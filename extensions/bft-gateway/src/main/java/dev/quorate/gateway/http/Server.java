@@ -96,7 +96,7 @@ public final class Server implements AutoCloseable {
         health.check();
         workers.findBlocked(Health.PATIENCE_CHECKS)
                 .ifPresent(thread ->
-                        health.fail("code of the service does not return," + RequestLog.where(thread.getStackTrace())));
+                        health.fail("service code does not return," + RequestLog.where(thread.getStackTrace())));
         if (checksSinceTick.incrementAndGet() > Health.PATIENCE_CHECKS || !listener.isOpen()) {
             health.fail("its network thread is blocked, or no longer listens");
         }

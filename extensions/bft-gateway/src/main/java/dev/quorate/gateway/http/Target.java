@@ -28,7 +28,7 @@ record Target(String host, String path, Map<String, List<String>> query) {
     static Target of(HttpRequest head) {
         List<String> hosts = head.headers().getAll(HttpHeaderNames.HOST);
         if (hosts.size() > 1 || (hosts.isEmpty() && !head.protocolVersion().equals(HttpVersion.HTTP_1_0))) {
-            throw new Problem(ProblemKind.INVALID_REQUEST, "Send the header Host once");
+            throw new Problem(ProblemKind.INVALID_REQUEST, "Send the Host header once");
         } else if (!isEncoded(head.uri())) {
             throw new Problem(ProblemKind.INVALID_REQUEST, "Percent-encode the URL, in UTF-8");
         }

@@ -151,7 +151,7 @@ final class WorkerClient extends ClientView {
                 ? Problem.resultDropped()
                 : new Problem(
                         ProblemKind.OUTCOME_UNKNOWN,
-                        "The gateway had no room for the cluster's answer. Give such calls an Idempotency-Key");
+                        "The gateway had too little memory for the cluster's answer. Give such calls an Idempotency-Key");
     }
 
     @Override

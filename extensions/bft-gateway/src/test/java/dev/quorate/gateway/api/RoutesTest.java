@@ -106,7 +106,7 @@ class RoutesTest {
         assertThat(text(call("repeat_String_int", "{'text':'a','times':2}", "k")))
                 .isEqualTo("'aa'");
         assertThat(text(call("repeat_String", "{'text':'a'}"))).isEqualTo("null");
-        assertThat(text(outcome("k"))).contains("Repeat the call").doesNotContain("'result'");
+        assertThat(text(outcome("k"))).contains("Retry the call").doesNotContain("'result'");
     }
 
     @Test

@@ -99,7 +99,7 @@ final class BackupOutput {
         public void write(byte[] bytes, int offset, int length) throws IOException {
             System.out.write(bytes, offset, length);
             if (System.out.checkError()) {
-                throw new IOException("its disk is full, or its reader has closed the pipe");
+                throw new IOException("the disk is full, or the reader closed the pipe");
             }
         }
     }

@@ -43,9 +43,9 @@ final class ChangesOption {
 
     static void list(ChangedResults changes, PrintWriter out) {
         if (changes.calls().isEmpty()) {
-            out.println("No result changes that these backups record.");
+            out.println("None of the results recorded in these backups change.");
         } else {
-            out.println("These results change, although clients may have been told them:");
+            out.println("These results change, although clients may have received them:");
             changes.lines().forEach(line -> out.println("  " + line));
             listSources(changes, out);
         }
@@ -53,8 +53,9 @@ final class ChangesOption {
 
     static void listUnrecorded(NumberRanges positions, PrintWriter out) {
         if (!positions.isEmpty()) {
-            out.println("No backup records the results at " + positions + ", so a change there goes unnoticed."
-                    + " Clients may have been told them if a store is missing or has lost power.");
+            out.println(
+                    "No backup records the results at " + positions
+                            + ", so a change there goes unnoticed. Clients may have received them if a store is missing or has lost power.");
         }
     }
 

@@ -138,7 +138,7 @@ public final class RecoverCommand implements Callable<Integer> {
     }
 
     private void carryOut(Inbox inbox, ClusterConfig inForce) throws IOException {
-        Decision given = inbox.decision().orElseThrow(() -> CliException.mistake("name the signed decisions, too"));
+        Decision given = inbox.decision().orElseThrow(() -> CliException.mistake("pass the signed decision files too"));
         if (isPast(given, inForce)) {
             // A supervisor repeats the command, also after further epochs have ended.
             spec.commandLine()
@@ -147,8 +147,7 @@ public final class RecoverCommand implements Callable<Integer> {
                             + " already.");
             return;
         } else if (!isComplete(given, inForce)) {
-            throw CliException.mistake(
-                    signatures(given, inForce) + ": name the files of the other administrators, too");
+            throw CliException.mistake(signatures(given, inForce) + ": pass the other administrators' files too");
         }
         try (Recovery recovery = open(inbox)) {
             execute(recovery, inbox, inForce);
@@ -179,7 +178,7 @@ public final class RecoverCommand implements Callable<Integer> {
                 } else {
                     throw CliException.mistake(
                             file
-                                    + " holds another decision than the files before it. Agree on one, and let the other administrators name its file");
+                                    + " holds a different decision from the preceding files. Agree on one, and have the other administrators pass its file");
                 }
             }
             return new Inbox(backups, all);
@@ -189,7 +188,7 @@ public final class RecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (upTo != null && upTo < 0) {
-            throw CliException.mistake("positions are never negative");
+            throw CliException.mistake("positions must not be negative");
         }
         ClusterConfig inForce = Program.of(spec).config(path);
         try (Pipes pipes = new Pipes(path)) {
@@ -203,8 +202,8 @@ public final class RecoverCommand implements Callable<Integer> {
         try (Recovery recovery = open(inbox)) {
             Decision decision = execute(recovery, inbox, inForce);
             if (fingerprint != null && !fingerprint.equals(decision.fingerprint())) {
-                throw CliException.failure(
-                        "nothing has been signed: the decision has another fingerprint than you have named. Compare your files with those of the other parties");
+                throw CliException.failure("nothing has been signed: the decision does not match --fingerprint."
+                        + " Compare your files with those of the other parties");
             }
             if (dryRun) {
                 return;
@@ -293,7 +292,7 @@ public final class RecoverCommand implements Callable<Integer> {
                 .collect(Collectors.groupingBy(call -> call, LinkedHashMap::new, Collectors.counting()))
                 .forEach((call, times) -> out.println("  " + call + (times == 1 ? "" : " (" + times + " times)")));
         if (!recovery.repeated().isEmpty()) {
-            out.println("Of those, these reuse a key, and keep the earlier outcome of their key:");
+            out.println("Of those, these reuse an idempotency key, and keep its earlier outcome:");
             recovery.repeated().stream().distinct().forEach(call -> out.println("  " + call));
         }
         long checkpoint = recovery.checkpoint().value();
@@ -362,7 +361,8 @@ public final class RecoverCommand implements Callable<Integer> {
                 "nothing has been signed: the decision in the files "
                         + (lacksOptions
                                 ? "refuses calls or revokes clients. If you agree, add" + options
-                                : "gives up batches, or differs from your cluster.yaml, as shown above. If you agree, confirm its fingerprint with the other parties, and name it with --fingerprint"));
+                                : "discards batches, or differs from your cluster.yaml, as shown above."
+                                        + " If you agree, confirm its fingerprint with the other parties, and pass it with --fingerprint"));
     }
 
     private static boolean isComplete(Decision decision, ClusterConfig inForce) {
@@ -378,7 +378,7 @@ public final class RecoverCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         if (replicas.isEmpty()) {
             out.println(
-                    "The decision is complete. This folder has no intact store, so the other parties have to carry it out.");
+                    "The decision is complete. This directory has no intact store, so the other parties have to carry it out.");
             return;
         }
         out.println("The decision is carried out. The cluster goes on once a quorum of replicas has done this. Start:");

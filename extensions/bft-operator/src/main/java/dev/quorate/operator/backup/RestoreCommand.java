@@ -132,7 +132,7 @@ public final class RestoreCommand implements Callable<Integer> {
             PrivateFiles.createFolderLike(path, from);
         } else if (!Files.isDirectory(path)) {
             throw CliException.mistake(
-                    "there is no folder " + path + ": name the folder in which you have made your card");
+                    "there is no directory " + path + ": name the directory in which you created your card");
         }
         Progress progress = new Progress(spec);
         try (Pipes pipes = new Pipes(path)) {
@@ -214,18 +214,18 @@ public final class RestoreCommand implements Callable<Integer> {
 
     private void requireOptions() throws IOException {
         if (from == null && (fingerprint == null || cards.isEmpty())) {
-            throw CliException.mistake("name your folder of the old cluster with --from. If you have none, give"
-                    + " --backup-fingerprint and --cards");
+            throw CliException.mistake(
+                    "name your directory of the old cluster with --from. If you have none, give --backup-fingerprint and --cards");
         } else if (cards.isEmpty() && (threshold != null || !successors.isEmpty())) {
             throw CliException.mistake("--threshold and --replace-client need --cards");
         } else if ((upTo != null && upTo < 0) || successors.keySet().stream().anyMatch(id -> id < 0)) {
-            throw CliException.mistake("positions and client ids are never negative");
+            throw CliException.mistake("positions and client ids must not be negative");
         } else if (Files.isRegularFile(path)) {
-            throw CliException.mistake(path + " is a file; name the new folder first, and then the backups");
+            throw CliException.mistake(path + " is a file; name the new directory first, and then the backups");
         } else if (from != null && Files.isRegularFile(from)) {
-            throw CliException.mistake(from + " is a file; --from needs the folder with the old cluster.yaml");
+            throw CliException.mistake(from + " is a file; --from needs the directory with the old cluster.yaml");
         } else if (PrivateFiles.exists(new ClusterFolder(path).configFile())) {
-            throw CliException.mistake(path + " holds a cluster already: restore into a new folder");
+            throw CliException.mistake(path + " already holds a cluster: restore into a new directory");
         } else if (service.isEmpty()
                 && Program.of(spec).service(from == null ? path : from).isEmpty()) {
             throw CliException.mistake(

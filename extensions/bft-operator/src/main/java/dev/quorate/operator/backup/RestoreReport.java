@@ -30,7 +30,7 @@ record RestoreReport(CommandSpec spec, Path path, Optional<ClusterFolder> old, L
         ClusterConfig config = outcome.config();
         printData(restore, outcome.position(), isCut);
         if (!accepted.isEmpty()) {
-            say("You have accepted other results at the positions " + accepted + ".");
+            say("You have accepted changed results at positions " + accepted + ".");
         }
         say("The new cluster has " + config.n() + " " + config.protocol().configName() + " replicas, and begins with "
                 + config.epoch() + " after position " + config.epoch().begin().value()
@@ -54,7 +54,7 @@ record RestoreReport(CommandSpec spec, Path path, Optional<ClusterFolder> old, L
     private void printData(Restore restore, SequenceNumber position, boolean isCut) {
         say("Restored the data up to position " + position.value() + " into " + path + ".");
         if (isCut) {
-            say("Later writes were given up, although they may have been acknowledged.");
+            say("Later writes were discarded, although they may have been acknowledged.");
             return;
         }
         say("If the old cluster acknowledged later writes, they are lost.");
@@ -108,9 +108,9 @@ record RestoreReport(CommandSpec spec, Path path, Optional<ClusterFolder> old, L
             say("The keys of these administrators were not found: " + NumberRanges.NONE.with(LongStream.of(absent))
                     + ".");
             if (count - absent.length < SignedChange.needed(config)) {
-                warn(
-                        path + " has " + (count - absent.length) + " of the " + SignedChange.needed(config)
-                                + " administrators' keys that a change needs. If the others are lost, the cluster can never be changed: restore with --cards instead");
+                warn(path + " has " + (count - absent.length) + " of the " + SignedChange.needed(config)
+                        + " administrator keys that a reconfiguration needs. If the others are lost,"
+                        + " the cluster can never be reconfigured: restore with --cards instead");
             }
         }
     }
@@ -119,7 +119,7 @@ record RestoreReport(CommandSpec spec, Path path, Optional<ClusterFolder> old, L
         if (old.isPresent()
                 && !Files.getOwner(path).equals(Files.getOwner(old.get().path()))) {
             String user = Files.getOwner(old.get().path()).getName();
-            warn(path + " belongs to " + Files.getOwner(path).getName() + ", but the old folder to " + user
+            warn(path + " belongs to " + Files.getOwner(path).getName() + ", but the old directory to " + user
                     + ". If that user runs the replica: chown -R " + user + ": " + Text.quote(path));
         }
     }

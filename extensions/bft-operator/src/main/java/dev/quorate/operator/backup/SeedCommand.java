@@ -45,7 +45,7 @@ public final class SeedCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (id < 0) {
-            throw CliException.mistake("a replica's number is never negative");
+            throw CliException.mistake("a replica's number must not be negative");
         }
         Program.of(spec).config(path);
         ClusterFolder folder = new ClusterFolder(path);

@@ -55,7 +55,7 @@ final class StoppedStores {
         if (!isWanted && !(replicas.isEmpty() && others.isEmpty() && upTo == null)) {
             throw CliException.mistake("--replicas, --with and --up-to need --stores");
         } else if (upTo != null && upTo < 0) {
-            throw CliException.mistake("positions are never negative");
+            throw CliException.mistake("positions must not be negative");
         }
         return isWanted;
     }
@@ -65,7 +65,7 @@ final class StoppedStores {
             throws IOException {
         List<Integer> numbers = replicas.isEmpty() ? present(folder) : replicas;
         if (numbers.isEmpty()) {
-            throw CliException.mistake("there is no store in " + folder.path() + ": run this in a replica's folder");
+            throw CliException.mistake("there is no store in " + folder.path() + ": run this in a replica's directory");
         }
         StoreBackup.Outcome outcome;
         try (Pipes pipes = new Pipes(folder.path());
@@ -98,7 +98,8 @@ final class StoppedStores {
         if (!lacks.isEmpty()) {
             throw CliException.failure(
                     "the file ends at position " + backup.position().value() + ", but " + String.join(", and ", lacks)
-                            + ". Keep it, and restore it together with the backups of the other stores, or make it again with those after --with");
+                            + ". Keep it, and restore it together with the backups of the other"
+                            + " stores, or rerun this command with --with for each of them");
         }
     }
 

@@ -46,7 +46,7 @@ final class TrustedBackup {
             throw CliException.mistake("name what you trust: either --cluster with a cluster.yaml, or --fingerprint");
         } else if (Files.isDirectory(file)) {
             throw CliException.mistake(
-                    Text.quote(file) + " is a folder: name the backup, and the folder with --cluster");
+                    Text.quote(file) + " is a directory: name the backup, and the directory with --cluster");
         } else if (!Pipes.isStandard(file) && Files.notExists(file)) {
             throw CliException.mistake("there is no backup " + Text.quote(file));
         }

@@ -97,13 +97,14 @@ public final class VerifyCommand implements Callable<Integer> {
 
     private static String meaning(Finding.Category category) {
         return switch (category) {
-            case CUT -> "The last write was cut off when the replica stopped, before it told anybody. Nothing is lost";
+            case CUT ->
+                "The last write was cut off when the replica stopped, before it was acknowledged. Nothing is lost";
             case REPAIRABLE ->
                 "The record of this replica's votes is complete. The next start repairs the rest from"
                         + " this store or from the other replicas";
             case AMNESIA ->
-                "The record of this replica's votes is incomplete. Copy the folder first if you want to"
-                        + " investigate: the next start replaces it";
+                "The record of this replica's votes is incomplete."
+                        + " Copy the directory first if you want to investigate: the next start replaces it";
         };
     }
 }

@@ -87,7 +87,7 @@ public final class AdminsCommand implements Callable<Integer> {
     private void amend() throws IOException, InterruptedException {
         if (threshold == null || admins != null || !madeElsewhere.isEmpty()) {
             throw CliException.mistake(
-                    "--add, --remove and --keep need --threshold, and do not go with --admins or --key");
+                    "--add, --remove and --keep need --threshold, and cannot be combined with --admins or --key");
         }
         Reconfiguration.run(spec, options, pending -> {
             List<PublicKey> keys = remaining(pending.inForce().administrators().keys());
@@ -120,7 +120,7 @@ public final class AdminsCommand implements Callable<Integer> {
         int count = admins != null ? admins : Math.max(1, madeElsewhere.size());
         if (count < Math.max(1, madeElsewhere.size()) || count > Administrators.MAX_KEYS) {
             throw CliException.mistake(
-                    "--admins has to be from 1 to " + Administrators.MAX_KEYS + ", and count each --key");
+                    "--admins must be from 1 to " + Administrators.MAX_KEYS + ", and count each --key");
         }
         int needed = threshold == null ? 1 : threshold;
         CliException.requireRange("--threshold", needed, 1, count);
@@ -174,7 +174,7 @@ public final class AdminsCommand implements Callable<Integer> {
             keys.add(pending.newKey(file, null));
             spec.commandLine().getOut().println("a new administrator's key: " + file);
         }
-        spec.commandLine().getOut().println("all earlier keys stop counting");
+        spec.commandLine().getOut().println("all earlier keys become invalid");
         return keys;
     }
 }

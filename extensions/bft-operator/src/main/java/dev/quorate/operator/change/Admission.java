@@ -34,7 +34,7 @@ final class Admission {
     /** Whether a card was given. */
     boolean hasCard() {
         if (file == null && threshold != null) {
-            throw CliException.mistake("--threshold goes with a --card that has an administrator");
+            throw CliException.mistake("--threshold requires a --card that has an administrator");
         }
         return file != null;
     }
@@ -47,8 +47,8 @@ final class Admission {
             throw CliException.mistake(
                     threshold != null
                             ? file + " has no administrator, so leave --threshold out"
-                            : file + " also has an administrator; to admit that, too, say with --threshold how many"
-                                    + " have to sign then. Otherwise ask for a card that was made with other --roles");
+                            : file + " also has an administrator; to admit that too, set the new --threshold."
+                                    + " Otherwise ask for a card with different --roles");
         }
         if (card.key(Role.CLIENT).isPresent()) {
             addClient(pending, card, pending.newClientNumber(true));
@@ -86,7 +86,7 @@ final class Admission {
         }
         if (!card.signatureScheme().equals(inForce.signatureScheme())) {
             throw CliException.mistake(
-                    "this cluster needs a card that was made with --signatures " + inForce.signatureScheme());
+                    "this cluster needs a card created with --signatures " + inForce.signatureScheme());
         }
         for (PublicKey key : card.keys().values()) {
             if (inForce.replicaWithKey(key).isPresent()
@@ -110,7 +110,7 @@ final class Admission {
     static void admitUsig(PendingChange pending, Card card, int number) throws IOException {
         ClusterConfig inForce = pending.inForce();
         if (card.usig().isPresent() != inForce.usig().isPresent()) {
-            throw CliException.mistake("this cluster needs a card that was made with --protocol "
+            throw CliException.mistake("this cluster needs a card created with --protocol "
                     + inForce.protocol().configName());
         }
         if (card.usig().isPresent()) {

@@ -39,7 +39,7 @@ public record ChangeFile(Path path) {
             }
             return SignedChange.decode(Bytes.wrap(bytes));
         } catch (IllegalArgumentException e) {
-            throw CliException.mistake(path + " is not a change of a cluster's configuration", e);
+            throw CliException.mistake(path + " is not a reconfiguration file", e);
         }
     }
 
@@ -63,7 +63,7 @@ public record ChangeFile(Path path) {
                 && new String(content.configuration().toArray(), StandardCharsets.ISO_8859_1)
                         .contains("quorate-decision ")) {
             throw CliException.mistake(
-                    path + " is a decision that was altered on its way, or is of a later release. " + SEND_AGAIN);
+                    path + " is a decision that was altered on its way, or is from a later release. " + SEND_AGAIN);
         }
         return decision;
     }
@@ -103,9 +103,10 @@ public record ChangeFile(Path path) {
         if (next.versions().isOfLaterRelease()) {
             throw CliException.mistake(
                     path + " leads to level " + next.versions().level()
-                            + ", so this release cannot show all that it does; use a release that speaks that level");
+                            + ", so this release cannot show all that it does; use a release that supports that level");
         } else if (next.epoch().renewals() != 0) {
-            throw CliException.mistake(path + " sets the epoch's renewals, which no command does; do not sign it");
+            throw CliException.mistake(
+                    path + " sets the number of rejoin epochs, which no command does; do not sign it");
         }
         return next;
     }
@@ -116,7 +117,8 @@ public record ChangeFile(Path path) {
         } catch (IllegalArgumentException | ConfigException e) {
             throw CliException.mistake(
                     path
-                            + " does not apply to this cluster.yaml; is that the current one? Has the change been applied already? If not: "
+                            + " does not apply to this cluster.yaml; is that the current"
+                            + " one? Has the reconfiguration been applied already? If not: "
                             + Text.escape(e.getMessage()),
                     e);
         }
@@ -127,7 +129,7 @@ public record ChangeFile(Path path) {
         SignedChange there = Files.exists(path) ? read() : signed;
         if (!there.configuration().equals(signed.configuration())) {
             throw CliException.mistake("nothing has been changed: " + path
-                    + " holds another change that waits for signatures; carry that out first, or delete it");
+                    + " holds another reconfiguration that is waiting for signatures; apply or delete it first");
         }
         requireGenuine(there, inForce);
         SignedChange all = there.with(signed);

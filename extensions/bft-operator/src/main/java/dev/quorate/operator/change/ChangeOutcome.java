@@ -30,9 +30,9 @@ record ChangeOutcome(ClusterConfig before, ClusterConfig next, Set<ReplicaId> an
                         .map(replica -> "replica " + replica.number() + " at " + Address.of(replica))
                         .collect(Collectors.joining(", "));
                 if (!waiting.pause("no answer in the new epoch from " + who)) {
-                    throw CliException.failure("the change is in force, but there is no answer from " + who
-                            + "; read the log there, correct the cause, and start the replica with the new"
-                            + " cluster.yaml before the next change");
+                    throw CliException.failure("the reconfiguration is in effect, but there is no answer from " + who
+                            + "; read the log there, correct the cause, and start the replica"
+                            + " with the new cluster.yaml before the next reconfiguration");
                 }
             }
         } finally {

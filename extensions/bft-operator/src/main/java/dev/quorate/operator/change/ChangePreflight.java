@@ -64,17 +64,17 @@ record ChangePreflight(ClusterConfig inForce, ClusterConfig next) {
         boolean oneWorks = leaving().anyMatch(replica -> answers.containsKey(replica.id()));
         if (oneWorks && !isForced && next.f() > 0 && toleratesFewerMeanwhile()) {
             throw CliException.mistake(
-                    "nothing has been changed: one more fault meanwhile could stop the cluster for good;"
-                            + " add the new replica first, and then remove one at a time. If the old one is faulty already,"
-                            + " use --force");
+                    "nothing has been changed: one more fault meanwhile could stop the cluster permanently;"
+                            + " add the new replica first, and then remove one at a time. If the old one is already faulty, use --force");
         }
     }
 
     /** Requires that the directory can send and sign the next change, too: a key that is not there may be a wrong one. */
     void requireNextKeys(ClusterFolder folder, int client, Set<PublicKey> proven) throws IOException {
         if (!keepsClient(folder, client)) {
-            throw CliException.mistake("nothing has been changed: client " + client
-                    + " sends this change, and could not send the next one from here; choose another with --client");
+            throw CliException.mistake(
+                    "nothing has been changed: client " + client
+                            + " submits this reconfiguration, and could not submit the next one from here; choose another with --client");
         }
         if (next.administrators().equals(inForce.administrators())) {
             return;
@@ -85,8 +85,9 @@ record ChangePreflight(ClusterConfig inForce, ClusterConfig next) {
             known.add(ClusterFolder.publicKey(folder.administratorKey(number), next.signatureScheme()));
         }
         if (next.administrators().keys().stream().filter(known::contains).count() < SignedChange.needed(next)) {
-            throw CliException.mistake("nothing has been changed: cannot check the administrators' keys that are on"
-                    + " other machines, and wrong ones would block all later changes; check them, and use --force");
+            throw CliException.mistake(
+                    "nothing has been changed: cannot check the administrators' keys that are on other machines,"
+                            + " and wrong ones would block all later reconfigurations; check them, and use --force");
         }
     }
 

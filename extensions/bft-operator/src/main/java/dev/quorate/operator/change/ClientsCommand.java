@@ -92,7 +92,7 @@ public final class ClientsCommand implements Callable<Integer> {
             }
             if (admission.hasCard()) {
                 if (key != null || name != null || !numbers.isEmpty()) {
-                    throw CliException.mistake("--card does not go with --key, --name or a number");
+                    throw CliException.mistake("--card cannot be combined with --key, --name or a number");
                 }
                 Reconfiguration.run(spec, options, pending -> admission.admit(pending, Role.CLIENT));
                 return 0;

@@ -66,8 +66,9 @@ public final class KeysCommand implements Runnable {
                 folder.keep(folder.config());
             }
             if (Files.exists(file)) {
-                throw CliException.mistake(Text.quote(file) + " exists already, and a key is never overwritten."
-                        + " Delete it only if neither the cluster nor a waiting change has that key");
+                throw CliException.mistake(
+                        Text.quote(file) + " already exists, and a key is never overwritten. Delete it only"
+                                + " if neither the cluster nor a pending reconfiguration has that key");
             }
         }
     }
@@ -103,7 +104,7 @@ public final class KeysCommand implements Runnable {
             ClusterFolder folder = new ClusterFolder(path);
             ClusterConfig config = folder.config();
             if (config.usig().isPresent() && config.replicaNumbered(number).isPresent()) {
-                throw CliException.mistake("replica " + number + " has a trusted counter, which must not be replaced");
+                throw CliException.mistake("replica " + number + " has a USIG, which must not be replaced");
             }
             UsigChoice choice = usigs.choiceIn(config);
             UsigIdentity made = NewUsigs.make(folder, config, number, choice);

@@ -164,14 +164,13 @@ public final class MembersCommand implements Callable<Integer> {
         @Override
         public Integer call() throws IOException, InterruptedException {
             Reconfiguration.run(spec, options, pending -> {
-                UsigConfig usigs = pending.inForce()
-                        .usig()
-                        .orElseThrow(() -> CliException.mistake("pbft has no trusted counters"));
+                UsigConfig usigs =
+                        pending.inForce().usig().orElseThrow(() -> CliException.mistake("pbft has no USIGs"));
                 long generation = usigs.identity(pending.idOf(number)).epoch();
                 UsigIdentity identity = UsigIdentity.decode(encoded);
                 if (identity.epoch() <= generation) {
-                    throw CliException.mistake("the new counter needs a generation above " + generation + ", not "
-                            + identity.epoch() + "; make it with --generation " + (generation + 1));
+                    throw CliException.mistake("the new USIG needs a generation above " + generation + ", not "
+                            + identity.epoch() + "; create it with --generation " + (generation + 1));
                 }
                 // One that the other replicas cannot verify would stop them.
                 UsigChoice.of(usigs)

@@ -99,8 +99,9 @@ final class NewUsigs {
         List<String> before = madeBefore(directory, inForce);
         if (!before.isEmpty()) {
             if (!before.get(1).equals(kind)) {
-                throw CliException.mistake("replica " + replica + " has a trusted counter of another kind for its next"
-                        + " change; if nobody will apply that one, delete " + file);
+                throw CliException.mistake("replica " + replica
+                        + " has a USIG of another kind for its next reconfiguration; if nobody will apply that one, delete "
+                        + file);
             }
             return UsigIdentity.decode(Bytes.fromHex(before.get(2)));
         }

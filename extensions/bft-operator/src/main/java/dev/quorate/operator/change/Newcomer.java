@@ -141,8 +141,9 @@ final class Newcomer {
                     + "' there, and admit the card with --card");
             NewUsigs.make(pending, number, choice);
         } else {
-            throw CliException.mistake("replica " + number + " needs a trusted counter, too: make it where its key"
-                    + " is, with 'keys usig', and give what that shows with --identity");
+            throw CliException.mistake(
+                    "replica " + number
+                            + " also needs a USIG: run 'keys usig' on the machine with its key, and pass the output with --identity");
         }
     }
 }

@@ -113,7 +113,7 @@ public final class ProtocolCommand implements Callable<Integer> {
         if (!here.isEmpty()) {
             choice.requireNoDevice("For each of the replicas " + here + ", run '"
                     + Program.of(spec).startedAs() + " keys usig DIR N --usig " + choice.provider()
-                    + "' there, and give what it shows with --identity N=...");
+                    + "' there, and pass the output with --identity N=...");
         }
         for (int number : here) {
             requireFiles(pending, number);
@@ -130,10 +130,10 @@ public final class ProtocolCommand implements Callable<Integer> {
     private static void requireSyncedStores(PendingChange pending) {
         pending.answers().forEach((id, status) -> {
             if (!status.durability().equals(Optional.of(Durability.SYNC))) {
-                throw CliException.mistake("nothing has been changed: the store of replica "
-                        + pending.inForce().replica(id).number()
-                        + " is not synced, and its trusted counter would be there; start it with another durability,"
-                        + " or use --counter synced");
+                throw CliException.mistake(
+                        "nothing has been changed: the store of replica "
+                                + pending.inForce().replica(id).number()
+                                + " is not synced, and its USIG would be there; start it with another durability, or use --counter synced");
             }
         });
     }
@@ -143,8 +143,8 @@ public final class ProtocolCommand implements Callable<Integer> {
             String program = Program.of(spec).startedAs();
             throw CliException.mistake("the store of replica " + number + " is not here: on its machine, run '"
                     + program + " keys usig " + Text.quote(options.folder().path()) + " " + number
-                    + "', and give what it shows with --identity " + number
-                    + "=...; if it uses this folder all the same, use --force");
+                    + "', and pass the output with --identity " + number
+                    + "=...; if it uses this directory anyway, use --force");
         }
     }
 }

@@ -67,7 +67,7 @@ final class Reconfiguration {
     private Reconfiguration(CommandSpec spec, ChangeOptions options, BftClient probe, FileChannel lock)
             throws IOException, InterruptedException {
         if (lock.tryLock() == null) {
-            throw CliException.failure("nothing has been changed: another command is making a change in "
+            throw CliException.failure("nothing has been changed: another command is running a reconfiguration in "
                     + options.key().path());
         }
         Map<ReplicaId, ReplicaStatus> answers = StatusProbe.ask(probe, ANSWERS);
@@ -200,7 +200,7 @@ final class Reconfiguration {
                     + signed.signatures().size()
                     + " of the " + SignedChange.needed(current)
                     + " signatures that are needed; others add theirs with '"
-                    + program + " sign DIR FILE', and '" + program + " apply DIR FILE' carries it out");
+                    + program + " sign DIR FILE', and '" + program + " apply DIR FILE' submits it");
         }
     }
 
@@ -212,7 +212,7 @@ final class Reconfiguration {
         sent.remember(signed);
         CompletableFuture<ClusterConfig> change = client.change(signed);
         while (!isDone(change)) {
-            progress.say("waiting until it is in force ("
+            progress.say("waiting until it takes effect ("
                     + Seconds.show(Duration.ofSeconds((System.nanoTime() - start) / 1_000_000_000)) + ")");
         }
         progress.end();
@@ -245,7 +245,7 @@ final class Reconfiguration {
                     .await(client, new Waiting(spec, options.timeout()));
         } else {
             out().println(
-                            "this folder's client has lost access, so check with 'status' elsewhere that all replicas answer");
+                            "this directory's client has lost access, so check with 'status' elsewhere that all replicas answer");
         }
     }
 

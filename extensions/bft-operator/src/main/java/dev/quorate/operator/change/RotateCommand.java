@@ -170,14 +170,14 @@ final class RotateCommand implements Callable<Integer> {
     private void requireHere(PendingChange pending, Member member) {
         Path file = member.file(pending.folder());
         String advice =
-                "on the member's machine, run '%s keys new DIR/%s.next' with its folder as DIR, and give what it shows with --key"
+                "on the member's machine, run '%s keys new DIR/%s.next' with its cluster directory as DIR, and pass the output with --key"
                         .formatted(Program.of(spec).startedAs(), file.getFileName());
         if (!Files.exists(file)) {
             throw CliException.mistake(file + " is not here: " + advice);
         }
         if (member.isReplica() && !pending.runsHere(member.number()) && !options.isForced()) {
             throw CliException.mistake("replica " + member.number() + " has no store here: " + advice
-                    + "; if it uses this folder all the same, use --force");
+                    + "; if it uses this directory anyway, use --force");
         }
     }
 
@@ -209,7 +209,9 @@ final class RotateCommand implements Callable<Integer> {
         if (key != null || !Files.exists(file)) {
             return pending.newKey(file, key);
         }
-        spec.commandLine().getOut().println(file + " was made earlier; if somebody may have copied it, rotate again");
+        spec.commandLine()
+                .getOut()
+                .println(file + " was generated earlier; if somebody may have copied it, rotate again");
         return ClusterFolder.publicKey(file, pending.inForce().signatureScheme());
     }
 

@@ -82,7 +82,7 @@ record SentChange(Path file, Digest command) {
                     : Optional.empty();
         } catch (IllegalArgumentException e) {
             throw CliException.mistake(
-                    file + " is damaged; see whether the change is in force, and delete the file", e);
+                    file + " is damaged; see whether the reconfiguration is in effect, and delete the file", e);
         }
     }
 

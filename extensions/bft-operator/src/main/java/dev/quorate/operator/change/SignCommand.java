@@ -113,8 +113,7 @@ public final class SignCommand implements Callable<Integer> {
         List<Identity> keys = folder.signers(inForce);
         if (keys.isEmpty()) {
             throw CliException.mistake(
-                    path
-                            + " has no key that may sign this change; for a key that is elsewhere, use --export and --signature");
+                    path + " has no key that may sign this file; for an external key, use --export and --signature");
         }
         return change.signedBy(inForce, keys);
     }

@@ -45,7 +45,7 @@ public final class CliException extends RuntimeException {
     /** Throws if the value of an option is out of its range. */
     public static void requireRange(String option, int value, int min, int max) {
         if (value < min || value > max) {
-            throw mistake(option + " is " + value + ", but has to be from " + min + " to " + max);
+            throw mistake(option + " is " + value + ", but must be from " + min + " to " + max);
         }
     }
 }

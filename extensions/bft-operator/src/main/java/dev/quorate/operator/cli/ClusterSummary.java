@@ -46,8 +46,8 @@ public record ClusterSummary(ClusterConfig config, Path folder, List<Card> cards
     public static void warnIfNotNew(PrintWriter out, ClusterConfig config) {
         if (!config.epoch().isFirst()) {
             out.printf(
-                    "This is not a new, empty cluster: it goes on from data at position %d. Accept that only for a running"
-                            + " or a restored cluster.%n",
+                    "This is not a new, empty cluster: it continues from data at position %d."
+                            + " Accept that only for a running or a restored cluster.%n",
                     config.epoch().begin().value());
         }
     }
@@ -95,7 +95,7 @@ public record ClusterSummary(ClusterConfig config, Path folder, List<Card> cards
     public static void sayHowToJoin(PrintWriter out, Path folder, String joinCommand, Fingerprint fingerprint)
             throws IOException {
         out.printf(
-                "Each new party puts %s into its folder, confirms the fingerprint with the others, and runs:%n",
+                "Each new party puts %s into its directory, confirms the fingerprint with the others, and runs:%n",
                 Text.escape(String.join(" and ", Fingerprint.files(folder))));
         out.printf("  %s DIR --fingerprint %s%n", joinCommand, fingerprint);
     }

@@ -61,6 +61,6 @@ public final class FolderToShow {
     private static void warn(CommandSpec spec, String why, ClusterConfig known) {
         spec.commandLine()
                 .getErr()
-                .println(why + "; this is by cluster.yaml of " + known.epoch() + ", which may be outdated");
+                .println(why + "; showing the local cluster.yaml of " + known.epoch() + ", which may be outdated");
     }
 }

@@ -20,8 +20,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
  * where the error arose, too.
  */
 public final class OneLineErrors implements IParameterExceptionHandler, IExecutionExceptionHandler {
-    public static final String INCOMPLETE =
-            "the output is incomplete: its disk is full, or its reader has closed the pipe";
+    public static final String INCOMPLETE = "the output is incomplete: the disk is full, or the reader closed the pipe";
 
     private static final String VERBOSE = "--verbose";
 
@@ -95,7 +94,7 @@ public final class OneLineErrors implements IParameterExceptionHandler, IExecuti
         if (expected.stream().anyMatch(type -> type.isInstance(e))) {
             return e.getMessage();
         }
-        return "internal error: " + e + (canShowWhere ? " (" + VERBOSE + " shows where)" : "");
+        return "internal error: " + e + (canShowWhere ? " (" + VERBOSE + " prints a stack trace)" : "");
     }
 
     private static int exitCode(Exception e) {

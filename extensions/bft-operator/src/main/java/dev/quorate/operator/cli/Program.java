@@ -93,8 +93,8 @@ public interface Program {
     /** The configuration of the cluster in a directory, in which the service can run. */
     default ClusterConfig config(Path folder) throws IOException {
         if (!PrivateFiles.exists(folder)) {
-            throw CliException.mistake("there is no folder " + folder + "; to make a cluster: " + startedAs() + " init "
-                    + Text.quote(folder));
+            throw CliException.mistake("there is no directory " + folder + "; to create a cluster: " + startedAs()
+                    + " init " + Text.quote(folder));
         }
         ClusterConfig config = new ClusterFolder(folder).config();
         requireSuitable(config);

@@ -61,7 +61,7 @@ public record UsigChoice(String provider, Map<String, String> settings) {
         }
         if (protocol != Protocol.MINBFT) {
             throw CliException.mistake(
-                    "--usig and --counter go with --protocol minbft; " + protocol.configName() + " needs no USIG");
+                    "--usig and --counter require --protocol minbft; " + protocol.configName() + " needs no USIG");
         }
         UsigChoice choice = choice(name == null ? DEFAULT : name, counter);
         choice.find();
@@ -71,14 +71,13 @@ public record UsigChoice(String provider, Map<String, String> settings) {
     /** What operators have to know of a provider whose counter is in the replica's process. */
     public static Optional<String> warning(String provider) {
         return SOFTWARE.contains(provider)
-                ? Optional.of(
-                        "The trusted counters are software: they guard against crashes, not against a replica that is taken over.")
+                ? Optional.of("The USIGs are software: they guard against crashes, not against a compromised replica.")
                 : Optional.empty();
     }
 
     private static UsigChoice choice(String name, String counter) {
         if (counter != null && SOFTWARE.contains(name) && !COUNTERS.contains(counter)) {
-            throw CliException.mistake("--counter is '" + counter + "', but has to be one of " + COUNTERS);
+            throw CliException.mistake("--counter is '" + counter + "', but must be one of " + COUNTERS);
         }
         if (counter != null) {
             return new UsigChoice(name, Map.of(COUNTER, counter));
@@ -116,7 +115,7 @@ public record UsigChoice(String provider, Map<String, String> settings) {
      */
     public void requireNoDevice(String instead) {
         if (find().enrolment().isPresent()) {
-            throw CliException.mistake("nothing has been changed: each replica makes its " + provider
+            throw CliException.mistake("nothing has been changed: each replica creates its " + provider
                     + " USIG on its own machine. " + instead);
         }
     }

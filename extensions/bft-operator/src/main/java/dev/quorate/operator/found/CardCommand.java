@@ -139,11 +139,11 @@ public final class CardCommand implements Callable<Integer> {
         String program = Program.of(spec).startedAs();
         out.println(
                 claim.evidence().isEmpty()
-                        ? "Warning: the USIG's device has no certificate of its maker, so no other party can verify it."
-                                + " If the maker publishes one, make the card again with --ek-certificate."
+                        ? "Warning: the USIG's device has no manufacturer certificate, so no other party can verify it."
+                                + " If the manufacturer publishes one, create the card again with --ek-certificate."
                         : "Each other party verifies your USIG with '" + program + " usig challenge'.");
         out.printf(
-                "The USIG takes up space in its device. Before you delete the folder, run: %s usig remove %s%n",
+                "The USIG takes up space in its device. Before you delete the directory, run: %s usig remove %s%n",
                 program, Text.quote(path));
     }
 
@@ -178,11 +178,11 @@ public final class CardCommand implements Callable<Integer> {
         List<X509Certificate> certificates = certificate.read();
         if (!certificates.isEmpty() && (choice.isEmpty() || usigIdentity != null)) {
             throw CliException.mistake(
-                    "--ek-certificate goes with --protocol minbft --usig tpm, and without --identity");
+                    "--ek-certificate requires --protocol minbft --usig tpm, and cannot be combined with --identity");
         }
         if (choice.isEmpty()) {
             if (usigIdentity != null) {
-                throw CliException.mistake("--identity goes with --protocol minbft");
+                throw CliException.mistake("--identity requires --protocol minbft");
             }
             return;
         }
@@ -212,7 +212,7 @@ public final class CardCommand implements Callable<Integer> {
 
     private Party complete(Party party) throws IOException {
         if (!party.isWaiting()) {
-            throw CliException.mistake(path + " has no card that waits for a signature; make one with --admin-key");
+            throw CliException.mistake(path + " has no card that waits for a signature; create one with --admin-key");
         }
         int length = SignatureScheme.named(party.card().signatureScheme()).signatureLength();
         party.addAdministratorSignature(OutsideSigner.signature(administratorSignature, length));

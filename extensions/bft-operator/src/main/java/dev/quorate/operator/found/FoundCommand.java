@@ -87,11 +87,11 @@ public class FoundCommand implements Callable<Integer> {
 
     private void requireNoCluster() throws IOException {
         if (Files.isRegularFile(path)) {
-            throw CliException.mistake(path + " is a file; name the folder first, and then the cards");
+            throw CliException.mistake(path + " is a file; name the directory first, and then the cards");
         }
         if (PrivateFiles.exists(new ClusterFolder(path).configFile())) {
-            throw CliException.mistake(path + " has a cluster.yaml already; nothing has been changed. Use another"
-                    + " folder, or delete the file if no party has joined with it");
+            throw CliException.mistake(path + " already has a cluster.yaml; nothing has been changed."
+                    + " Use another directory, or delete the file if no party has joined with it");
         }
     }
 

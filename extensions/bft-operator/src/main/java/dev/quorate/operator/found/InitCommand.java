@@ -119,7 +119,7 @@ public class InitCommand implements Callable<Integer> {
         }
         Versions versions = options.versions();
         if (Files.exists(path) && !Files.isDirectory(path)) {
-            throw CliException.mistake(path + " is there already, and is not a folder");
+            throw CliException.mistake(path + " already exists, and is not a directory");
         }
         Optional<UsigChoice> choice = usigs.choice(protocol.get());
         choice.ifPresent(usig -> usig.requireNoDevice("Run '"
@@ -140,7 +140,7 @@ public class InitCommand implements Callable<Integer> {
     private Map<String, String> create(Choices choices, List<String> addresses, Versions versions) throws IOException {
         try (FolderAttempt attempt = new FolderAttempt(path)) {
             if (!attempt.isAlone()) {
-                throw CliException.mistake(path + " is there already and not empty; nothing has been changed");
+                throw CliException.mistake(path + " already exists and is not empty; nothing has been changed");
             }
             attempt.claim(files(new ClusterFolder(path)));
             ClusterFolder folder = ClusterFolder.create(path, choices, addresses, clients);
@@ -195,20 +195,20 @@ public class InitCommand implements Callable<Integer> {
                 config.n(), protocol.get().configName(), path, config.f());
         out.printf("  cluster.yaml             the configuration, for every replica and client; no secrets%n");
         ownFiles.forEach((file, meaning) -> out.printf("  %-24s %s, for every replica%n", file, meaning));
-        out.printf("  replica-N.key, 0 to %-4d a replica's secret key, for its machine only%n", last);
+        out.printf("  replica-N.key, 0 to %-4d a replica's private key, for its machine only%n", last);
         out.printf(
                 "  replica-N.new, 0 to %-4d says that a replica was never started; its first start removes it%n", last);
         config.usig()
                 .ifPresent(made -> out.printf(
-                        "  usig-N,        0 to %-4d a replica's trusted counter (%s), for its machine only%n",
+                        "  usig-N,        0 to %-4d a replica's USIG (%s), for its machine only%n",
                         last, made.provider()));
-        out.printf("  client-N.key,  0 to %-4d a client's secret key, for its machine only%n", clients - 1);
+        out.printf("  client-N.key,  0 to %-4d a client's private key, for its machine only%n", clients - 1);
         if (administrators > 0) {
             out.printf(
-                    "  admin-N.key,   0 to %-4d an administrator's secret key, for changes of the running cluster%n",
+                    "  admin-N.key,   0 to %-4d an administrator's private key, for reconfigurations%n",
                     administrators - 1);
         }
-        out.printf("Each replica keeps what it must not forget in store-N, which its first start makes.%n");
+        out.printf("Each replica keeps its state and log in store-N, created at its first start.%n");
         config.usig().flatMap(made -> UsigChoice.warning(made.provider())).ifPresent(out::println);
         out.println();
         Program program = Program.of(spec);

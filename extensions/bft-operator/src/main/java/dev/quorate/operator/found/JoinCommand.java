@@ -53,7 +53,8 @@ public final class JoinCommand implements Callable<Integer> {
         PrintWriter out = command.commandLine().getOut();
         String verdict = now.equals(agreed)
                 ? "The fingerprint matches. "
-                : "This folder joined with that fingerprint. Its files have changed since, and now have " + now + ". ";
+                : "This directory joined with that fingerprint. Its files have changed since, and now have " + now
+                        + ". ";
         out.println(verdict + ClusterSummary.line(config) + ".");
         if (isFirstTime) {
             ClusterSummary.warnIfNotNew(out, config);
@@ -62,7 +63,7 @@ public final class JoinCommand implements Callable<Integer> {
         out.println("A change needs " + ChangeText.signatures(config) + ".");
         for (Role role : Role.values()) {
             folder.numbersOfKeys(role)
-                    .forEach(number -> out.println("This folder has the key of " + role + " " + number + "."));
+                    .forEach(number -> out.println("This directory has the key of " + role + " " + number + "."));
         }
     }
 }

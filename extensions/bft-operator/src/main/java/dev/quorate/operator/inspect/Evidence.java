@@ -59,7 +59,8 @@ public final class Evidence {
     public byte[] read(String noun, int maxBytes) throws IOException {
         boolean isPiped = Pipes.isStandard(file);
         if (Files.isDirectory(file)) {
-            throw CliException.mistake(Text.quote(file) + " is a folder; name the cluster first, and then the " + noun);
+            throw CliException.mistake(
+                    Text.quote(file) + " is a directory; name the cluster first, and then the " + noun);
         } else if (file.endsWith("cluster.yaml")) {
             throw refused("not a " + noun + "; name the cluster first, and then the " + noun, null);
         } else if (!isPiped && Files.notExists(file)) {
@@ -91,7 +92,7 @@ public final class Evidence {
             throw refused("the gateway has sent no " + noun + ", only a problem: " + LogText.of(detail), null);
         } else if (text.startsWith("{\"")) {
             throw refused(
-                    "not a " + noun + ": this is no whole JSON object with the member '" + noun
+                    "not a " + noun + ": this is not a complete JSON object with the member '" + noun
                             + "'. Save the answer of a path that ends with /" + noun + " unchanged",
                     null);
         }

@@ -42,7 +42,7 @@ final class ExportFile implements Closeable {
         if (path.toString().equals("-")
                 || (Files.exists(path) && !Files.isRegularFile(path))
                 || Files.notExists(path.toAbsolutePath().getParent())) {
-            throw CliException.mistake("cannot write " + Text.quote(path) + ": name a file in a folder that exists");
+            throw CliException.mistake("cannot write " + Text.quote(path) + ": name a file in an existing directory");
         }
         this.path = path;
         this.file = FileChannel.open(
@@ -54,7 +54,7 @@ final class ExportFile implements Closeable {
     /** Locks the file, and returns its content without a torn line. */
     InputStream wholeLines() throws IOException {
         if (file.tryLock() == null) {
-            throw CliException.failure("another export is writing " + Text.quote(path) + "; wait for its end");
+            throw CliException.failure("another export is writing " + Text.quote(path) + "; wait for it to finish");
         }
         Map<String, String> last = lineBefore(file.size());
         if (last.isEmpty()

@@ -82,7 +82,7 @@ public final class ExportJournalCommand implements Callable<Integer> {
             throw CliException.failure(NO_JOURNAL);
         } else if (Files.isDirectory(path)) {
             throw CliException.mistake(
-                    Text.quote(path) + " is a folder; name the cluster's folder first, and then a file");
+                    Text.quote(path) + " is a directory; name the cluster's directory first, and then a file");
         }
         try (BftClient client = key.connect(key.config(spec))) {
             long end = read(client, 0).end();

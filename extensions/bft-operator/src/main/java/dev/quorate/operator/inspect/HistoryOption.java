@@ -32,7 +32,7 @@ final class HistoryOption {
             return trusted;
         } else if (!Files.isDirectory(directory)) {
             throw CliException.mistake("--history: " + Text.quote(directory)
-                    + " is not a folder. A cluster that has never changed needs no history");
+                    + " is not a directory. A cluster that has never left its first epoch needs no history");
         }
         try {
             return trusted.following(directory);

@@ -79,7 +79,7 @@ final class ResumeChecker implements ExportReader.Checker {
         long index = number - fetched.next() + fetched.entries().size();
         if (number >= fetched.end()
                 || (index >= 0 && !agrees.test(fetched.entries().get((int) index)))) {
-            throw CliException.mistake(Text.quote(path) + " has another history than the cluster: entry " + number
+            throw CliException.mistake(Text.quote(path) + " has a different history from the cluster: entry " + number
                     + " differs. A recovery or an edit has changed it. Keep this file, and name a new one");
         }
         return index < 0 ? 1 : 0;

@@ -80,14 +80,14 @@ public final class MayStopCommand implements Callable<Integer> {
                 .filter(link -> !link.one().equals(id(config)) && !link.other().equals(id(config)))
                 .map(health::describe)
                 .toList();
-        return health.quorum() + " others have to be ready" + (links.isEmpty() ? "" : " and hear each other") + ", but "
-                + Stream.concat(replicas, links.stream()).collect(Collectors.joining(", "));
+        return health.quorum() + " others have to be ready" + (links.isEmpty() ? "" : " and connected to each other")
+                + ", but " + Stream.concat(replicas, links.stream()).collect(Collectors.joining(", "));
     }
 
     private static String problem(ReplicaInfo replica, ClusterHealth health) {
         return "replica " + replica.number()
                 + (health.isFaulty(replica.id())
-                        ? " was caught lying"
+                        ? " was detected misbehaving"
                         : " is not (" + health.health(replica.id()).description() + ")");
     }
 }

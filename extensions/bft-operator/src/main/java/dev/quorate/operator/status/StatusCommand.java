@@ -114,7 +114,7 @@ public final class StatusCommand implements Callable<Integer> {
                 config.usig().filter(usigs -> usigs.provider().equals("tpm")).isPresent();
         return hasTpms && answers.values().stream().anyMatch(status -> status.pendingRequests() > 0)
                 ? Optional.of(
-                        "requests are waiting; if they time out, the TPMs' budget of writes may be spent: see the replicas' logs")
+                        "requests are waiting; if they time out, the TPMs' write budget may be spent: see the replicas' logs")
                 : Optional.empty();
     }
 

@@ -104,7 +104,7 @@ public final class CertificateFiles {
     }
 
     private static CliException notACertificate(Path file) {
-        return CliException.mistake(
-                file + " is damaged, or is not an X.509 certificate in PEM or DER; get it from the device's maker");
+        return CliException.mistake(file
+                + " is damaged, or is not an X.509 certificate in PEM or DER; get it from the device's manufacturer");
     }
 }

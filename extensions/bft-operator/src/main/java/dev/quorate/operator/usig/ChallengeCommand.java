@@ -69,7 +69,7 @@ final class ChallengeCommand implements Callable<Integer> {
                 .filter(its -> its.getSubjectX500Principal().equals(its.getIssuerX500Principal()))
                 .toList();
         if (roots.isEmpty()) {
-            throw CliException.mistake("--roots has no self-signed certificate; add the maker's root");
+            throw CliException.mistake("--roots has no self-signed certificate; add the manufacturer's root");
         }
         List<X509Certificate> intermediates = new ArrayList<>(named);
         intermediates.addAll(CertificateFiles.read(untrusted));
@@ -118,9 +118,9 @@ final class ChallengeCommand implements Callable<Integer> {
     private static Challenge challenge(
             UsigClaim claim, List<X509Certificate> roots, List<X509Certificate> intermediates) {
         if (claim.evidence().isEmpty()) {
-            throw CliException.mistake("the USIG of " + claim.name()
-                    + " cannot be verified: its device has no certificate of its maker. Ask for a card from another"
-                    + " machine");
+            throw CliException.mistake(
+                    "the USIG of " + claim.name()
+                            + " cannot be verified: its device has no manufacturer certificate. Ask for a card from another machine");
         }
         try {
             return claim.enrolment()

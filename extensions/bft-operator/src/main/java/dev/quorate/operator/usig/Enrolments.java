@@ -61,7 +61,7 @@ public record Enrolments(Path folder) {
             throw CliException.mistake(answerFile + " answers no open challenge of " + folder
                     + (PrivateFiles.exists(verified)
                             ? "; that USIG is verified already"
-                            : "; check it in the folder that made the challenge"));
+                            : "; check it in the directory that made the challenge"));
         }
         List<Bytes> pending = EnrolmentFile.PENDING.read(open);
         UsigClaim claim = UsigClaim.decode(open, pending);

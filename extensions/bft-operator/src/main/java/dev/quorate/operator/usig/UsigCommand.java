@@ -39,7 +39,7 @@ public final class UsigCommand implements Runnable {
 
     static void requireFolder(Path path) {
         if (!Files.isDirectory(path)) {
-            throw CliException.mistake(path + " is not a folder; name the folder of your own card first");
+            throw CliException.mistake(path + " is not a directory; name the directory of your own card first");
         }
     }
 
@@ -47,8 +47,9 @@ public final class UsigCommand implements Runnable {
         requireFolder(path);
         List<OwnUsig> own = OwnUsig.in(path);
         if (own.isEmpty()) {
-            throw CliException.mistake(path + " has no USIG in a device; use the folder in which 'card' or 'keys usig'"
-                    + " made one. A software USIG cannot be verified, and goes away with its directory");
+            throw CliException.mistake(
+                    path + " has no USIG in a device; use the directory in which 'card' or 'keys usig' created one."
+                            + " A software USIG cannot be verified, and goes away with its directory");
         }
         return own;
     }
@@ -88,7 +89,7 @@ public final class UsigCommand implements Runnable {
             OwnUsig usig = own.stream()
                     .filter(its -> its.claim().id().equals(challenge.get(0)))
                     .findFirst()
-                    .orElseThrow(() -> CliException.mistake(file + " was made for another card than that in " + path
+                    .orElseThrow(() -> CliException.mistake(file + " is for a different card from the one in " + path
                             + "; send its author your current card"));
             UsigClaim claim = usig.claim();
             try {

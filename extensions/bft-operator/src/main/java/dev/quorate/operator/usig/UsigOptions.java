@@ -32,7 +32,7 @@ public final class UsigOptions {
     public Optional<UsigChoice> choice(Protocol protocol) {
         Optional<UsigChoice> choice = UsigChoice.of(protocol, name, counter);
         if (choice.isEmpty() && !settings.isEmpty()) {
-            throw CliException.mistake("--usig-setting goes with --protocol minbft");
+            throw CliException.mistake("--usig-setting requires --protocol minbft");
         }
         return choice.map(chosen -> chosen.with(settings));
     }

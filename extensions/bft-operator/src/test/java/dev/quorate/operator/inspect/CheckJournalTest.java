@@ -181,7 +181,7 @@ class CheckJournalTest {
                 .epoch(new Epoch(1, 0, new SequenceNumber(128), Digest.sha256(Bytes.EMPTY)))
                 .build();
         resume(text(page), later, page.content());
-        assertThatThrownBy(() -> resume(text(page), later, undecodable())).hasMessageContaining("another history");
+        assertThatThrownBy(() -> resume(text(page), later, undecodable())).hasMessageContaining("a different history");
 
         Journal.Page expired = new Journal.Page(List.of(), 1, 1, 1);
         ClusterConfig honest = ClusterKeys.of(4, 1).config().toBuilder()

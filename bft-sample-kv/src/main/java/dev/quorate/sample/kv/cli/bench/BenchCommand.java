@@ -175,25 +175,25 @@ public final class BenchCommand implements Callable<Integer> {
         BenchLoadOptions.requireRange("--request", requestBytes, 0, KvLimits.MAX_VALUE_BYTES);
         BenchLoadOptions.requireRange("--reply", replyBytes, 0, KvLimits.MAX_VALUE_BYTES);
         if (measured.isZero()) {
-            throw CliException.mistake("--seconds has to be more than 0");
+            throw CliException.mistake("--seconds must be greater than 0");
         }
         state.check(target.local, requestBytes, replyBytes);
         Protocol chosen = protocol == null ? Protocol.PBFT : protocol;
         if (counter != null && (!target.local || chosen != Protocol.MINBFT)) {
-            throw new ParameterException(spec.commandLine(), "--counter goes with --local --protocol minbft");
+            throw new ParameterException(spec.commandLine(), "--counter requires --local --protocol minbft");
         }
         if (!target.local) {
             if (protocol != null) {
-                throw new ParameterException(spec.commandLine(), "--protocol goes with --local; DIR has its own");
+                throw new ParameterException(spec.commandLine(), "--protocol requires --local; DIR has its own");
             }
             if (replicas != null || signatures != null || fastReads) {
                 throw new ParameterException(
                         spec.commandLine(),
-                        "--fast-reads, --replicas and --signatures go with --local; DIR has its own");
+                        "--fast-reads, --replicas and --signatures require --local; DIR has its own");
             }
             if (durability != null) {
                 throw new ParameterException(
-                        spec.commandLine(), "--durability goes with --local; replicas that run have their own");
+                        spec.commandLine(), "--durability requires --local; running replicas have their own");
             }
             return measureRunning(new KvFolder(target.path));
         }
@@ -222,7 +222,7 @@ public final class BenchCommand implements Callable<Integer> {
         if (state.measuresRecovery()
                 && (loads.size() > 1 || mode != Durability.SYNC || number < ProtocolName.smallestCluster(chosen))) {
             throw CliException.mistake(
-                    "--recovery goes with one load, --durability sync, and enough replicas to tolerate a fault");
+                    "--recovery requires one load, --durability sync, and enough replicas to tolerate a fault");
         }
         Choices choices = UsigChoice.choices(chosen, usig(chosen, mode))
                 .withFastReads(fastReads)
@@ -255,13 +255,14 @@ public final class BenchCommand implements Callable<Integer> {
     private List<BenchLoad> loads(Limits limits) {
         List<BenchLoad> loads = load.loads(limits);
         if (ramp && loads.size() > 1) {
-            throw CliException.mistake("--ramp goes with one load, because only the first one meets a fresh cluster");
+            throw CliException.mistake(
+                    "--ramp requires a single load, because only the first one meets a fresh cluster");
         }
         if (plot != null && loads.size() == 1) {
             throw CliException.mistake("--plot draws a curve: give a list of loads, such as --clients 1,4,16,64,256");
         }
         if (plot != null && !Files.isDirectory(plot.toAbsolutePath().getParent())) {
-            throw CliException.mistake("there is no folder for --plot " + plot);
+            throw CliException.mistake("there is no directory for --plot " + plot);
         }
         return loads;
     }

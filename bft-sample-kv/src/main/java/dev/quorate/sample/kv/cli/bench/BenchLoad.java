@@ -20,7 +20,7 @@ record BenchLoad(int clients, int underWay, OptionalInt rate) {
         if (rate.isPresent()) {
             return "open loop, " + count(clients);
         }
-        return "closed loop" + (underWay == 1 ? "" : ", " + underWay + " requests of each client under way");
+        return "closed loop" + (underWay == 1 ? "" : ", " + underWay + " requests in flight per client");
     }
 
     private static String count(int clients) {

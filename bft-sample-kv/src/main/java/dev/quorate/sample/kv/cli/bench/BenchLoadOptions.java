@@ -53,7 +53,7 @@ public final class BenchLoadOptions {
             return sorted(clients.stream().map(some -> new BenchLoad(some, underWay, OptionalInt.empty())));
         }
         if (pipeline != null) {
-            throw CliException.mistake("--pipeline does not go with --rate, which says when requests are sent");
+            throw CliException.mistake("--pipeline cannot be combined with --rate, which says when requests are sent");
         }
         if (clients.size() > 1) {
             throw CliException.mistake("give a list to --clients or to --rate, not to both");
@@ -70,7 +70,7 @@ public final class BenchLoadOptions {
 
     public static void requireRange(String option, int value, int min, int max) {
         if (value < min || value > max) {
-            throw CliException.mistake(option + " is " + value + ", but has to be from " + min + " to " + max);
+            throw CliException.mistake(option + " is " + value + ", but must be from " + min + " to " + max);
         }
     }
 }

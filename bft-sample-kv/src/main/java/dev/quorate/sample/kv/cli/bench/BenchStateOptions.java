@@ -66,16 +66,16 @@ final class BenchStateOptions {
     /** Throws if these options are out of range, or do not go with the others. */
     void check(boolean local, int requestBytes, int replyBytes) {
         if (!local && (heapMib != null || recovery)) {
-            throw CliException.mistake("--heap and --recovery go with --local");
+            throw CliException.mistake("--heap and --recovery require --local");
         }
         if (heapMib != null) {
             requireRange("--heap", heapMib, MIN_HEAP_MIB, MAX_HEAP_MIB);
         }
         if (mib == null) {
             if (entryBytes != null) {
-                throw CliException.mistake("--entry goes with --state");
+                throw CliException.mistake("--entry requires --state");
             } else if (mix != null || keys != null || scans) {
-                throw CliException.mistake("--workload, --keys and --scanner each go with --state");
+                throw CliException.mistake("--workload, --keys and --scanner each require --state");
             }
             return;
         }
@@ -91,7 +91,7 @@ final class BenchStateOptions {
         }
         if (replyBytes > 0 || requestBytes > MAX_WRITE_BYTES) {
             throw CliException.mistake(
-                    "--state goes with a --request of up to " + MAX_WRITE_BYTES + " bytes, and no --reply");
+                    "--state requires a --request of up to " + MAX_WRITE_BYTES + " bytes, and no --reply");
         }
     }
 

@@ -58,8 +58,8 @@ final class Demo {
         }
         // The demo's USIGs are software of the same user: whoever takes over a replica has its counter, too.
         String faults = config.usig().isEmpty()
-                ? "crashed, disconnected, or lying"
-                : "crashed or disconnected; also lying, with a USIG out of its reach";
+                ? "crashed, disconnected, or Byzantine"
+                : "crashed or disconnected; also Byzantine, if it cannot tamper with its USIG";
         say("It tolerates %d faulty replica: %s.", config.f(), faults);
         step("1. Keys and configuration are in %s", cluster.folder().path());
         try (KvClient kv = KvClient.connect(config, cluster.folder().files().clientIdentity(config, 0))) {
@@ -77,7 +77,7 @@ final class Demo {
     }
 
     private ReplicaId startReplicas(BftClient client) throws IOException, InterruptedException {
-        step("2. Starting %d replicas, each a process of its own", config.n());
+        step("2. Starting %d replicas, each in its own process", config.n());
         long start = System.nanoTime();
         cluster.start();
         SortedMap<ReplicaId, ReplicaStatus> answers = cluster.awaitReady(client);
@@ -96,8 +96,8 @@ final class Demo {
     }
 
     private void writeAndRead(KvClient kv) throws InterruptedException {
-        step("3. Writing and reading, one request after the other");
-        detail("The client believes a result when %d replicas report the same.", config.f() + 1);
+        step("3. Writing and reading, one request at a time");
+        detail("The client accepts a result when %d replicas agree on it.", config.f() + 1);
         Histogram writes = latencies();
         for (int i = 0; i < writesInAStep; i++) {
             write(kv, writes);
@@ -125,7 +125,7 @@ final class Demo {
     }
 
     private void restart(KvClient kv, ReplicaId backup) throws IOException, InterruptedException {
-        step("5. Starting %s again: it goes on from its own store, and gets from the others what it missed", backup);
+        step("5. Starting %s again: it loads its store, and fetches what it missed from its peers", backup);
         long start = System.nanoTime();
         cluster.start(backup);
         Histogram writes = latencies();
@@ -145,8 +145,8 @@ final class Demo {
         step("6. Killing %s, the primary (SIGKILL), while the client writes", primary);
         Histogram writes = writeAndKill(kv, primary);
         detail("%d writes: %s", writes.getTotalCount(), show(writes));
-        detail("None failed: the others noticed, agreed on a new primary, and went on where the old one stopped.");
-        detail("The slowest write shows for how long the service was interrupted.");
+        detail("None failed: the others noticed, agreed on a new primary, and continued where the old one stopped.");
+        detail("The slowest write shows how long the service was interrupted.");
     }
 
     private Histogram writeAndKill(KvClient kv, ReplicaId victim) throws InterruptedException {
@@ -172,7 +172,7 @@ final class Demo {
         Collection<ReplicaStatus> left =
                 StatusProbe.ask(kv.bft(), Duration.ofMillis(500)).values();
         left.forEach(status -> detail(
-                "%s: %s, executed up to sequence number %d",
+                "%s: %s, executed up to position %d",
                 status.replica(), status.view(), status.executed().value()));
     }
 

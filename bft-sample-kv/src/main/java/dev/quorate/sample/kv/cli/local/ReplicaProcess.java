@@ -169,7 +169,7 @@ public final class ReplicaProcess {
     public String get(String path) throws IOException {
         Matcher endpoint = ENDPOINT.matcher(output());
         if (!isAlive() || !endpoint.find()) {
-            throw new IOException(id + " answers no probes now");
+            throw new IOException(id + " is not answering probes");
         }
         HttpURLConnection http =
                 (HttpURLConnection) URI.create(endpoint.group(1) + path).toURL().openConnection(Proxy.NO_PROXY);
@@ -204,7 +204,7 @@ public final class ReplicaProcess {
      */
     public void pause(boolean isPaused) throws IOException {
         if (!isAlive()) {
-            throw new IllegalStateException(id + " does not run"); // Its pid may be another process's by now.
+            throw new IllegalStateException(id + " is not running"); // Its pid may be another process's by now.
         }
         if (isPaused && !wasPaused.getAndSet(true)) {
             Children.resumeAtEnd(process);

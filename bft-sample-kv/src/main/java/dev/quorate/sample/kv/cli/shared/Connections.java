@@ -25,7 +25,7 @@ public final class Connections {
     public static void requireClients(KvFolder folder, ClusterConfig config, int clients) {
         if (config.clients().size() < clients) {
             throw CliException.mistake(folder.path() + " has keys for "
-                    + config.clients().size() + " clients, not for " + clients + "; make a cluster that has: "
+                    + config.clients().size() + " clients, not for " + clients + "; to create a cluster with enough: "
                     + KvProgram.COMMAND + " init OTHER-DIR --clients " + clients);
         }
     }

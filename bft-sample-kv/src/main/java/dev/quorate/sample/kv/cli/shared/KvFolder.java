@@ -152,7 +152,7 @@ public record KvFolder(Path path) {
 
     private CliException unusable(Exception cause) {
         return CliException.mistake(
-                storeFile() + " has to say " + STORE_KEY + "=N, with N from 1 to " + MAX_STORE_MIB, cause);
+                storeFile() + " must contain " + STORE_KEY + "=N, with N from 1 to " + MAX_STORE_MIB, cause);
     }
 
     /** The cluster's configuration, whose limits admit the store's operations. */

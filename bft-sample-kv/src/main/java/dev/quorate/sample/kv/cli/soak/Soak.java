@@ -56,7 +56,7 @@ final class Soak {
 
     /** Returns the most that a replica takes at its end. */
     Footprint round(int number) throws IOException, InterruptedException {
-        progress.say("round " + number + ": a change");
+        progress.say("round " + number + ": a reconfiguration");
         change();
         progress.say("round " + number + ": writes while a replica is paused");
         ReplicaProcess laggard = cluster.all().get(number % cluster.all().size());

@@ -52,7 +52,7 @@ public final class SoakCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         CliException.requireRange("--minutes", minutes, 0, 100_000);
         if (!Files.exists(Footprint.PROCESSES.resolve("self/status"))) {
-            throw CliException.mistake("this system does not tell what a process takes: run the soak on Linux");
+            throw CliException.mistake("this system does not report a process's resource usage: run the soak on Linux");
         }
         List<String> java = Stream.concat(ReplicaProcess.FULL_SPEED.stream(), Stream.of("-Xmx512m"))
                 .toList();
@@ -105,7 +105,7 @@ public final class SoakCommand implements Callable<Integer> {
         out.println("first half:  " + first);
         out.println("second half: " + second);
         if (second.hasGrownSince(first)) {
-            throw CliException.failure("a replica takes more and more");
+            throw CliException.failure("a replica's resource usage keeps growing");
         }
         out.println("flat");
     }
