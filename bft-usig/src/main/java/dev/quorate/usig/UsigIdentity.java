@@ -28,7 +28,8 @@ public record UsigIdentity(String provider, long epoch, Bytes key, Bytes attesta
             throw new IllegalArgumentException("not a name for a USIG provider: a-z, 0-9 and hyphens, at most 64");
         }
         if (epoch < 0) {
-            throw new IllegalArgumentException("generation " + epoch);
+            // At level 1, these messages enter the result of a refused reconfiguration, so they must not change.
+            throw new IllegalArgumentException("epoch " + epoch);
         }
         if (key.isEmpty() || key.length() > MAX_KEY_BYTES || attestation.length() > MAX_ATTESTATION_BYTES) {
             throw new IllegalArgumentException("a USIG's key has 1 to " + MAX_KEY_BYTES + " bytes, not " + key.length()

@@ -122,4 +122,11 @@ class UsigIdentityTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("'tpm'; known: hmac, ed25519");
     }
+
+    /** At level 1, a refused reconfiguration quotes this message, so replicas of all releases must agree on it. */
+    @Test
+    void aNegativeGenerationIsRefusedInTheWordsOfEarlierReleases() {
+        assertThatThrownBy(() -> UsigIdentity.decode(Bytes.fromHex("0161" + "ff".repeat(8) + "000107" + "0000")))
+                .hasMessage("epoch -1");
+    }
 }

@@ -55,8 +55,9 @@ final class ServeCommand implements Callable<Integer> {
         }
         // Said before it serves: afterwards the USIG belongs to the client.
         UsigIdentity identity = usig.get().identity();
-        String ready = "USIG generation " + identity.epoch() + " at counter "
-                + usig.get().lastCounter() + " listens on " + where;
+        // Scripts wait for this line, so it keeps calling the generation an epoch.
+        String ready =
+                "USIG epoch " + identity.epoch() + " at counter " + usig.get().lastCounter() + " listens on " + where;
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server)));
         if (untilEndOfInput) {
             exitAtEndOfInput();

@@ -78,7 +78,7 @@ class KillTest {
 
         UsigProcess process = UsigProcess.serve(context.directory());
 
-        assertThat(process.firstLine()).contains("at counter 1 listens on");
+        assertThat(process.firstLine()).contains("USIG epoch ", "at counter 1 listens on");
         assertThat(process.terminate()).isZero();
     }
 
