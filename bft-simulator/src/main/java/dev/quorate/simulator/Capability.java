@@ -4,21 +4,18 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
 
-/**
- * What the replication core can do, as far as it decides what a run may demand of it. Safety is demanded always;
- * whatever is not among the {@link #present()} ones excuses a lack of progress only.
- */
+/** An ability of the replicas that liveness checks may assume. A missing capability waives only progress, never safety. */
 public enum Capability {
-    /** A faulty or crashed primary is replaced. Without it liveness is demanded only while the first primary is correct. */
+    /** A faulty primary is replaced. Without this, liveness is required only while the first primary is correct. */
     VIEW_CHANGE,
-    /** A replica that fell behind the stable checkpoint catches up. Without it, it is not counted on any more. */
+    /** A replica that has fallen behind the stable checkpoint catches up. Without this, the run no longer relies on it. */
     STATE_TRANSFER,
-    /** A replica that restarts with its disk continues as itself. Without it, it has lost its store: one of the faulty ones. */
+    /** A restarted replica resumes from its disk. Without this, it loses its store and counts as faulty. */
     RECOVERY;
 
     private static final Set<Capability> PRESENT = Collections.unmodifiableSet(EnumSet.allOf(Capability.class));
 
-    /** Those that the core has now: the one place to change when it learns something. */
+    /** Returns the capabilities of the production replicas. */
     public static Set<Capability> present() {
         return PRESENT;
     }

@@ -20,7 +20,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** Makes the next configuration of the one in force and a planned change. */
+/** Makes the next configuration of the one in effect and a planned change. */
 final class ChangeDraft {
     /** Not the limits of operations, results and predictions, nor the timeout of clients: checkers rely on their first values. */
     private static final Map<Limit, List<Integer>> RARER_LIMITS = new EnumMap<>(Map.of(

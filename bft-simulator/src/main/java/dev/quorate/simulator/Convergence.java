@@ -56,7 +56,7 @@ final class Convergence {
         return failure;
     }
 
-    /** The operator sees each of its changes in force. The time starts again with each one. */
+    /** Waits for each reconfiguration to take effect, with a fresh timeout for each. */
     Optional<Violation> awaitChanges(long timeoutNanos) {
         while (world.violation().isEmpty() && cluster.changesLeft() > 0) {
             int before = cluster.changesLeft();
@@ -70,11 +70,11 @@ final class Convergence {
         }
         return require(
                 cluster.changesLeft() == 0,
-                "the operator is in " + cluster.config().epoch() + ", and does not see its change in force");
+                "the operator is in " + cluster.config().epoch() + ", and its reconfiguration has not taken effect");
     }
 
     Optional<Violation> awaitReplicas() {
-        return require(replicasCatchUp(), "not all correct replicas have executed what the clients asked for");
+        return require(replicasCatchUp(), "not all correct replicas have executed the clients' requests");
     }
 
     private boolean replicasCatchUp() {
@@ -141,7 +141,7 @@ final class Convergence {
         }
         boolean wereTold = areTold.getAsBoolean();
         cluster.stopWatchers();
-        return require(wereTold, "watchers were not told in the end what the replicas have executed");
+        return require(wereTold, "watchers did not catch up with the replicas");
     }
 
     Optional<Violation> awaitTruncation() {

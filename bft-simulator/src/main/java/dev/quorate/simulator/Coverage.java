@@ -11,10 +11,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * How often the interesting things happened: a simulation that never saw a crash says nothing about crashes. Not
- * thread-safe.
- */
+/** Counts notable events, to show what runs have exercised: a run without a crash says nothing about crashes. Not thread-safe. */
 public final class Coverage {
     /** Put in order only when somebody wants to read it. */
     private final Map<String, long[]> counts = new HashMap<>();
@@ -36,12 +33,12 @@ public final class Coverage {
         counter(what)[0]++;
     }
 
-    /** Counts a notice of a replica, by its kind. There are many. */
+    /** Counts a replica's notice under its type. */
     public void countNotice(Notice notice) {
         notices.computeIfAbsent(notice.getClass(), kind -> counter("notice: " + kind.getSimpleName()))[0]++;
     }
 
-    /** Counts a situation in a protocol, and also under its description. */
+    /** Counts a coverage mark for a protocol, and also under its description. */
     public void count(Situation situation, Protocol protocol) {
         count(situation.description());
         situationsIn(protocol).merge(situation, 1L, Long::sum);
@@ -63,17 +60,17 @@ public final class Coverage {
                 reached.forEach((situation, count) -> situationsIn(protocol).merge(situation, count, Long::sum)));
     }
 
-    /** How often {@code what} happened. */
+    /** Returns the number of occurrences of {@code what}. */
     public long of(String what) {
         return counts.getOrDefault(what, new long[1])[0];
     }
 
-    /** How often a situation was reached in a protocol. */
+    /** Returns how often a coverage mark was reached in a protocol. */
     public long of(Situation situation, Protocol protocol) {
         return situations.getOrDefault(protocol, Map.of()).getOrDefault(situation, 0L);
     }
 
-    /** All counts, by name. */
+    /** Returns all counts, sorted by name. */
     public SortedMap<String, Long> counts() {
         SortedMap<String, Long> sorted = new TreeMap<>();
         counts.forEach((what, count) -> sorted.put(what, count[0]));

@@ -20,7 +20,7 @@ import dev.quorate.trace.TraceRecorder;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 
-/** Tells a trace recorder what happens in a run. */
+/** Feeds a run's events to a trace recorder. */
 public final class JournalTrace {
     private final TraceRecorder recorder;
     private long messages;
@@ -29,7 +29,7 @@ public final class JournalTrace {
         this.recorder = recorder;
     }
 
-    /** From now on {@code recorder} is told what happens in {@code world}. */
+    /** Passes all further events of {@code world} to {@code recorder}. */
     public static void record(World world, TraceRecorder recorder) {
         JournalTrace trace = new JournalTrace(recorder);
         for (int i = 0; i < world.members().config().n(); i++) {

@@ -3,12 +3,12 @@ package dev.quorate.simulator;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.kernel.Randomness;
 
-/** Makes up the operations that simulated clients ask for. */
+/** Generates the operations that simulated clients send. */
 @FunctionalInterface
 public interface OperationGenerator {
     /**
-     * The next operation, drawn from {@code random} alone. Few keys and few values, which come back, find the most: a
-     * wrong read of a value that was there before can happen only where values repeat.
+     * Returns the next operation, which must depend only on {@code random}. A small set of keys and values finds the most bugs,
+     * because some stale reads show only when a value recurs.
      */
     Bytes next(Randomness random);
 }

@@ -62,7 +62,7 @@ final class Operator implements SimNetwork.Node {
         /** Whether the run can go on with a configuration, faulty as its replicas are. */
         boolean tolerate(ClusterConfig next);
 
-        /** That is in force now. */
+        /** That is in effect now. */
         void enter(ClusterConfig config);
 
         /** Starts a spare replica, by the number of its machine, with a configuration. */
@@ -97,8 +97,8 @@ final class Operator implements SimNetwork.Node {
                 && result.filter(answer -> answer.outcome() == Result.Outcome.OK)
                         .isPresent()
                 && wanted.epoch().number() != config().epoch().number()) {
-            world.violated(Invariant.EPOCHS.violated(
-                    id + " is told in " + config().epoch() + " that its change to " + wanted.epoch() + " is in force"));
+            world.violated(Invariant.EPOCHS.violated(id + " is told in " + config().epoch()
+                    + " that its reconfiguration to " + wanted.epoch() + " is in effect"));
         }
     }
 
@@ -118,7 +118,7 @@ final class Operator implements SimNetwork.Node {
         return new Peer.OfClient(id);
     }
 
-    /** The configuration in force, as far as it knows. */
+    /** The configuration in effect, as far as it knows. */
     ClusterConfig config() {
         return driver.config();
     }
@@ -150,7 +150,7 @@ final class Operator implements SimNetwork.Node {
     }
 
     /**
-     * Asks until the change is in force, or cannot be any more.
+     * Asks until the change is in effect, or cannot be any more.
      *
      * @param wanted what was asked for in the epoch of {@code before}
      */
@@ -167,7 +167,7 @@ final class Operator implements SimNetwork.Node {
             return;
         }
         if (!countersInUse(before, waiting.peek()).isEmpty()) {
-            // The counters may be in use because the change is in force, and every HANDOVER was lost.
+            // The counters may be in use because the change is in effect, and every HANDOVER was lost.
             wanted.ifPresent(next -> send(before, next));
             askAgain(before, wanted);
             return;

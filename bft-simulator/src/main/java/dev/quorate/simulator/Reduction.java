@@ -12,14 +12,14 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What to leave out of a run, to see whether it fails without. Everything else stays as the seed says: what is left out
- * is still drawn.
+ * The parts of a run to omit, to see whether it still fails. They are still drawn from the seed, so the rest of the plan is
+ * unchanged.
  *
  * @param faults the indexes of the faults to keep; empty to keep all
  * @param behaviours what to keep of the faulty replicas' behaviours, as {@code replica:KIND}; empty to keep all
- * @param clients how many correct clients do anything, at most
- * @param byzantineClients how many faulty clients do anything, at most
- * @param operations of each client, at most
+ * @param clients the maximum number of active correct clients
+ * @param byzantineClients the maximum number of active faulty clients
+ * @param operations the maximum number of operations per client
  */
 public record Reduction(
         Optional<Set<Integer>> faults,

@@ -8,7 +8,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/** Makes a failing run smaller, as long as it breaks the same invariant: fewer faults, lies, clients and operations. */
+/**
+ * Minimises a failing run by removing faults, Byzantine behaviours, clients and operations while it still violates the same
+ * invariant.
+ */
 public final class Shrinker {
     private static final int MAX_RUNS = 300;
 
@@ -28,10 +31,10 @@ public final class Shrinker {
     }
 
     /**
-     * The smallest failing run that it finds.
+     * Returns the smallest failing run found.
      *
-     * @param simulations makes the simulation that failed, not reduced
-     * @param failure what to make smaller; it has a violation
+     * @param simulations creates the simulation that failed, without any reduction
+     * @param failure the run to minimise, which must have a violation
      */
     public static SimulationResult shrink(Supplier<Simulation> simulations, SimulationResult failure) {
         Shrinker shrinker = new Shrinker(simulations, failure);

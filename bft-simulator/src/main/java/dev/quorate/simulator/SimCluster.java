@@ -498,7 +498,7 @@ final class SimCluster implements Operator.Machines {
                 .toList();
     }
 
-    /** How many changes the operator has yet to see in force. */
+    /** How many changes the operator has yet to see in effect. */
     int changesLeft() {
         return operator.map(Operator::changesLeft).orElse(0);
     }
@@ -518,7 +518,7 @@ final class SimCluster implements Operator.Machines {
                                         .equals(Optional.of(operator.get().config()))));
     }
 
-    /** The configuration in force, as far as is known. */
+    /** The configuration in effect, as far as is known. */
     ClusterConfig config() {
         return operator.map(Operator::config).orElse(world.members().config());
     }

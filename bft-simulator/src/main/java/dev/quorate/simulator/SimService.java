@@ -18,15 +18,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The simulator's own service: registers that hold numbers. Operations and results are text, so that a history can be
- * read:
+ * The simulator's built-in service: numeric registers. Operations and results are strings, to keep histories readable.
  *
  * <table>
  *   <caption>Operations</caption>
  *   <tr><td>{@code get x}</td><td>the value, 0 if it was never written</td></tr>
  *   <tr><td>{@code put x 5}</td><td>{@code ok}</td></tr>
  *   <tr><td>{@code cas x 5 7}</td><td>{@code true} if x was 5, and is 7 now; else {@code false}</td></tr>
- *   <tr><td>{@code add x 3}</td><td>the new value: an operation that executes twice shows</td></tr>
+ *   <tr><td>{@code add x 3}</td><td>the new value, which exposes duplicate execution</td></tr>
  * </table>
  *
  * <p>Each migration adds 1 to all registers. From version 1 on, snapshots name their version, and so do the
@@ -50,7 +49,7 @@ public final class SimService implements ReplicatedService {
     private int migrations;
     private final int newestVersion;
 
-    /** Runs only version 0. */
+    /** Creates a service that supports only version 0. */
     public SimService() {
         this(0);
     }
@@ -60,7 +59,7 @@ public final class SimService implements ReplicatedService {
         this.newestVersion = newestVersion;
     }
 
-    /** An operation of a workload that mixes reads and writes of few keys and few values. */
+    /** Returns a random read or write, over few keys and few values. */
     public static Bytes randomOperation(Randomness random) {
         String key = random.pick(KEYS);
         String text =
@@ -86,18 +85,18 @@ public final class SimService implements ReplicatedService {
         };
     }
 
-    /** An operation of a faulty client: on a register that correct clients do not use, or no operation at all. */
+    /** Returns an operation for a faulty client: either invalid, or on a register that correct clients do not use. */
     public static Bytes faultyOperation(Randomness random) {
         String text = random.chance(0.9) ? "add faulty " + random.below(VALUES) : "nonsense w";
         return Bytes.wrap(text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Whether an operation only reads. */
+    /** Returns whether an operation is read-only. */
     public static boolean isRead(Bytes operation) {
         return new String(operation.unsafeArray(), StandardCharsets.US_ASCII).startsWith("get ");
     }
 
-    /** The register that an operation touches. */
+    /** Returns the register that an operation touches. */
     public static Optional<Bytes> keyOf(Bytes operation) {
         String[] words = new String(operation.unsafeArray(), StandardCharsets.US_ASCII).split(" ", -1);
         return words.length < 2
@@ -120,7 +119,7 @@ public final class SimService implements ReplicatedService {
         return apply(operation).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Of all registers but one it is known when they last changed. */
+    /** Reads a register. For all but {@code x}, the result includes the position of the last write. */
     @Override
     public ReadResult read(Operation operation) {
         if (!isRead(operation.bytes())) {

@@ -60,7 +60,7 @@ import java.util.function.UnaryOperator;
  * }
  * }</pre>
  *
- * <p>Not thread-safe, but as many as you like may run at a time.
+ * <p>Not thread-safe, but separate instances may run concurrently.
  */
 public final class Simulation {
     private static final int KEPT_EVENTS = 400;
@@ -91,7 +91,7 @@ public final class Simulation {
         this.operations = operations;
     }
 
-    /** Simulates the simulator's own service, {@link SimService}. */
+    /** Creates a simulation of the built-in service, {@link SimService}. */
     public static Simulation ofRegisters() {
         Simulation registers = of(() -> new SimService(Integer.MAX_VALUE), SimService::randomOperation)
                 .keys(SimService::keyOf)
@@ -101,7 +101,7 @@ public final class Simulation {
         return registers;
     }
 
-    /** Simulates an application with its processes, as {@code simulate --application} does. */
+    /** Creates a simulation of an application and its processes, as {@code simulate --application} does. */
     public static Simulation ofApplication(Application application) {
         Simulation simulation =
                 of(application::newService, application::nextOperation).reads(application::isRead);
@@ -111,25 +111,24 @@ public final class Simulation {
     }
 
     /**
-     * Simulates a service of your own, in its newest version and at the newest level.
+     * Creates a simulation of your service, at its newest version and the newest feature level.
      *
-     * @param services makes one service in its initial state for each start of each replica; they must not share
-     *     anything
-     * @param operations makes up what clients ask for
+     * @param services creates a service in its initial state whenever a replica starts; instances must share nothing
+     * @param operations generates the clients' operations
      */
     public static Simulation of(Supplier<? extends ReplicatedService> services, OperationGenerator operations) {
         return new Simulation(services, operations);
     }
 
-    /** Has reports name operations and results as the service's users do. */
+    /** Sets how reports describe operations and results. */
     public Simulation describedBy(ServiceWords words) {
         this.words = words;
         return this;
     }
 
     /**
-     * Has the clients' histories checked once more, by looking for any order of the operations that explains them: for a service whose
-     * results follow from its operations alone, and not from the agreed time, random numbers or predictions.
+     * Enables a second linearizability check, which searches for any order of operations that explains the clients' histories. Use
+     * it only if results depend on the operations alone, and not on the agreed time, random numbers or predictions.
      *
      * @param keyOf which part of the service's state an operation touches, or empty for one that may touch everything. If every
      *     operation has a key, operations on different keys must not influence each other.
@@ -140,7 +139,7 @@ public final class Simulation {
     }
 
     /**
-     * Says which operations only read: in runs with fast reads, clients do not have those ordered. None unless said.
+     * Sets which operations are read-only, and so skip consensus in runs with fast reads. By default, none are.
      *
      * <p>See {@link ReplicatedService#read}.
      */
@@ -150,38 +149,38 @@ public final class Simulation {
     }
 
     /**
-     * What faulty clients ask for; the same as correct ones unless said. With {@link #keys}, operations that touch nothing that those
-     * of correct clients touch: else runs with faulty clients are not searched for an order, because what a faulty client wrote is in
-     * no correct client's history.
+     * Sets the operations that faulty clients send; by default, the same as for correct clients. With {@link #keys}, they must not
+     * touch the correct clients' keys, because a faulty client's writes appear in no correct client's history. For that reason, runs
+     * with faulty clients skip the second linearizability check unless this is set.
      */
     public Simulation operationsOfFaultyClients(OperationGenerator generator) {
         this.faultyOperations = Optional.of(generator);
         return this;
     }
 
-    /** The protocol to simulate; PBFT unless said otherwise. */
+    /** Sets the protocol; PBFT by default. */
     public Simulation protocol(Protocol protocol) {
         this.protocol = protocol;
         return this;
     }
 
-    /** How many replicas; drawn from the seed unless said. */
+    /** Sets the number of replicas; by default, it is drawn from the seed. */
     public Simulation replicas(int number) {
         this.replicas = OptionalInt.of(number);
         return this;
     }
 
     /**
-     * Has the configuration change several times in every run: replicas, clients, keys, administrators, limits and the protocol.
-     * Otherwise few runs have changes. With {@link #ofRegisters}, some runs also raise the level and the version of the service.
+     * Reconfigures the cluster several times in every run, changing replicas, clients, keys, administrators, limits and the
+     * protocol. By default, few runs do. With {@link #ofRegisters}, some runs also raise the feature level and the service version.
      */
     public Simulation manyChanges() {
         return with(Feature.CHANGES);
     }
 
     /**
-     * Leaves out the extra faults: unusual limits, a network that stays slow or broken, faults of the service, faults at
-     * protocol events, strategies, slowdowns, upgrades, backups, probes of health, earlier levels, and maps that were not asked for.
+     * Draws only basic features. This omits unusual limits, lasting network faults, service faults, faults at protocol events,
+     * strategies, slowdowns, upgrades, backups, health probes, earlier feature levels and, unless requested, maps.
      */
     public Simulation mild() {
         this.mild = true;
@@ -189,8 +188,7 @@ public final class Simulation {
     }
 
     /**
-     * Has the simulator's own service run on a map in every run, and not only in some. A service of your own runs on a map if it
-     * is a {@link MapService}.
+     * Runs the built-in service on a map in every run. Your own service runs on a map if it is a {@link MapService}.
      *
      * @throws IllegalStateException unless this simulation comes from {@link #ofRegisters}
      */
@@ -206,14 +204,14 @@ public final class Simulation {
         return onMap().with(Feature.WATCHES);
     }
 
-    /** Has faulty members try to keep correct clients waiting in every run, and not only in some. */
+    /** Makes Byzantine members try to keep correct clients waiting in every run. */
     public Simulation withSlowdowns() {
         return with(Feature.SLOWDOWNS);
     }
 
     /**
-     * Has a call halt or split the replicas in every run, and not only in some. Their operators then restart, recover or restore the
-     * cluster. Such a run has no proofs or watches.
+     * Sends a poison request in every run, so that the replicas halt or diverge without a quorum. Their operators then restart,
+     * recover or restore the cluster. These runs have no proofs or watches.
      *
      * @throws IllegalStateException unless this simulation comes from {@link #ofRegisters} or {@link #ofApplication}
      */
@@ -222,7 +220,7 @@ public final class Simulation {
     }
 
     /**
-     * Gives every run these features and those that they need, as far as its cluster can have them.
+     * Enables these features and their prerequisites in every run whose cluster supports them.
      *
      * @throws IllegalStateException if a feature needs the simulator's own service, and this simulation has another
      */
@@ -238,44 +236,44 @@ public final class Simulation {
         return this;
     }
 
-    /** Gives no run these features, or any that needs one of them. */
+    /** Disables these features, and all that depend on them. */
     public Simulation without(Feature... features) {
         omitted.addAll(List.of(features));
         forced.removeAll(omitted);
         return this;
     }
 
-    /** The signature scheme: {@link SimulatedSignatures} unless said otherwise, which is far faster than a real one. */
+    /** Sets the signature scheme. The default, {@link SimulatedSignatures}, is far faster than a real one. */
     public Simulation signatures(String scheme) {
         this.signatureScheme = scheme;
         return this;
     }
 
-    /** Leaves out some of what the seed says. */
+    /** Omits some of the faults, clients or operations that the seed draws. */
     public Simulation reduced(Reduction reduction) {
         this.reduction = reduction;
         return this;
     }
 
-    /** Replaces the state machines of production: for tests of the checkers. */
+    /** Replaces the production state machines, in order to test the checkers. */
     public Simulation cores(CoreFactory cores) {
         this.cores = cores;
         return without(Feature.ARBITRARY_HEURISTICS); // Those would replace the state machines again.
     }
 
-    /** What the replicas can do, as far as a run may demand it. */
+    /** Sets the capabilities that liveness checks may assume; all by default. */
     public Simulation capabilities(Set<Capability> capabilities) {
         this.capabilities = Set.copyOf(capabilities);
         return this;
     }
 
-    /** Lets somebody watch each run: gets its world before it begins. */
+    /** Sets an observer that receives each run's {@code World} before the run begins. */
     public Simulation watchedBy(Consumer<World> observer) {
         this.observer = observer;
         return this;
     }
 
-    /** The plan of the run of a seed. */
+    /** Returns the plan that a seed draws, without running it. */
     public RunPlan plan(long seed) {
         RunPlan plan = Swarm.plan(new Seed(seed), featureDraw(), signatureScheme);
         return reduction.apply(
@@ -347,12 +345,15 @@ public final class Simulation {
                         System.getLogger(Simulation.class.getName()).log(System.Logger.Level.WARNING, remark));
     }
 
-    /** What the runs so far have left untested, such as methods that never succeeded. {@link #requireHolds(int)} logs it. */
+    /**
+     * Returns what the runs so far have left untested, such as methods that never succeeded. {@link #requireHolds(int)} logs these
+     * remarks.
+     */
     public List<String> remarks() {
         return words.remarks();
     }
 
-    /** Every run begins at the level of a new cluster. Only {@link #ofRegisters} has runs that begin at an earlier one. */
+    /** Starts every run at the newest feature level. This affects only {@link #ofRegisters}, since other simulations always do. */
     public Simulation atNewestLevel() {
         return without(Feature.OLD_LEVEL);
     }

@@ -9,17 +9,17 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What one run showed.
+ * The outcome of one run.
  *
- * @param reduction what was left out of what the seed says
- * @param violation the invariant that it broke, if it broke one
+ * @param reduction the parts of the run that were omitted
+ * @param violation the violated invariant, if any
  * @param undecided what the checkers could not decide within their budget, in words
- * @param coverage how often what happened
- * @param virtualSeconds how long it took in virtual time
- * @param events how many events it had
- * @param digest of all events: the same for the same seed, everywhere
- * @param lastEvents the last events in words, oldest first
- * @param replay what repeats the run: a command, or a call
+ * @param coverage the counts of notable events
+ * @param virtualSeconds the duration in virtual time
+ * @param events the number of events
+ * @param digest a digest of all events, which is the same for a seed on every machine
+ * @param lastEvents descriptions of the last events, oldest first
+ * @param replay the command or call that reproduces the run
  */
 public record SimulationResult(
         Seed seed,
@@ -38,7 +38,7 @@ public record SimulationResult(
         lastEvents = List.copyOf(lastEvents);
     }
 
-    /** Whether no invariant was broken. */
+    /** Returns whether every invariant held. */
     public boolean holds() {
         return violation.isEmpty();
     }
@@ -51,7 +51,7 @@ public record SimulationResult(
         return this;
     }
 
-    /** What happened, for people: the plan, the last events, the violation, and how to repeat it. */
+    /** Returns a readable report: the plan, the last {@code events} events, any violation, and how to reproduce the run. */
     public String report(int events) {
         StringBuilder text = new StringBuilder();
         text.append("seed ").append(seed).append(": ");

@@ -98,7 +98,7 @@ public final class CrossCheckChecker {
         } else if (reported.equals(Optional.of(Trouble.Kind.SPLIT))) {
             replica.reached(Situation.SPLIT_NAMED);
             if (replica.health().isSound()) {
-                violated("reports a split, but no fault has touched its service");
+                violated("reports divergence without a quorum, but no fault has touched its service");
             }
         } else if (replica.health().isSound() && hasOtherResults(last)) {
             replica.reached(Situation.FALSE_CHECKSUMS);

@@ -185,7 +185,7 @@ public final class DurableFirstChecker implements Checker {
         if (kept.durable()) {
             shelf.sync();
         } else if (!shelf.mayDefer) {
-            return violation(kept.atNanos(), kept.replica(), "takes for durable what its disk has not synced");
+            return violation(kept.atNanos(), kept.replica(), "treats unsynced records as durable");
         }
         return Optional.empty();
     }

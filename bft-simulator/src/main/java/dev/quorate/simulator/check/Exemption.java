@@ -33,9 +33,11 @@ import java.util.List;
 /** Every case in which a run need not meet an invariant. An exemption covers only the member and the demand that its reason names. */
 public enum Exemption {
     // The run has exceeded the fault model, so nothing has to happen in time.
-    STATE_LOST_IN_CHANGE("After a change, only removed and faulty replicas have the epoch's last state", deadlines()),
+    STATE_LOST_IN_CHANGE(
+            "After a reconfiguration, only removed and faulty replicas have the epoch's last state", deadlines()),
     TOO_MANY_WRONG_CLOCKS(
-            "A change lowers f below the number of members that are faulty or ever have a wrong clock", deadlines()),
+            "A reconfiguration lowers f below the number of members that are faulty or ever have a wrong clock",
+            deadlines()),
     CANNOT_ORDER(
             "No quorum of correct replicas is left, or the simulation's capabilities rule out a needed view change",
             deadlines()),
@@ -45,13 +47,14 @@ public enum Exemption {
     STRANDED_REPLICA("A replica that knows no correct peer catches up only with the current cluster.yaml", LIVENESS),
     IMPAIRED_REPLICA("A replica that is down, removed, stranded or impaired for good cannot repair itself", LIVENESS),
     SPLIT_STATE_LOST(
-            "No recovery is possible if only liars hold the side of a split that they have made stable", LIVENESS),
-    COUNTER_IN_USE("A change to MinBFT waits while a faulty replica still uses its earlier counter", LIVENESS),
+            "No recovery is possible if only Byzantine replicas hold the side of a divergence that they have made stable",
+            LIVENESS),
+    COUNTER_IN_USE("A switch to MinBFT waits while a faulty replica still uses its earlier counter", LIVENESS),
     MOVING_TARGET(
             "While others keep calling, a replica has to reach only the position at which the correct clients finished",
             LIVENESS),
     SLOW_PRIMARY(
-            "A primary that is as slow as it may be is not replaced, so results may take three times as long",
+            "A primary that stays just within its time limits is not replaced, so results may take three times as long",
             LIVENESS),
     BACKUP_TIMES_OUT("A faulty primary can outlast a short client timeout, so a backup may try again", LIVENESS),
     DIFFERENT_EPOCHS("No view change helps while a client and the replicas are in different epochs", REPLACES_PRIMARY),
@@ -95,7 +98,7 @@ public enum Exemption {
 
     // Runs with operators
     BAD_CALL(
-            "Until the remedy, the run's bad call halts or splits the replicas on purpose",
+            "Until the remedy, the poison request is meant to make the replicas halt or diverge",
             NO_HALT,
             CHECKPOINT_ROOTS,
             DIVERGED),
@@ -115,7 +118,7 @@ public enum Exemption {
             "The search for an order has run out of steps, so only the replay judges the run", LINEARIZABILITY),
     EXPIRED_UNREAD("An order or a timer may be among the entries that expired before anybody read them", TRUE_JOURNAL),
     UNBOUNDED_AGREED_TIME(
-            "With a liar in MinBFT, or wrong clocks and changes, the agreed time may exceed a lease's margin",
+            "With a Byzantine replica in MinBFT, or wrong clocks and reconfigurations, the agreed time may exceed a lease's margin",
             ONE_HOLDER,
             KEPT_LEASE_LASTS);
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Makes a {@link History} from observations. A session may have several invocations under way. */
+/** Makes a {@link History} from observations. A session may have several invocations in flight. */
 final class HistoryRecorder {
     private record Ticket(ClientId client, long session, long ticket) {}
 
@@ -16,12 +16,12 @@ final class HistoryRecorder {
     private final Map<Ticket, Integer> open = new HashMap<>();
     private int events;
 
-    /** Notes an observation; says what is wrong if a client ends an invocation that is not under way. */
+    /** Notes an observation; says what is wrong if a client ends an invocation that is not in flight. */
     Optional<String> observe(Observation observation) {
         if (observation instanceof Observation.Invoked i) {
             Integer other = open.put(new Ticket(i.client(), i.session(), i.ticket()), calls.size());
             calls.add(History.Call.pending(new Invocation(i.client(), i.operation()), events++, i.atNanos()));
-            return other == null ? Optional.empty() : Optional.of("has two invocations under way with one ticket");
+            return other == null ? Optional.empty() : Optional.of("has two invocations in flight with one ticket");
         } else if (observation instanceof Observation.Completed c) {
             return end(new Ticket(c.client(), c.session(), c.ticket()), c.atNanos(), Optional.of(c.result()));
         } else if (observation instanceof Observation.GaveUp g) {
@@ -34,7 +34,7 @@ final class HistoryRecorder {
         int event = events++;
         Integer index = open.remove(ticket);
         if (index == null) {
-            return Optional.of("ended an invocation that is not under way: it ended before, or never began");
+            return Optional.of("ended an invocation that is not in flight: it ended before, or never began");
         }
         result.filter(HistoryRecorder::isKnown)
                 .ifPresent(known -> calls.set(index, calls.get(index).returned(event, nanos, known)));

@@ -135,7 +135,7 @@ public final class NoEquivocationChecker implements Checker {
         Object before = word.said.putIfAbsent(topic, what);
         return before == null || before.equals(what)
                 ? Optional.empty()
-                : violation(said, "though it had said something else of the same, " + topic + ": " + before);
+                : violation(said, "though it had said something else on the same subject, " + topic + ": " + before);
     }
 
     private static Optional<Violation> violation(Observation.Said said, String why) {

@@ -34,7 +34,7 @@ public sealed interface Observation {
     /**
      * A correct replica gave a batch to its service.
      *
-     * @param requests what it executed, in this order: without what it skipped, and changes of the configuration
+     * @param requests what it executed, in this order: without what it skipped, and reconfigurations
      * @param operations {@link OperationsDigest} of what was executed
      * @param given what the service was given: an operation for each request, with its agreed values
      * @param results what it answered to each, without the statements for receipts

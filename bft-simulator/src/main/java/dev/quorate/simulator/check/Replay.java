@@ -135,8 +135,7 @@ final class Replay {
     }
 
     private String lost(Answer read) {
-        return told(read) + ". It was read without being ordered, and no state that it may have seen answers that"
-                + history();
+        return told(read) + ". It was a fast read, and no state that it could have seen gives that answer" + history();
     }
 
     private Optional<String> replay(Observation.Executed batch, List<Observation.Executed> everywhere) {
@@ -190,7 +189,7 @@ final class Replay {
             Answer answer = ordered.get(batch.requests().get(i));
             if (answer != null && answer.askedAt() > answered) {
                 return Optional.of(told(answer)
-                        + ". It was executed before an operation that had been answered when it was asked for"
+                        + ". It was executed before an operation that had completed before it was submitted"
                         + history());
             }
             answered = Math.min(answered, answer == null ? Long.MAX_VALUE : answer.toldAt());

@@ -113,7 +113,7 @@ public final class ServiceModel implements DeterministicModel<Bytes> {
         try (SnapshotReader in = new SnapshotReader(new ByteArrayInputStream(state.unsafeArray()), version)) {
             service.restore(in);
         } catch (IOException e) {
-            throw new UncheckedIOException("the service cannot restore what it wrote itself", e);
+            throw new UncheckedIOException("the service cannot restore its own snapshot", e);
         }
         Operation operation =
                 new Operation(invocation.client(), SequenceNumber.ZERO, invocation.operation()).withRules(rules);

@@ -31,9 +31,9 @@ import picocli.CommandLine.Spec;
                 "Runs the standard campaign: each seed in both protocols, with and without --changes. Some seeds also run with --application.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:every invariant was judged and held, and every situation was reached",
-            "1:a run broke an invariant, an invariant was never judged, or a situation was missed",
-            "2:the command is wrong, or the simulator itself failed"
+            "0:every invariant was judged and held, and every coverage mark was reached",
+            "1:a run broke an invariant, an invariant was never judged, or a coverage mark was missed",
+            "2:invalid arguments, or the simulator itself failed"
         })
 final class CampaignCommand implements Callable<Integer> {
     /** A run with an application takes several times as long as another. */
@@ -47,10 +47,13 @@ final class CampaignCommand implements Callable<Integer> {
             paramLabel = "A..B",
             defaultValue = "0.." + Campaign.LAST_STANDARD_SEED,
             converter = SeedRange.Converter.class,
-            description = "The seeds (default: ${DEFAULT-VALUE}). A short campaign may miss situations.")
+            description = "The seeds (default: ${DEFAULT-VALUE}). A short campaign may miss coverage marks.")
     private SeedRange seeds;
 
-    @Option(names = "--minutes", paramLabel = "M", description = "Begin no run after M minutes (default: no limit).")
+    @Option(
+            names = "--minutes",
+            paramLabel = "M",
+            description = "Start no new run after M minutes (default: no limit).")
     private double minutes = Double.POSITIVE_INFINITY;
 
     @Mixin
@@ -129,7 +132,7 @@ final class CampaignCommand implements Callable<Integer> {
         if (++runs % RUNS_BETWEEN_REPORTS == 0) {
             err.printf(
                     Locale.ROOT,
-                    "\r%d of %d runs, %.1f runs/s, %d situations not reached yet ",
+                    "\r%d of %d runs, %.1f runs/s, %d coverage marks not reached yet ",
                     runs,
                     planned(),
                     runs / seconds(),

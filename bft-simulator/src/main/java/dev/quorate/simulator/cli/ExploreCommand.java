@@ -43,12 +43,13 @@ import picocli.CommandLine.Spec;
         name = "explore",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Searches all histories of small worlds with one liar, and demands progress at the end of each.",
+        description =
+                "Model-checks small configurations with one Byzantine replica, for safety and for progress after each history.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:every invariant held in every history",
             "1:a history broke an invariant",
-            "2:the command is wrong, or the search itself failed"
+            "2:invalid arguments, or the model checker itself failed"
         })
 final class ExploreCommand implements Callable<Integer> {
     private static final String ROW = "%-32s %6s %8s %10s %11s %8s  %s%n";
@@ -57,33 +58,33 @@ final class ExploreCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "WORLD",
             description =
-                    "Search only worlds whose names have these parts, such as minbft, crash or pbft/epoch/liar-1.")
+                    "Check only the configurations whose names contain these parts, such as minbft, crash or pbft/epoch/liar-1.")
     private List<String> names = List.of();
 
-    @Option(names = "--list", description = "List the worlds, and search nothing.")
+    @Option(names = "--list", description = "List the configurations and exit.")
     private boolean list;
 
     @Option(
             names = "--minutes",
             paramLabel = "N",
-            description = "Search each world as deep as its share of this time allows. The campaign takes 30.")
+            description =
+                    "Check each configuration as deeply as its share of N minutes allows. Use 30 for a thorough check.")
     private Double minutes;
 
     @Option(
             names = "--depth",
             paramLabel = "N",
-            description =
-                    "Disturb at most N rounds of each history (default: 1); 'all' searches each world to its end.")
+            description = "Disturb at most N rounds of each history (default: 1); 'all' is exhaustive.")
     private String depth;
 
     @Option(
             names = "--progress-depth",
             paramLabel = "N",
             description =
-                    "With --depth: demand progress from every final state only up to N disturbed rounds. Much faster.")
+                    "With --depth: require progress from every final state only up to N disturbed rounds. Much faster.")
     private String progressDepth;
 
-    @Option(names = "--jobs", paramLabel = "N", description = "How many worlds at a time (default: one a processor).")
+    @Option(names = "--jobs", paramLabel = "N", description = "Number of parallel checks (default: one per processor).")
     private int jobs = Runtime.getRuntime().availableProcessors();
 
     @Option(
@@ -92,7 +93,7 @@ final class ExploreCommand implements Callable<Integer> {
             description = "Where to write a diagram of each counterexample (default: the current directory).")
     private Path traces = Path.of("");
 
-    @Option(names = "--undisturbed", description = "Print and draw the undisturbed history, and search nothing.")
+    @Option(names = "--undisturbed", description = "Print and draw the undisturbed history, and exit.")
     private boolean undisturbed;
 
     @Option(
@@ -153,7 +154,7 @@ final class ExploreCommand implements Callable<Integer> {
         for (String name : names) {
             require(
                     all.stream().anyMatch(world -> matches(world, name)),
-                    "no world is named '" + name + "': see simulate explore --list");
+                    "no configuration is named '" + name + "': see simulate explore --list");
         }
         return all.stream()
                 .filter(world -> names.isEmpty() || names.stream().anyMatch(name -> matches(world, name)))
@@ -258,7 +259,7 @@ final class ExploreCommand implements Callable<Integer> {
                     long histories = finishedHistories.get()
                             + running.stream().mapToLong(Search::histories).sum();
                     long done = all.stream().filter(Future::isDone).count();
-                    err().printf(Locale.ROOT, "\r%d of %d worlds, %d histories ", done, all.size(), histories);
+                    err().printf(Locale.ROOT, "\r%d of %d configurations, %d histories ", done, all.size(), histories);
                 }
             }
         } finally {

@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
         exitCodeList = {
             "0:every invariant held in every run",
             "1:a run broke an invariant",
-            "2:the command is wrong, or the simulator itself failed"
+            "2:invalid arguments, or the simulator itself failed"
         })
 public final class Main implements Callable<Integer> {
     @Option(names = "--protocol", paramLabel = "NAME", defaultValue = "pbft", description = "pbft (default) or minbft.")
@@ -60,61 +60,62 @@ public final class Main implements Callable<Integer> {
     @Option(names = "--seed", paramLabel = "N", description = "Run one seed.")
     private Long seed;
 
-    @Option(names = "--random", paramLabel = "COUNT", description = "Run COUNT seeds that nobody has tried.")
+    @Option(names = "--random", paramLabel = "COUNT", description = "Run COUNT seeds, starting at a random one.")
     private Integer random;
 
-    @Option(names = "--replicas", paramLabel = "N", description = "How many replicas (default: drawn from the seed).")
+    @Option(names = "--replicas", paramLabel = "N", description = "Number of replicas (default: drawn from the seed).")
     private Integer replicas;
 
-    @Option(names = "--changes", description = "Change the configuration several times in every run, not only in some.")
+    @Option(names = "--changes", description = "Reconfigure the cluster several times in every run, not only in some.")
     private boolean changes;
 
     @Option(
             names = "--mild",
             description =
-                    "Leave out unusual limits, lasting network faults, service faults, triggered faults and maps.")
+                    "Draw only basic features: no earlier levels, attackers, unusual limits, lasting network faults, service faults, triggered faults, maps, backups or health probes.")
     private boolean mild;
 
     @Option(names = "--map", description = "Run the service on a map in every run, not only in some.")
     private boolean map;
 
-    @Option(names = "--watches", description = "As --map, and clients also watch ranges of the map.")
+    @Option(names = "--watches", description = "Like --map, with clients that watch ranges of the map.")
     private boolean watches;
 
     @Option(
             names = "--application",
-            description = "Run an application whose processes make calls with keys, hold leases, and watch.")
+            description = "Run an application whose processes use idempotency keys, leases and watches.")
     private boolean application;
 
     @Option(
             names = "--slowdowns",
-            description = "Have faulty members keep clients waiting in every run, not only in some.")
+            description = "Make Byzantine members keep clients waiting in every run, not only in some.")
     private boolean slowdowns;
 
     @Option(
             names = "--operators",
-            description = "Have a call halt or split the replicas in every run, and their operators find the way out.")
+            description =
+                    "Send a poison request in every run, after which operators restart, recover or restore the cluster.")
     private boolean operators;
 
     @Option(names = "--thin-links", description = "Give replicas an uplink and a downlink of 1 to 100 Mbit/s.")
     private boolean thinLinks;
 
-    @Option(names = "--slow-machines", description = "Have replicas take up to 2 ms for each incoming frame.")
+    @Option(names = "--slow-machines", description = "Make replicas take up to 2 ms for each incoming frame.")
     private boolean slowMachines;
 
     @Option(
             names = "--arbitrary-heuristics",
-            description = "Have the replicas' heuristics give arbitrary answers in every run.")
+            description = "Make the replicas' heuristics give arbitrary answers in every run.")
     private boolean arbitraryHeuristics;
 
     @Option(
             names = "--with",
             paramLabel = "FEATURE",
             split = ",",
-            description = "Give every run these features, such as backups,strategies.")
+            description = "Enable these features in every run, such as backups,strategies.")
     private List<String> with = new ArrayList<>();
 
-    @Option(names = "--without", paramLabel = "FEATURE", split = ",", description = "Give no run these features.")
+    @Option(names = "--without", paramLabel = "FEATURE", split = ",", description = "Disable these features.")
     private List<String> without = new ArrayList<>();
 
     @Option(
@@ -127,13 +128,13 @@ public final class Main implements Callable<Integer> {
     @Mixin
     private Jobs jobs;
 
-    @Option(names = "--shrink", description = "Make the first failing run as small as it gets.")
+    @Option(names = "--shrink", description = "Minimise the first failing run.")
     private boolean shrink;
 
     @Option(
             names = "--trace",
             paramLabel = "FILE.html",
-            description = "Write a diagram of the first failing run; of the first run if none fails.")
+            description = "Write a diagram of the first failing run, or of the first run if none fails.")
     private Path trace;
 
     @Option(
@@ -146,7 +147,7 @@ public final class Main implements Callable<Integer> {
     @Option(names = "--json", description = "Print the result as JSON.")
     private boolean json;
 
-    @ArgGroup(exclusive = false, heading = "%nTo leave out some of what a seed says:%n")
+    @ArgGroup(exclusive = false, heading = "%nTo omit parts of a seed's run:%n")
     private ReductionOptions reductions = new ReductionOptions();
 
     @Spec
@@ -178,7 +179,7 @@ public final class Main implements Callable<Integer> {
     private SeedRange range() {
         if ((seed != null ? 1 : 0) + (seeds != null ? 1 : 0) + (random != null ? 1 : 0) > 1) {
             throw new CommandLine.ParameterException(
-                    spec.commandLine(), "give one of --seed, --seeds and --random only");
+                    spec.commandLine(), "give only one of --seed, --seeds and --random");
         }
         if (seed != null) {
             return new SeedRange(seed, seed);

@@ -9,33 +9,30 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
-/** The options that leave out some of what a seed says. */
+/** The options that omit parts of a seed's run. */
 final class ReductionOptions {
     @Option(
             names = "--limit-faults",
             paramLabel = "LIST",
-            description = "Keep only the faults of these numbers, as in 0,3, or none.")
+            description = "Keep only the faults with these numbers, as in 0,3, or none.")
     private String faults;
 
     @Option(
             names = "--limit-behaviours",
             paramLabel = "LIST",
-            description = "Keep only these ways to lie, as in 0:EQUIVOCATES,2:TWINS, or none.")
+            description = "Keep only these Byzantine behaviours, as in 0:EQUIVOCATES,2:TWINS, or none.")
     private String behaviours;
 
-    @Option(names = "--limit-clients", paramLabel = "N", description = "Let at most N correct clients do anything.")
+    @Option(names = "--limit-clients", paramLabel = "N", description = "Run at most N correct clients.")
     private Integer clients;
 
-    @Option(
-            names = "--limit-byzantine-clients",
-            paramLabel = "N",
-            description = "Let at most N faulty clients do anything.")
+    @Option(names = "--limit-byzantine-clients", paramLabel = "N", description = "Run at most N faulty clients.")
     private Integer byzantineClients;
 
     @Option(
             names = "--limit-operations",
             paramLabel = "N",
-            description = "Let each client ask for at most N operations before the faults heal.")
+            description = "Let each client send at most N operations before the faults heal.")
     private Integer operations;
 
     Reduction reduction() {

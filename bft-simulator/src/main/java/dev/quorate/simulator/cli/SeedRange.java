@@ -10,7 +10,7 @@ record SeedRange(long first, long last) {
         public SeedRange convert(String text) {
             int dots = text.indexOf("..");
             if (dots < 0) {
-                throw new TypeConversionException("'" + text + "' is no range of seeds; write for example 0..99");
+                throw new TypeConversionException("'" + text + "' is not a range of seeds, such as 0..99");
             }
             try {
                 long first = Long.parseLong(text.substring(0, dots));
@@ -20,7 +20,7 @@ record SeedRange(long first, long last) {
                 }
                 return new SeedRange(first, last);
             } catch (NumberFormatException e) {
-                throw new TypeConversionException("'" + text + "' is no range of seeds; write for example 0..99");
+                throw new TypeConversionException("'" + text + "' is not a range of seeds, such as 0..99");
             }
         }
     }

@@ -23,13 +23,13 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Measures replicas at separate sites on links of limited bandwidth, and prints a table.",
-            "With any option from --replicas on, it measures your deployment instead of the standard cases."
+            "With --replicas or any option listed after it, it measures your deployment instead of the standard cases."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:every case met its goal",
             "1:a case missed its goal",
-            "2:the command is wrong, or the simulator itself failed"
+            "2:invalid arguments, or the simulator itself failed"
         })
 final class SitesCommand implements Callable<Integer> {
     @Parameters(
@@ -38,7 +38,7 @@ final class SitesCommand implements Callable<Integer> {
             description = "Measure the cases whose names contain a match (default: all).")
     private Pattern names = Pattern.compile("");
 
-    @Option(names = "--list", description = "Print the names of the cases, and measure nothing.")
+    @Option(names = "--list", description = "List the cases and exit.")
     private boolean list;
 
     @Option(
@@ -75,13 +75,10 @@ final class SitesCommand implements Callable<Integer> {
         @Option(names = "--delay", paramLabel = "MS", description = "The delay of each link, one way (default: 25).")
         private int delayMillis = 25;
 
-        @Option(names = "--clients", paramLabel = "N", description = "How many clients call (default: 8).")
+        @Option(names = "--clients", paramLabel = "N", description = "Number of clients (default: 8).")
         private int clients = 8;
 
-        @Option(
-                names = "--depth",
-                paramLabel = "N",
-                description = "How many calls each client keeps under way (default: 1).")
+        @Option(names = "--depth", paramLabel = "N", description = "Calls in flight per client (default: 1).")
         private int depth = 1;
 
         @Option(names = "--request-bytes", paramLabel = "N", description = "The size of a call (default: 1024).")

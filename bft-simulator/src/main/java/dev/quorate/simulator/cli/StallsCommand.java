@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
         exitCodeList = {
             "0:the work was done under every strategy",
             "1:a strategy stalled a cluster, or made a replica fail",
-            "2:the command is wrong, or the search itself failed"
+            "2:invalid arguments, or the search itself failed"
         })
 final class StallsCommand implements Callable<Integer> {
     @Mixin

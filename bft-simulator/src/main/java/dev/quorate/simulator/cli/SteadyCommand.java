@@ -24,13 +24,12 @@ import picocli.CommandLine.Spec;
         name = "steady",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description =
-                "Measures how much of their service correct clients keep while members misbehave, and prints a table.",
+        description = "Measures how much throughput correct clients keep while members misbehave, and prints a table.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:every case met its goal",
             "1:a case missed its goal",
-            "2:the command is wrong, or the simulator itself failed"
+            "2:invalid arguments, or the simulator itself failed"
         })
 final class SteadyCommand implements Callable<Integer> {
     private static final String HEAD = """
@@ -43,7 +42,7 @@ final class SteadyCommand implements Callable<Integer> {
             description = "Measure the cases whose names contain a match (default: all).")
     private Pattern cases = Pattern.compile("");
 
-    @Option(names = "--list", description = "Print the names of the cases, and measure nothing.")
+    @Option(names = "--list", description = "List the cases and exit.")
     private boolean list;
 
     @Mixin

@@ -13,7 +13,7 @@ sealed interface Input {
     /** A client is asked for an operation that only reads. */
     record FastRead(String operation) implements Input {}
 
-    /** A client sends a change of the configuration. */
+    /** A client sends a reconfiguration. */
     record Change(Bytes signedChange) implements Input {}
 
     /** A backup loses its connection to the primary, and gets it back. */

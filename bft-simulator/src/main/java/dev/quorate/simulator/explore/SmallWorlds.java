@@ -20,7 +20,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The worlds that {@code simulate explore} searches. See docs/internals/simulator.md. */
+/** The configurations that {@code simulate explore} model-checks. See docs/internals/simulator.md. */
 public final class SmallWorlds {
     private static final Input A = new Input.Invoke("put x 1");
     private static final Input B = new Input.Invoke("add x 2");
@@ -174,7 +174,7 @@ public final class SmallWorlds {
         return script;
     }
 
-    /** The liar's REJOIN and a change of the configuration end the same epoch. */
+    /** The liar's REJOIN and a reconfiguration end the same epoch. */
     private Script epoch() {
         return rejoinAndChange().vote().at(2).order().checkpoint().beginEpoch(new View(1));
     }
@@ -197,7 +197,7 @@ public final class SmallWorlds {
         return script.exchange(script.replicas(), REJOIN).propose().request(2);
     }
 
-    /** A replica loses its store. Its REJOIN meets a change of the configuration, and is not ordered if that is older. */
+    /** A replica loses its store. Its REJOIN meets a reconfiguration, and is not ordered if that is older. */
     private Script rejoin(int withoutStore, boolean hasVoted) {
         Script script = new Script(protocol, false).openForChange(2).withCrash();
         if (hasVoted) {

@@ -119,7 +119,10 @@ public enum Feature {
             .excludes("the simulated parties are the first members", OPERATORS)),
     /** Timeouts and sizes vary too. Only maxFrameBytes, quotaMib and keyedCallSeconds never do. */
     RARE_LIMITS(percent(85)),
-    /** Replicas ignore or invent complaints, and draw their allowances and cool-downs at random. */
+    /**
+     * Replicas ignore or invent complaints, and draw their allowances and cool-downs at random. Calls may take longer, but must
+     * complete.
+     */
     ARBITRARY_HEURISTICS(percent(10).builtIn()),
 
     /** A quarter of the correct calls have 17 to 40 KiB, so their clients reserve turns. */

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 /**
  * A change of the running cluster's configuration that is part of a run.
  *
- * @param atNanos when an operator asks for it; later if the one before is not in force by then
+ * @param atNanos when an operator asks for it; later if the one before is not in effect by then
  * @param kinds what changes, all at once
  * @param value which replicas and clients it is about, and what the limits follow from
  * @param rarerLimits whether a change of the limits also raises or lowers sizes and periods

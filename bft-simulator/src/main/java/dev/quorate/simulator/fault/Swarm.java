@@ -177,7 +177,7 @@ public final class Swarm {
         plan.addLie(ByzantineKind.FLOODS_STRIPES, random);
     }
 
-    /** The first client makes the bad call, and keeps one session open beyond the fault phase. */
+    /** The first client makes the poison request, and keeps one session open beyond the fault phase. */
     private static void operators(PlanBuilder plan) {
         if (plan.versions.has(Versions.Feature.LASTING_OUTCOMES)) {
             plan.limit(Limit.KEYED_CALL_MIB, 1);

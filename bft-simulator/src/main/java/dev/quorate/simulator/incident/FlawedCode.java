@@ -148,7 +148,7 @@ public final class FlawedCode {
         return result;
     }
 
-    /** Whether the bad call has caused this failure. */
+    /** Whether the poison request has caused this failure. */
     static boolean isFlaw(Throwable thrown) {
         return thrown instanceof Flaw || (thrown.getCause() != null && isFlaw(thrown.getCause()));
     }

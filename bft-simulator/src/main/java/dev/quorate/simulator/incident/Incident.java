@@ -21,16 +21,16 @@ import java.util.concurrent.CompletableFuture;
 /**
  * What a seed draws for a run with operators.
  *
- * @param splits whether the bad call writes something else at each replica; otherwise it halts them
+ * @param splits whether the poison request writes something else at each replica; otherwise it halts them
  * @param hasKeys whether clients make and repeat calls with a key
- * @param isBadCallKeyed whether the bad call is among those
- * @param calmShare the part of the fault phase that passes before the first bad call
+ * @param isBadCallKeyed whether the poison request is among those
+ * @param calmShare the part of the fault phase that passes before the first poison request
  */
 public record Incident(boolean splits, Remedy remedy, boolean hasKeys, boolean isBadCallKeyed, double calmShare) {
     /** The client whose call meets the flaw. */
     public static final ClientId CULPRIT = new ClientId(0);
 
-    /** An application makes the bad call itself. */
+    /** An application makes the poison request itself. */
     public static final Incident OF_APPLICATION = new Incident(false, Remedy.RECOVER, false, false, 0);
 
     private static final int KEYS = 8;

@@ -92,14 +92,14 @@ public final class Parties {
         }
     }
 
-    /** A position before the first bad call. */
+    /** A position before the first poison request. */
     private Optional<SequenceNumber> earlierEnd(BackupSet files) {
         long latest =
                 Math.min(lastInTime.orElse(files.position()).value(), bad.isEmpty() ? Long.MAX_VALUE : bad.get(0) - 1);
         return Optional.of(new SequenceNumber(random.between(files.stable().value(), latest)));
     }
 
-    /** Chooses terms, corrects the code unless the terms keep the bad call away for good, and has a quorum sign. */
+    /** Chooses terms, corrects the code unless the terms keep the poison request away for good, and has a quorum sign. */
     public Decision decide(Incident incident, boolean mayRevoke) throws IOException {
         BackupSet files = exchange.merged();
         boolean givesUp = random.chance(0.4);

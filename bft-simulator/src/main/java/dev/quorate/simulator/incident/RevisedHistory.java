@@ -46,7 +46,7 @@ public final class RevisedHistory implements Checker {
     private final ClusterConfig config;
     private final Set<ClientId> clients;
     private final List<Checker> ofProtocol;
-    /** The starts of epochs tell the replay which versions are in force. */
+    /** The starts of epochs tell the replay which versions are in effect. */
     private final List<Observation> epochs = new ArrayList<>();
 
     private final List<Observation> calls = new ArrayList<>();

@@ -6,10 +6,7 @@ import dev.quorate.core.wire.Peer;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
-/**
- * Some of the messages of a scenario: those from some nodes to some nodes that satisfy a condition. Immutable: each
- * method returns a narrower one.
- */
+/** Selects a scenario's messages by sender, receiver and content. Immutable: each method returns a narrower selection. */
 public final class Flow {
     private final BiPredicate<Peer, Peer> ends;
     private final Predicate<Message> what;
@@ -19,52 +16,52 @@ public final class Flow {
         this.what = what;
     }
 
-    /** All messages. */
+    /** Selects all messages. */
     public static Flow all() {
         return new Flow((from, to) -> true, message -> true);
     }
 
-    /** All messages of one type. */
+    /** Selects all messages of one type. */
     public static Flow of(Class<? extends Message> type) {
         return all().where(type::isInstance);
     }
 
-    /** All messages of one type that satisfy a condition. */
+    /** Selects the messages of one type that satisfy a condition. */
     public static <M extends Message> Flow of(Class<M> type, Predicate<M> condition) {
         return all().where(message -> type.isInstance(message) && condition.test(type.cast(message)));
     }
 
-    /** Only those from these replicas. */
+    /** Keeps only messages from these replicas. */
     public Flow from(int... replicas) {
         return between((from, to) -> isOneOf(from, replicas));
     }
 
-    /** Only those to these replicas. */
+    /** Keeps only messages to these replicas. */
     public Flow to(int... replicas) {
         return between((from, to) -> isOneOf(to, replicas));
     }
 
-    /** Only those that get from these replicas to anybody else, or back. */
+    /** Keeps only messages between these replicas and all other members, in either direction. */
     public Flow across(int... replicas) {
         return between((from, to) -> isOneOf(from, replicas) != isOneOf(to, replicas));
     }
 
-    /** Only those from clients. */
+    /** Keeps only messages from clients. */
     public Flow fromClients() {
         return between((from, to) -> from instanceof Peer.OfClient);
     }
 
-    /** Only those to clients. */
+    /** Keeps only messages to clients. */
     public Flow toClients() {
         return between((from, to) -> to instanceof Peer.OfClient);
     }
 
-    /** Only those to this client. */
+    /** Keeps only messages to this client. */
     public Flow toClient(int client) {
         return between((from, to) -> to.equals(new Peer.OfClient(new ClientId(client))));
     }
 
-    /** Only those between replicas. */
+    /** Keeps only messages between replicas. */
     public Flow amongReplicas() {
         return between((from, to) -> from instanceof Peer.OfReplica && to instanceof Peer.OfReplica);
     }
@@ -73,7 +70,7 @@ public final class Flow {
         return new Flow(ends.and(narrower), what);
     }
 
-    /** Only those of which this is true. */
+    /** Keeps only messages that satisfy the condition. */
     public Flow where(Predicate<Message> condition) {
         return new Flow(ends, what.and(condition));
     }

@@ -34,8 +34,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A faulty replica whose part a test plays: it says what the test lets it say, signed with its own key, and remembers
- * what it was told.
+ * A Byzantine replica controlled by the test. It sends what the test chooses, signed with its own key, and records what it
+ * receives.
  */
 public final class PlayedReplica implements SimNetwork.Node {
     private final ClusterConfig config;
@@ -69,43 +69,43 @@ public final class PlayedReplica implements SimNetwork.Node {
 
     // --- what it may say
 
-    /** Seals whatever it says. */
+    /** Authenticates any message with this replica's key or USIG. */
     public <M extends ReplicaMessage> Verified<M> seal(M message) {
         return sealer.seal(message);
     }
 
-    /** Seals a request in its client's name, with its own key: a forgery. */
+    /** Forges a client's request by signing it with this replica's key. */
     public Verified<Request> forge(Request request) {
         return Adversary.sealer(config, request.client().value(), identity, SimulatedUsigs.forged(0))
                 .seal(request);
     }
 
-    /** A batch of these requests. */
+    /** Creates a batch of these requests. */
     public static Batch batch(List<Verified<Request>> requests) {
         return Batches.of(requests, SimReplica.WALL_CLOCK_AT_START, Bytes.EMPTY, Bytes.EMPTY);
     }
 
-    /** A batch of one request. */
+    /** Creates a batch of one request. */
     public static Batch batch(Verified<Request> request) {
         return batch(List.of(request));
     }
 
-    /** PRE-PREPARE in its own name. */
+    /** Creates a PRE-PREPARE from this replica. */
     public Verified<PrePrepare> prePrepare(long view, long at, Batch batch) {
         return seal(new PrePrepare(id, new View(view), new SequenceNumber(at), batch.digest(), Optional.of(batch)));
     }
 
-    /** PREPARE in its own name. */
+    /** Creates a PREPARE from this replica. */
     public Verified<Prepare> prepare(long view, long at, Digest digest) {
         return seal(new Prepare(id, new View(view), new SequenceNumber(at), digest));
     }
 
-    /** COMMIT in its own name. */
+    /** Creates a COMMIT from this replica. */
     public Verified<Commit> commit(long view, long at, Digest digest) {
         return seal(new Commit(id, new View(view), new SequenceNumber(at), digest));
     }
 
-    /** CHECKPOINT in its own name. */
+    /** Creates a CHECKPOINT from this replica. */
     public Verified<Checkpoint> checkpoint(long at, Digest root) {
         return seal(new Checkpoint(id, new SequenceNumber(at), root));
     }
@@ -135,8 +135,8 @@ public final class PlayedReplica implements SimNetwork.Node {
     }
 
     /**
-     * From now on votes for whatever is proposed to it, and vouches for whatever checkpoint it hears of first, so that
-     * the others can count on it as on a correct backup; of itself it says nothing else.
+     * Starts voting for every proposal it receives and confirming the first root it hears for each checkpoint, so that its peers can rely on it
+     * like a correct backup. It sends nothing else unprompted.
      */
     public void follow() {
         follows = true;
@@ -153,7 +153,7 @@ public final class PlayedReplica implements SimNetwork.Node {
 
     // --- what it was told
 
-    /** The valid messages of one type that arrived, in order. */
+    /** Returns the valid messages of one type received so far, in order. */
     public <M extends Message> List<Verified<M>> received(Class<M> type) {
         return received.stream()
                 .filter(message -> type.isInstance(message.message()))

@@ -49,7 +49,7 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
 /**
- * A cluster of which a test says who does what:
+ * A simulated cluster that a test drives step by step:
  *
  * <pre>{@code
  * Scenario scenario = Scenario.pbft(4).played(0).start();
@@ -183,19 +183,19 @@ public final class Scenario {
         return false;
     }
 
-    /** A cluster of PBFT. */
+    /** Returns a builder for a PBFT cluster. */
     public static Builder pbft(int replicas) {
         return new Builder(Protocol.PBFT, replicas);
     }
 
-    /** A cluster of MinBFT. */
+    /** Returns a builder for a MinBFT cluster. */
     public static Builder minbft(int replicas) {
         return new Builder(Protocol.MINBFT, replicas);
     }
 
     // --- who takes part
 
-    /** A replica that the test plays. */
+    /** Returns a replica that the test controls. */
     public PlayedReplica played(int replica) {
         PlayedReplica found = played.get(replica);
         if (found == null) {
@@ -204,7 +204,7 @@ public final class Scenario {
         return found;
     }
 
-    /** Seals in the name of a replica with certificates that are made up, from counter 1 on. */
+    /** Returns a sealer that forges a replica's USIG certificates, starting at counter 1. */
     public Sealer withForgedUsig(int replica) {
         return Adversary.sealer(
                 world.members().config(),
@@ -213,7 +213,7 @@ public final class Scenario {
                 SimulatedUsigs.forged(replica));
     }
 
-    /** Seals in the name of a replica with a copy of its USIG: outside of the model, to see that it is noticed. */
+    /** Returns a sealer that uses a clone of a replica's USIG. This exceeds the fault model, and serves to test detection. */
     public Sealer withClonedUsig(int replica) {
         return Adversary.sealer(
                 world.members().config(),
@@ -222,7 +222,7 @@ public final class Scenario {
                 world.usigs().cloneOf(new ReplicaId(replica)));
     }
 
-    /** Gives a replica that the test plays a USIG of a new epoch, with which it seals from now on. */
+    /** Starts a new generation of a played replica's USIG, which certifies its messages from now on. */
     public UsigIdentity renewUsig(int replica) {
         return world.usigs().renew(played(replica).id(), 1);
     }
@@ -232,12 +232,12 @@ public final class Scenario {
         return world.usigs().budget(replica(replica).id());
     }
 
-    /** Gives a replica a USIG that has never been used, for a change from PBFT to MinBFT. */
+    /** Gives a replica an unused USIG, for a switch from PBFT to MinBFT. */
     public UsigIdentity unusedUsig(int replica) {
         return world.usigs().unused(new ReplicaId(replica));
     }
 
-    /** Seals in the name of a replica with the USIG that it had before its newest one. */
+    /** Returns a sealer that uses a replica's previous USIG. */
     public Sealer withFormerUsig(int replica) {
         List<Usig> former = world.usigs().formerOf(new ReplicaId(replica));
         return Adversary.sealer(
@@ -253,7 +253,7 @@ public final class Scenario {
         world.usigs().budget(new ReplicaId(replica)).limit(uis, world::now);
     }
 
-    /** A replica that runs by itself. */
+    /** Returns a replica that runs the protocol itself. */
     public SimReplica replica(int replica) {
         SimReplica found = replicas.get(replica);
         if (found == null) {
@@ -262,7 +262,7 @@ public final class Scenario {
         return found;
     }
 
-    /** Starts a replica, for the first time or again, with the disk that it has; the others hear of it. */
+    /** Starts or restarts a replica with its current disk, and notifies the others. */
     public void restart(int replica) {
         SimReplica restarted = replica(replica);
         restarted.restart(true);
@@ -279,18 +279,18 @@ public final class Scenario {
 
     // --- other configurations
 
-    /** The identity of a replica, spare or not. From now on, messages in its name do not count as forged. */
+    /** Returns the identity of a replica or spare. From now on, messages in its name do not count as forged. */
     public Identity identity(int replica) {
         world.show(new Observation.KeyShared(world.now(), new ReplicaId(replica)));
         return world.members().replicas().get(replica);
     }
 
-    /** The public key of a replica, spare or not. */
+    /** Returns the public key of a replica or spare. */
     public PublicKey keyOf(int replica) {
         return world.members().keyOf(replica);
     }
 
-    /** A spare replica starts for the first time, with the configuration that somebody else has. */
+    /** Starts a spare replica for the first time, with the given configuration. */
     public void startSpare(int replica, ClusterConfig config) {
         replica(replica).give(config);
         replica(replica).start();
@@ -301,24 +301,24 @@ public final class Scenario {
         }
     }
 
-    /** The configuration that a replica is in. */
+    /** Returns a replica's current configuration. */
     public ClusterConfig config(int replica) {
         return replica(replica).config().orElseThrow(() -> new AssertionError("replica " + replica + " is down"));
     }
 
     // --- what the network does
 
-    /** From now on loses these messages. */
+    /** Starts dropping these messages. */
     public Valve lose(Flow flow) {
         return add(new Valve(world.network(), flow, false));
     }
 
-    /** From now on holds these messages back. */
+    /** Starts holding these messages back. */
     public Valve hold(Flow flow) {
         return add(new Valve(world.network(), flow, true));
     }
 
-    /** From now on all links are like this; at first they take a tenth of a millisecond each, and lose nothing. */
+    /** Sets the conditions of all links. Initially, they are lossless and take 0.1 ms. */
     public void network(LinkConditions conditions) {
         world.network().setConditions(conditions);
     }
@@ -335,13 +335,13 @@ public final class Scenario {
         return Duration.ofNanos(world.now());
     }
 
-    /** Lets virtual time pass. */
+    /** Advances virtual time. */
     public Scenario runFor(Duration duration) {
         run(world.now() + duration.toNanos(), () -> false);
         return this;
     }
 
-    /** Lets virtual time pass until something is so; fails if that takes longer than {@code limit}. */
+    /** Advances virtual time until the condition holds, and fails if that takes longer than {@code limit}. */
     public Scenario runUntil(BooleanSupplier condition, Duration limit) {
         if (!run(world.now() + limit.toNanos(), condition)) {
             throw new AssertionError("not so within " + limit + "\n" + report());
@@ -361,27 +361,27 @@ public final class Scenario {
 
     // --- what there is to see
 
-    /** The configuration, and everybody's keys. */
+    /** Returns the configuration and all members' keys. */
     public Members members() {
         return world.members();
     }
 
-    /** What a replica has executed, in order. */
+    /** Returns the requests that a replica has executed, in order. */
     public List<RequestId> executed(int replica) {
         return List.copyOf(executed.getOrDefault(new ReplicaId(replica), List.of()));
     }
 
-    /** Where a replica stands. */
+    /** Returns a replica's protocol status. */
     public ProtocolStatus status(int replica) {
         return replica(replica).status().orElseThrow(() -> new AssertionError("replica " + replica + " is down"));
     }
 
-    /** How often what happened: see {@link dev.quorate.simulator.Coverage}. */
+    /** Returns how often an event has occurred; see {@link dev.quorate.simulator.Coverage}. */
     public long count(String what) {
         return world.coverage().of(what);
     }
 
-    /** The last events in words, one line for each. */
+    /** Describes the most recent events, one per line. */
     public String report() {
         List<String> words = world.journal().lastInWords();
         return String.join("\n", words.subList(Math.max(0, words.size() - SHOWN_EVENTS), words.size()));
@@ -395,7 +395,7 @@ public final class Scenario {
         }
     }
 
-    /** Collects what a scenario begins with. */
+    /** Configures a scenario. */
     public static final class Builder {
         private Versions versions = Versions.newest();
         private final Protocol protocol;
@@ -419,7 +419,7 @@ public final class Scenario {
             this.replicas = replicas;
         }
 
-        /** The replicas that the test plays by hand; the others run by themselves. */
+        /** Sets the replicas that the test controls. The others run the protocol themselves. */
         public Builder played(int... ids) {
             for (int id : ids) {
                 played.add(id);
@@ -427,19 +427,19 @@ public final class Scenario {
             return this;
         }
 
-        /** How many replicas there are that are no members yet; none unless said. Their numbers follow those of the members. */
+        /** Sets the number of spare replicas, which are not yet members and are numbered after them; none by default. */
         public Builder spares(int number) {
             spares = number;
             return this;
         }
 
-        /** How many clients; 1 unless said. */
+        /** Sets the number of clients; 1 by default. */
         public Builder clients(int number) {
             clients = number;
             return this;
         }
 
-        /** The clients from which anything may come: the checkers do not hold them to what they signed. */
+        /** Marks clients as faulty, so that the checkers accept any request in their names. */
         public Builder faultyClients(int... ids) {
             for (int id : ids) {
                 faultyClients.add(id);
@@ -447,37 +447,37 @@ public final class Scenario {
             return this;
         }
 
-        /** Another limit than the default. */
+        /** Overrides a limit. */
         public Builder limit(Limit limit, int value) {
             limits = limits.with(limit, value);
             return this;
         }
 
-        /** The versions with which the cluster begins; the newest level by default. */
+        /** Sets the initial versions; the newest feature level by default. */
         public Builder versions(Versions first) {
             versions = first;
             return this;
         }
 
-        /** Where keys come from; 0 unless said. */
+        /** Sets the seed from which keys are derived; 0 by default. */
         public Builder seed(long value) {
             seed = value;
             return this;
         }
 
-        /** Another signature scheme than the simulated one. */
+        /** Replaces the simulated signature scheme. */
         public Builder signatures(String scheme) {
             signatures = scheme;
             return this;
         }
 
-        /** Other state machines than those of production: to show that a scenario finds a mistake. */
+        /** Replaces the production state machines, to show that the scenario detects a bug. */
         public Builder cores(CoreFactory factory) {
             cores = factory;
             return this;
         }
 
-        /** What becomes of the counters of all replicas when they restart; drawn for each unless said. */
+        /** Sets the durability of all USIG counters; by default, it is drawn for each replica. */
         public Builder usigs(UsigDurability durability) {
             for (int i = 0; i < replicas; i++) {
                 usigs.put(i, durability);
@@ -485,13 +485,13 @@ public final class Scenario {
             return this;
         }
 
-        /** What becomes of the counter of one replica when it restarts. */
+        /** Sets the durability of one replica's USIG counter. */
         public Builder usig(int replica, UsigDurability durability) {
             usigs.put(replica, durability);
             return this;
         }
 
-        /** Writing a snapshot takes up to this long; no time unless said. */
+        /** Sets the longest time that writing a snapshot takes; zero by default. */
         public Builder snapshotsTakeUpTo(Duration longest) {
             longestSnapshot = longest;
             return this;
@@ -503,7 +503,7 @@ public final class Scenario {
             return this;
         }
 
-        /** Begins; and starts all replicas unless said otherwise. */
+        /** Creates the scenario, and starts its replicas unless {@link #startedByHand} was called. */
         public Scenario start() {
             return new Scenario(this);
         }

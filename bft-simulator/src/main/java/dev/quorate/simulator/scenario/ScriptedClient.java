@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A client of a scenario, with one session. Its operations and results are text. */
+/** A scenario's client, with one session. Its operations and results are strings. */
 public final class ScriptedClient implements SimNetwork.Node {
     private final World world;
     private final ClientId id;
@@ -38,25 +38,25 @@ public final class ScriptedClient implements SimNetwork.Node {
         this.driver = new SessionRun(world, id, 1, this::ended);
     }
 
-    /** Asks for an operation as a correct client does; returns the number of its request. */
+    /** Submits an operation as a correct client would, and returns the request number. */
     public long invoke(String operation) {
         driver.invoke(++lastTicket, bytes(operation));
         return lastTicket;
     }
 
-    /** Asks for a change of the configuration; returns the number of its request. */
+    /** Submits a reconfiguration, and returns the request number. */
     public long change(SignedChange change) {
         driver.change(++lastTicket, change.encode());
         return lastTicket;
     }
 
-    /** The configuration that it knows. */
+    /** Returns this client's current configuration. */
     public ClusterConfig config() {
         return driver.config();
     }
 
     /**
-     * A request of this client that it signs, but does not send: the test decides who gets it.
+     * Signs a request without sending it, so that the test can choose its recipients.
      *
      * @param number of the request in its session
      */
@@ -73,7 +73,7 @@ public final class ScriptedClient implements SimNetwork.Node {
         return driver.core().sealer().seal(request);
     }
 
-    /** Sends something to these replicas, past the client's own protocol. */
+    /** Sends a message to these replicas, bypassing the client protocol. */
     public void send(Verified<? extends Message> message, int... to) {
         for (int replica : to) {
             world.network()
@@ -83,12 +83,12 @@ public final class ScriptedClient implements SimNetwork.Node {
         }
     }
 
-    /** The results that it has accepted, by number of the request: the text, or the kind of error. */
+    /** Returns the accepted results by request number: each is the result string or the kind of error. */
     public SortedMap<Long, String> results() {
         return Collections.unmodifiableSortedMap(results);
     }
 
-    /** Whether everything that it asked for has ended. */
+    /** Returns whether all of this client's calls have ended. */
     public boolean isIdle() {
         return results.size() == lastTicket;
     }

@@ -7,7 +7,7 @@ import dev.quorate.simulator.network.SimNetwork;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** Keeps a {@link Flow} from arriving: loses it, or holds it back. */
+/** Intercepts the messages of a {@link Flow}, and drops them or holds them back. */
 public final class Valve {
     private record Held(Packet packet, Peer to) {}
 
@@ -38,18 +38,18 @@ public final class Valve {
         return true;
     }
 
-    /** How many messages it stopped so far. */
+    /** Returns the number of messages intercepted so far. */
     public int stopped() {
         return stopped;
     }
 
-    /** Lets everything through from now on; what was held back goes on its way. */
+    /** Releases the held messages, and stops intercepting. */
     public void open() {
         open = true;
         releaseNow();
     }
 
-    /** What was held back so far goes on its way; what comes later is still stopped. */
+    /** Releases the messages held so far, but keeps intercepting later ones. */
     public void releaseNow() {
         for (Held next = held.poll(); next != null; next = held.poll()) {
             network.transmit(next.packet, next.to);

@@ -1,6 +1,5 @@
 /**
- * Scripted runs: who says what to whom, what is lost or late, who crashes, and what must hold. For histories that are
- * too special for chance to find them.
+ * Scripted runs, in which a test controls messages, delays and crashes to stage histories that random runs would not find.
  *
  * <p>API level: stable.
  */

@@ -6,8 +6,8 @@ import static dev.quorate.core.Protocol.PBFT;
 import dev.quorate.core.Protocol;
 
 /**
- * A rare situation of correct replicas or clients. Runs that never reach it say nothing about it, so the standard campaign
- * fails unless it reaches each one in each protocol that it applies to.
+ * A coverage mark: a rare event at a correct replica or client. The standard campaign fails unless it reaches each mark in every
+ * protocol to which it applies.
  */
 public enum Situation {
     // --- why a primary is suspected

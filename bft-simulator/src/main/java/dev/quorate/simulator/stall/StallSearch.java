@@ -92,8 +92,8 @@ public final class StallSearch {
         List<String> lines = new ArrayList<>(List.of(outcome.failure().orElseThrow()));
         lines.add(
                 strategy.rules().isEmpty()
-                        ? "the liars are silent"
-                        : "the liars send, with " + strategy.paceMillis() + " ms between proposals:");
+                        ? "the Byzantine replicas are silent"
+                        : "the Byzantine replicas send, with " + strategy.paceMillis() + " ms between proposals:");
         strategy.rules().forEach(rule -> lines.add("  " + rule));
         lines.add("the last events:");
         outcome.history().stream()

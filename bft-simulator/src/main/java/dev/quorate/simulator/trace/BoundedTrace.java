@@ -21,7 +21,7 @@ public final class BoundedTrace implements TraceRecorder {
         recorder.record(Renamed.now(event));
     }
 
-    /** What is recorded now. */
+    /** Returns a snapshot of the recorded events. */
     public Trace trace(String title, Map<String, String> facts) {
         return Renamed.before(recorder.trace(title, facts));
     }

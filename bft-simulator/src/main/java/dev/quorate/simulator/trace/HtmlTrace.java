@@ -17,7 +17,7 @@ public final class HtmlTrace {
         dev.quorate.trace.HtmlTrace.write(Renamed.now(trace), file);
     }
 
-    /** Writes the page; the caller sees to it that it is encoded as UTF-8. */
+    /** Writes the page, which the caller must encode as UTF-8. */
     public static void write(Trace trace, Appendable out) throws IOException {
         dev.quorate.trace.HtmlTrace.write(Renamed.now(trace), out);
     }

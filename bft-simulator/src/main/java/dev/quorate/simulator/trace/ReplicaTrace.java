@@ -8,7 +8,7 @@ import dev.quorate.core.smr.Event;
 import java.util.function.LongSupplier;
 
 /**
- * Tells a trace recorder what real replicas of this process do. Thread-safe.
+ * Feeds the events of this process's real replicas to a trace recorder. Thread-safe.
  *
  * @deprecated use {@link dev.quorate.trace.ReplicaTrace}
  */
@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 public final class ReplicaTrace implements ReplicaObserver {
     private final ReplicaObserver observer;
 
-    /** Times are measured from now on. */
+    /** Creates an observer that measures time from now. */
     public ReplicaTrace(ClusterConfig cluster, TraceRecorder recorder) {
         this.observer = new dev.quorate.trace.ReplicaTrace(cluster, recorder);
     }

@@ -8,7 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What was recorded of a run.
+ * The recorded events of a run.
  *
  * @deprecated use {@link dev.quorate.trace.Trace}
  */

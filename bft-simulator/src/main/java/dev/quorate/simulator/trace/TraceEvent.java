@@ -13,10 +13,10 @@ import java.util.OptionalLong;
  */
 @Deprecated
 public sealed interface TraceEvent {
-    /** When, in nanoseconds since the run began. */
+    /** Returns the time in nanoseconds since the run began. */
     long atNanos();
 
-    /** What happened, in words. */
+    /** Returns a description of this event. */
     default String inWords() {
         return Renamed.now(this).inWords();
     }
@@ -50,7 +50,7 @@ public sealed interface TraceEvent {
         VIOLATION,
         NOTE;
 
-        /** What the node does, as in "replica 1 <em>commits</em>". */
+        /** Returns the verb for this step, as in "replica 1 <em>commits</em>". */
         public String words() {
             return Renamed.now(this).words();
         }
@@ -77,12 +77,12 @@ public sealed interface TraceEvent {
             description = cut.description();
         }
 
-        /** An event without view, sequence number and subject. */
+        /** Creates an event without a view, sequence number or subject. */
         public static OfNode of(long atNanos, TraceNode node, NodeStep step, String description) {
             return new OfNode(atNanos, node, step, OptionalLong.empty(), OptionalLong.empty(), "", description);
         }
 
-        /** What a replica reports; empty for what other events tell already. */
+        /** Converts a replica's notice, or returns empty if other events already cover it. */
         public static Optional<OfNode> of(long atNanos, TraceNode node, Notice notice) {
             return dev.quorate.trace.TraceEvent.OfNode.of(atNanos, Renamed.now(node), notice)
                     .map(Renamed::before);

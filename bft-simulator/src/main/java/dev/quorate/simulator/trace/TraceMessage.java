@@ -4,7 +4,7 @@ import dev.quorate.core.message.Message;
 import java.util.OptionalLong;
 
 /**
- * A message on its way from one node to one other.
+ * A message in flight between two nodes.
  *
  * @deprecated use {@link dev.quorate.trace.TraceMessage}
  */
@@ -18,7 +18,7 @@ public record TraceMessage(
         OptionalLong sequenceNumber,
         String description) {
 
-    /** Longer descriptions are cut. In characters. */
+    /** The length in characters at which descriptions are truncated. */
     public static final int MAX_DESCRIPTION = dev.quorate.trace.TraceMessage.MAX_DESCRIPTION;
 
     public TraceMessage {
@@ -27,7 +27,7 @@ public record TraceMessage(
                 .description();
     }
 
-    /** A protocol message, described by itself. */
+    /** Creates an entry for a protocol message, using its own description. */
     public static TraceMessage of(long id, TraceNode from, TraceNode to, Message message) {
         return Renamed.before(dev.quorate.trace.TraceMessage.of(id, Renamed.now(from), Renamed.now(to), message));
     }

@@ -4,16 +4,16 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ReplicaId;
 
 /**
- * Where something happens.
+ * The replica, client or network at which an event occurs.
  *
  * @deprecated use {@link dev.quorate.trace.TraceNode}
  */
 @Deprecated
 public record TraceNode(Kind kind, int id) implements Comparable<TraceNode> {
-    /** Stands for what concerns no single node, such as a partition. */
+    /** The node for events that concern no single member, such as a partition. */
     public static final TraceNode NETWORK = new TraceNode(Kind.NETWORK, 0);
 
-    /** What a node is. */
+    /** The kinds of node. */
     public enum Kind {
         NETWORK,
         CLIENT,

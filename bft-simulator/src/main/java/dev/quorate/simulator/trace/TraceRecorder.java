@@ -1,7 +1,7 @@
 package dev.quorate.simulator.trace;
 
 /**
- * Is told what happens, while it happens.
+ * Receives events as they happen.
  *
  * @deprecated use {@link dev.quorate.trace.TraceRecorder}
  */

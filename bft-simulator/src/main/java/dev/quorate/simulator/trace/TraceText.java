@@ -1,7 +1,7 @@
 package dev.quorate.simulator.trace;
 
 /**
- * A trace in words, one event a line.
+ * Formats a trace as text, one event per line.
  *
  * @deprecated use {@link dev.quorate.trace.TraceText}
  */
@@ -9,7 +9,7 @@ package dev.quorate.simulator.trace;
 public final class TraceText {
     private TraceText() {}
 
-    /** The last events, at most {@code count} of them, oldest first, each with its time in milliseconds. */
+    /** Returns up to {@code count} of the latest events, oldest first, each with its time in milliseconds. */
     public static String last(Trace trace, int count) {
         return dev.quorate.trace.TraceText.last(Renamed.now(trace), count);
     }

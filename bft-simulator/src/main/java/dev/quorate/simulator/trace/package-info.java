@@ -1,5 +1,5 @@
 /**
- * Recording what happened in a run, under the names that this had before {@code dev.quorate.trace}.
+ * Deprecated names for the types in {@code dev.quorate.trace}.
  *
  * <p>API level: stable.
  */

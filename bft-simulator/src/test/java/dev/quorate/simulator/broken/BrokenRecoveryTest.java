@@ -101,6 +101,6 @@ final class BrokenRecoveryTest {
                 .maxRuns(1)
                 .firstViolation();
 
-        assertThat(violation.explanation()).contains("does not see its change in force");
+        assertThat(violation.explanation()).contains("its reconfiguration has not taken effect");
     }
 }

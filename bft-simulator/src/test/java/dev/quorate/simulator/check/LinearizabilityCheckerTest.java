@@ -197,7 +197,7 @@ class LinearizabilityCheckerTest {
     @Test
     void invocationEndsOnce() {
         history.call(1, 1, "put x 5", "").complete(1, 1, "");
-        assertNotLinearizable("ended an invocation that is not under way");
+        assertNotLinearizable("ended an invocation that is not in flight");
     }
 
     @Test

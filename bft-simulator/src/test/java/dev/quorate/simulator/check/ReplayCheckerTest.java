@@ -162,13 +162,13 @@ class ReplayCheckerTest {
     @Test
     void aReadSeesWhatHadBeenAnswered() {
         asks("a").executed(1, "a").told("a", "a1", true).asks("x").told("x", "", false);
-        assertThat(wrong()).hasValueSatisfying(text -> assertThat(text).contains("no state that it may have seen"));
+        assertThat(wrong()).hasValueSatisfying(text -> assertThat(text).contains("no state that it could have seen"));
     }
 
     @Test
     void aReadSeesNothingFromTheFuture() {
         asks("x").told("x", "a1", false).asks("a").executed(1, "a").told("a", "a1", true);
-        assertThat(wrong()).hasValueSatisfying(text -> assertThat(text).contains("no state that it may have seen"));
+        assertThat(wrong()).hasValueSatisfying(text -> assertThat(text).contains("no state that it could have seen"));
     }
 
     @Test
@@ -180,6 +180,6 @@ class ReplayCheckerTest {
                 .asks("y")
                 .told("y", "", false)
                 .told("a", "a1", true);
-        assertThat(wrong()).hasValueSatisfying(text -> assertThat(text).contains("no state that it may have seen"));
+        assertThat(wrong()).hasValueSatisfying(text -> assertThat(text).contains("no state that it could have seen"));
     }
 }

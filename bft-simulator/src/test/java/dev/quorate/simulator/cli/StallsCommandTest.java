@@ -41,7 +41,7 @@ final class StallsCommandTest {
         "-f 0, f must be at least 1",
         "--attempts 0, --attempts must",
         "--protocol raft, raft",
-        "--seeds 3, no range"
+        "--seeds 3, not a range"
     })
     void refusesWrongArguments(String arguments, String message) {
         assertThat(run(Main.commandLine(), "stalls " + arguments)).isEqualTo(2);

@@ -77,7 +77,7 @@ final class RestartInvariants extends LocalInvariant {
                     .isEmpty()) {
                 run.breaks(
                         Invariant.DURABLE_FIRST,
-                        "has lost its vote for " + vote + ", and its store has no doubt there");
+                        "has lost its vote for " + vote + ", and its store records no abstention there");
             }
         }
     }

@@ -180,7 +180,7 @@ public final class SessionRun {
         }
     }
 
-    /** Asks for a change of the configuration, and ends when that is in force; {@code ticket} names the invocation. */
+    /** Asks for a reconfiguration, and ends when that is in effect; {@code ticket} names the invocation. */
     public void awaitChange(long ticket, SignedChange change) {
         notForService.add(ticket);
         guard(change, () -> driver.change(ticket, change));
