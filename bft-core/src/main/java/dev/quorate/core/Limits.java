@@ -144,7 +144,7 @@ public final class Limits {
         return Duration.ofMillis(get(limit));
     }
 
-    /** Returns a limit that is given in milliseconds as a number of status intervals, rounded down. */
+    /** Returns a limit that is given in milliseconds as a number of status intervals, rounded down. Not for applications. */
     public long ticks(Limit limit) {
         return get(limit) / get(Limit.STATUS_INTERVAL);
     }

@@ -6,7 +6,7 @@ import org.bouncycastle.crypto.digests.SHA256Digest;
 /**
  * The end of a message, with the state of SHA-256 in place of all that precedes it. It shows that the message with a certain
  * digest ends with these bytes, and hides the rest. Another suffix with the same digest would be a collision of SHA-256's
- * compression function.
+ * compression function. This is an internal helper, not for applications.
  *
  * @param omittedBytes the length of the hidden part, in whole blocks of 64 bytes
  * @param state the intermediate hash value after that part (FIPS 180-4, section 6.2.2)

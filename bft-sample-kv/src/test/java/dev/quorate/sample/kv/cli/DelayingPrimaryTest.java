@@ -19,7 +19,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** All that the first primary sends to its backups arrives late, but not so late that a client complains of its allowance. */
+/** All that the first primary sends to its backups arrives late, but not so late that a client complains of its allowance. {@code -Dkv.test.delay.retry=500} uses the default {@code clientRetryMillis}. */
 @Isolated
 @Tag("long")
 class DelayingPrimaryTest {
