@@ -1,7 +1,6 @@
 package dev.quorate.transport.channel;
 
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
-import dev.quorate.core.ReplicaId;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.transport.thread.EventLoops;
 import io.netty.bootstrap.Bootstrap;
@@ -123,8 +122,8 @@ public final class Dialer {
         }
     }
 
-    public ReplicaId target() {
-        return target.id();
+    public ReplicaInfo target() {
+        return target;
     }
 
     /** Whether this also leads to {@code replica}, a member in another epoch. */

@@ -1,7 +1,7 @@
 package dev.quorate.transport.channel;
 
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
-import dev.quorate.core.ReplicaId;
+import dev.quorate.core.runtime.ReplicaNames;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,7 +50,7 @@ public record Dialers(List<Dialer> all) {
      * refuse a client for no reason, so this explains a failure but is not one itself.
      */
     public Optional<String> refusals() {
-        Map<String, List<ReplicaId>> byReason = new LinkedHashMap<>();
+        Map<String, List<ReplicaInfo>> byReason = new LinkedHashMap<>();
         for (Dialer dialer : all) {
             dialer.refusal()
                     .ifPresent(why -> byReason.computeIfAbsent(why, reason -> new ArrayList<>())
@@ -66,7 +66,7 @@ public record Dialers(List<Dialer> all) {
         return (int) all.stream().filter(Dialer::isKeyRefused).count();
     }
 
-    private static String names(List<ReplicaId> replicas) {
-        return replicas.stream().map(ReplicaId::toString).collect(Collectors.joining(", "));
+    private static String names(List<ReplicaInfo> replicas) {
+        return replicas.stream().map(ReplicaNames::of).collect(Collectors.joining(", "));
     }
 }
