@@ -541,6 +541,9 @@
               <execution>
                 <id>javadoc</id>
                 <phase>package</phase>
+                <configuration>
+                  <failOnError>true</failOnError>
+                </configuration>
               </execution>
             </executions>
           </plugin>
@@ -669,6 +672,8 @@
         <configuration>
           <quiet>true</quiet>
           <doclint>none</doclint>
+          <!-- A crash of javadoc must not keep users from installing. It still fails a release. -->
+          <failOnError>false</failOnError>
           <!-- On the module path, an automatic module does not see all of the JDK. -->
           <legacyMode>true</legacyMode>
           <notimestamp>true</notimestamp>

@@ -61,7 +61,7 @@ public final class EffectQueue {
         this.carryOut = carryOut;
     }
 
-    /** Adds effects, which wait for {@link #apply}. But a {@link Effect.Halt} happens at once. */
+    /** Adds effects, which wait for {@link #apply}. But a {@code Effect.Halt} happens at once. */
     public void add(List<Effect> effects) {
         if (effects.isEmpty()) {
             return;

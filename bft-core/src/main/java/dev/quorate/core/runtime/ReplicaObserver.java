@@ -21,7 +21,7 @@ public interface ReplicaObserver {
 
     /**
      * {@code effect} is about to be carried out; any part that has to be stored is durable already. After an
-     * {@link Effect.Halt} nothing is carried out any more: of the effects beside it only {@link Effect.Report}s are
+     * {@code Effect.Halt} nothing is carried out any more: of the effects beside it only {@link Effect.Report}s are
      * passed on, and the halt itself.
      */
     default void applied(ReplicaId self, Effect effect) {}
