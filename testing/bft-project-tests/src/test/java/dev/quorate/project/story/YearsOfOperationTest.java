@@ -125,7 +125,7 @@ class YearsOfOperationTest {
                 + Collections.max(acknowledged(2)) + " ms");
     }
 
-    // --- founding.md
+    // --- creating.md
 
     private void found() throws Exception {
         makeCards("home");
@@ -169,7 +169,7 @@ class YearsOfOperationTest {
         awaitProgress();
     }
 
-    // --- upgrading.md and changing.md
+    // --- upgrading.md and reconfiguration.md
 
     private void replaceCodeEverywhere(Build build) throws Exception {
         for (int number = 0; number < parties.size(); number++) {
