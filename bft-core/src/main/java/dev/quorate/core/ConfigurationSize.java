@@ -1,6 +1,5 @@
 package dev.quorate.core;
 
-import dev.quorate.core.proof.Excerpt;
 import dev.quorate.crypto.Bytes;
 
 /**
@@ -23,7 +22,7 @@ final class ConfigurationSize {
     }
 
     private static Bytes text(ClusterConfig current, ClusterConfig next, int maxBytes, String purpose) {
-        Bytes text = Excerpt.quotable(current, next);
+        Bytes text = SignedChange.textOf(current, next);
         if (text.length() > maxBytes) {
             throw new ConfigException("with " + next.clients().size() + " clients, the configuration takes "
                     + text.length() + " bytes, but the limit for " + purpose + " is " + maxBytes

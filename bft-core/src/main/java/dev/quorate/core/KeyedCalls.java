@@ -96,8 +96,7 @@ public final class KeyedCalls {
         this.hasRights = hasRights;
         service.keepOutcomesWith(this);
         service.serviceMap()
-                .quotas()
-                .add(
+                .measureQuota(
                         Limit.KEYED_CALL_MIB,
                         read -> (double)
                                         outcomes(service.state()).usedBytes(KeptOutcomes.id(read.client(), Bytes.EMPTY))

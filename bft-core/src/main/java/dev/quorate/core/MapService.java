@@ -171,7 +171,7 @@ public abstract class MapService implements ReplicatedService {
      *     cheap
      */
     public void measureQuota(Limit limit, ToDoubleFunction<Operation> usedRatio) {
-        map.quotas().add(limit, usedRatio);
+        map.measureQuota(limit, usedRatio);
     }
 
     /** Returns the replica's handle on the map. For internal use only. */

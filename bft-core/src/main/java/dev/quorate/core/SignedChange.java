@@ -251,4 +251,9 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
             throw new IllegalArgumentException("not a change of the configuration", e);
         }
     }
+
+    /** Returns the text that administrators sign to go from {@code current} to {@code next}. */
+    static Bytes textOf(ClusterConfig current, ClusterConfig next) {
+        return Excerpt.quotable(current, next);
+    }
 }

@@ -33,8 +33,7 @@ public final class QuotaGauges {
 
     private final Map<Limit, Quota> quotas = new EnumMap<>(Limit.class);
 
-    /** See {@link dev.quorate.core.MapService#measureQuota}. */
-    public void add(Limit limit, ToDoubleFunction<Operation> gauge) {
+    void add(Limit limit, ToDoubleFunction<Operation> gauge) {
         quotas.put(limit, new Quota(gauge, new TreeMap<>(), new TreeMap<>()));
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.core.map;
 import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
+import dev.quorate.core.Limit;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.MapChanges.Change;
 import dev.quorate.core.NamedCall;
@@ -27,6 +28,7 @@ import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 
 /** The present state of a {@link dev.quorate.core.MapService}: its tree, and its fields if it has any. For the service's thread. */
 public final class ServiceMap {
@@ -312,6 +314,11 @@ public final class ServiceMap {
     /** The latest changes. */
     public ChangeHistory history() {
         return history;
+    }
+
+    /** See {@link dev.quorate.core.MapService#measureQuota}. */
+    public void measureQuota(Limit limit, ToDoubleFunction<Operation> usedRatio) {
+        quotas.add(limit, usedRatio);
     }
 
     /** How full the service's quotas are. */

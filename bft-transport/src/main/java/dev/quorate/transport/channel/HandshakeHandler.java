@@ -181,7 +181,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             refuse(
                     ctx,
                     RejectionReason.QUOTA_EXCEEDED,
-                    "too many connections of this peer or of clients, or almost no file descriptors left");
+                    "too many connections of this peer or of clients, almost no file descriptors left, or a shutdown in progress");
         }
     }
 
