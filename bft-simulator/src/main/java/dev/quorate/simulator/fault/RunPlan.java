@@ -37,7 +37,7 @@ import java.util.function.Consumer;
  * @param faultPhaseNanos after how long the faults heal
  * @param stateParts of how many parts the replicas' states consist besides what the service keeps, so that fetching one takes
  *     long; 0 in most runs
- * @param reconfigurations while it runs; none in most runs
+ * @param changes while it runs; none in most runs
  * @param hastyOperator whether one change follows the other at once, if it is time for it, and not only after a break.
  *     Such an operator also hands the new configuration to some replicas
  */
