@@ -115,7 +115,7 @@ class MonitorTest {
             assertThat(get(endpoint.address(), "/live").statusCode()).isEqualTo(503);
             assertThat(get(endpoint.address(), "/ready").statusCode()).isEqualTo(503);
             assertThat(get(endpoint.address(), "/other").body())
-                    .isEqualTo("there are GET /live, GET /may-stop, GET /metrics, GET /ready\n");
+                    .isEqualTo("available paths: GET /live, GET /may-stop, GET /metrics, GET /ready\n");
         }
     }
 
