@@ -86,7 +86,7 @@ class DecodedCallTest {
 
     @Test
     void anEnumWithTheNameOfABuiltInTypeIsReported() {
-        Logger logger = Logger.getLogger("dev.quorate.objects.codec.EnumCodec");
+        Logger logger = Logger.getLogger(ObjectService.class.getName());
         List<String> lines = new CopyOnWriteArrayList<>();
         logger.setFilter(line -> lines.add(line.getMessage()));
         var unused = Codecs.of(Instant.class);
