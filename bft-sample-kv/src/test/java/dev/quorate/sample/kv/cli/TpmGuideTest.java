@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Types what docs/operate/tpm.md says, with a folder, a software TPM and a process for each party. */
@@ -38,6 +40,7 @@ class TpmGuideTest {
     }
 
     @Test
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void threePartiesVerifyEachOthersTpmsAndRunACluster() throws Exception {
         terminal.define("ROOTS", Files.createDirectory(temporary.resolve("roots")));
         PARTIES.forEach(this::define);
