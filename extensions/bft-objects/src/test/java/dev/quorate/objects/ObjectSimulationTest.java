@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.Protocol;
+import dev.quorate.simulator.Simulation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,16 +27,17 @@ class ObjectSimulationTest {
                 .requireHolds(4);
     }
 
+    /** The ledger has only plain fields, so any entry in its map belongs to a key. A short run may draw no keyed write. */
     @Test
     @Tag("long")
     void someCallsHaveAKey() {
         List<ObjectService> services = new ArrayList<>();
-        ObjectSimulation.of(() -> {
-                    ObjectService service = ObjectService.of(Accounts.class, Ledger::new);
-                    services.add(service);
-                    return service;
-                })
-                .run(1);
+        Simulation simulation = ObjectSimulation.of(() -> {
+            ObjectService service = ObjectService.of(Accounts.class, Ledger::new);
+            services.add(service);
+            return service;
+        });
+        LongStream.range(0, 4).forEach(simulation::run);
 
         assertThat(services).anyMatch(service -> service.state().size() > 0);
     }
