@@ -181,14 +181,22 @@ class InspectingTest {
         assertThat(checkAnswer(0, answer.replace("'EAST'", "'ORIENT'").replace("'500'", "'500','memo':null")))
                 .contains("'answerVerified': false");
 
-        checkAnswer(2, answer.replace("500", "0.5"));
-        assertThat(run(
-                        () -> ObjectService.of(Depot.class, InKilos::new),
-                        0,
-                        "check-proof",
-                        cluster.folder().path(),
-                        dir.resolve("proof")))
-                .contains("'answerVerified': false");
+        String converted = answer.replace("'500'", "'0.5'");
+        assertThat(checkWithConverter(0, converted)).contains("'answerVerified': false");
+        for (String other : List.of(converted.replace("'shelf':7", "'shelf':8"), answer.replace(entry, "{}"))) {
+            assertThat(checkWithConverter(2, other)).contains("'entries' contradicts");
+        }
+    }
+
+    /** Checks an answer that is a contradiction to a program without the converter. */
+    private String checkWithConverter(int exitCode, String answer) throws IOException {
+        checkAnswer(2, answer);
+        return run(
+                () -> ObjectService.of(Depot.class, InKilos::new),
+                exitCode,
+                "check-proof",
+                cluster.folder().path(),
+                dir.resolve("proof"));
     }
 
     /** A later version, whose entries need a converter. */

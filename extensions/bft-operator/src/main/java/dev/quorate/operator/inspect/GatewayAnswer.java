@@ -40,8 +40,8 @@ record GatewayAnswer(Map<String, Object> members) {
                     return UNVERIFIED; // The service has a format of its own.
                 }
                 Bytes value = proven.entries().get(i).value();
-                Verdict verdict = values.entry(state.entryTypes(value), signed, entries.get(i));
-                return verdict == CONTRADICTED ? unverifiedIf(state.isOutdated(value, current)) : verdict;
+                return values.entry(
+                        state.entryTypes(value), signed, entries.get(i), () -> state.isOutdated(value, current));
             });
         }
         return verifiedIf(

@@ -9,15 +9,16 @@ import static dev.quorate.operator.inspect.Verdict.worstOf;
 
 import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.Untyped;
+import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -149,7 +150,9 @@ final class ValueComparison {
     /** Sorting lines up equal elements, so that only those of another version need a search. */
     private static List<?> sorted(List<?> elements) {
         return elements.stream()
-                .sorted(Comparator.comparing(String::valueOf))
+                .map(element -> new SimpleImmutableEntry<>(String.valueOf(element), element))
+                .sorted(Map.Entry.comparingByKey())
+                .map(Map.Entry::getValue)
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
@@ -158,7 +161,7 @@ final class ValueComparison {
             for (int j = i; j < signed.size() && missesLeft > 0; j++, missesLeft--) {
                 Verdict verdict = types.size() == 1
                         ? compare(types.get(0), signed.get(j), shown.get(i))
-                        : entry(types, (Map<?, ?>) signed.get(j), shown.get(i));
+                        : entry(types, (Map<?, ?>) signed.get(j), shown.get(i), () -> false);
                 if (verdict != CONTRADICTED) {
                     Collections.swap(signed, i, j);
                     return verdict;
@@ -168,10 +171,13 @@ final class ValueComparison {
         });
     }
 
-    Verdict entry(List<Shape> types, Map<?, ?> signed, Object shown) {
-        return shown instanceof Map<?, ?> entry && entry.keySet().equals(signed.keySet())
-                ? compare(types.get(0), signed.get("key"), entry.get("key"))
-                        .and(compare(types.get(1), signed.get("value"), entry.get("value")))
-                : CONTRADICTED;
+    /** @param mayBeConverted whether a converter could explain any value. None applies to keys */
+    Verdict entry(List<Shape> types, Map<?, ?> signed, Object shown, BooleanSupplier mayBeConverted) {
+        if (!(shown instanceof Map<?, ?> entry) || !entry.keySet().equals(signed.keySet())) {
+            return CONTRADICTED;
+        }
+        Verdict value = compare(types.get(1), signed.get("value"), entry.get("value"));
+        return compare(types.get(0), signed.get("key"), entry.get("key"))
+                .and(value == CONTRADICTED ? unverifiedIf(mayBeConverted.getAsBoolean()) : value);
     }
 }
