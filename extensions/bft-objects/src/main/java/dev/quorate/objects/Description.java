@@ -95,13 +95,24 @@ final class Description {
     /** A read gets only a warning: it stores nothing, and may merely look the constant up. */
     private static void checkEnumUses(HostedObject object, int version, Set<String> mistakes) {
         for (Signature signature : object.signatures()) {
-            GrownEnums.unguardedUse(object.implementation(), signature.method(), version)
-                    .filter(any -> signature.since() <= version)
-                    .map(
-                            use -> signature.name() + " calls " + use
-                                    + ", which can return a constant that the earlier code lacks: check Agreed.serviceVersion() first")
-                    .ifPresent(signature.isReadOnly() ? Warnings::logOnce : mistakes::add);
+            if (signature.since() <= version) {
+                GrownEnums.unguardedUse(object.implementation(), signature.method(), version)
+                        .map(
+                                use -> signature.name() + " calls " + use
+                                        + ", which can return a constant that the earlier code lacks: check Agreed.serviceVersion() first")
+                        .ifPresent(signature.isReadOnly() ? Warnings::logOnce : mistakes::add);
+            }
         }
+    }
+
+    /** Only a warning, because a service may ship an addition before it offers the version. */
+    void warnOfMarksBeyond(int newest) {
+        List<String> reachable = lines(newest);
+        lines(Version.NEWEST).stream()
+                .filter(line -> !reachable.contains(line))
+                .findFirst()
+                .ifPresent(line -> Warnings.logOnce(shortened(line, reachable) + ": this needs a service version above "
+                        + newest + ", so it cannot take effect. Declare that version with serviceVersions"));
     }
 
     /** A line's name, and the place where it departs from the other version's line of that name. The whole line if that is no shorter. */

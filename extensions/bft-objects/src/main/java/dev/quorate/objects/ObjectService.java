@@ -214,7 +214,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
      * calls {@code values()} or {@code valueOf} of an enum with a later constant, unless it also calls
      * {@link Agreed#serviceVersion}. It cannot see what else methods, constructors and converters do, nor a change of
      * {@code throws}, {@link ReadOnly} or {@link Guarded}, nor a {@code SinceVersion} that was removed too early: test with both
-     * versions.
+     * versions. It logs a warning if an addition needs a version that {@link #serviceVersions} does not declare.
      *
      * @param earlier the {@link #description} of the earlier code
      * @param serviceVersion the service version in effect during the upgrade
@@ -227,6 +227,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
                     "this code cannot run service version " + serviceVersion + ": see serviceVersions");
         }
         objects.description().requireSideBySideWith(earlier, serviceVersion);
+        objects.description().warnOfMarksBeyond(newestServiceVersion());
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 class DecodedCallTest {
     enum Duration {
@@ -85,6 +86,7 @@ class DecodedCallTest {
     }
 
     @Test
+    @ResourceLock("the log filter of ObjectService")
     void anEnumWithTheNameOfABuiltInTypeIsReported() {
         Logger logger = Logger.getLogger(ObjectService.class.getName());
         List<String> lines = new CopyOnWriteArrayList<>();
