@@ -41,7 +41,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
      * Takes the place of a channel's last handler: that of the handshake, or this one's predecessor from the epoch before. On the
      * channel's event loop.
      *
-     * @return false if there are too many connections already
+     * @return false if the {@link Acceptor} turns the connection away
      */
     static boolean begin(ChannelSetup setup, Channel channel, Peer peer, long session) {
         ChannelPipeline pipeline = channel.pipeline();

@@ -68,6 +68,8 @@ public final class Dialer {
     /** Why there is no connection, if one of the ends refuses the other. Written on the event loop only. */
     private volatile Optional<String> refusal = Optional.empty();
 
+    private volatile boolean isAboutKey;
+
     /** @param limit of the target */
     public Dialer(EventLoop loop, ChannelSetup setup, ReplicaInfo target, DialLimit limit) {
         this(loop, setup, target, limit, Optional.empty(), new Resolver());
@@ -162,9 +164,7 @@ public final class Dialer {
 
     /** Whether the current {@link #refusal} is the replica's verdict against this side's key. */
     boolean isKeyRefused() {
-        return answer.map(Hello::verdict)
-                .filter(verdict -> verdict.refusesKey() && refusal.equals(Optional.of(verdict.meaning())))
-                .isPresent();
+        return refusal.isPresent() && isAboutKey;
     }
 
     /** The replica's last answer that did not open a connection. */
@@ -263,6 +263,7 @@ public final class Dialer {
 
         @Override
         public void refused(String why) {
+            isAboutKey = false;
             report(LOG.atWarn(), why);
         }
 
@@ -272,6 +273,7 @@ public final class Dialer {
             answer = Optional.of(hello);
             isAnswered = verdict == Verdict.REMOVED || setup.hello().verdict() == Verdict.QUESTION;
             if (verdict != Verdict.MEMBER) {
+                isAboutKey = verdict.refusesKey();
                 report(isAnswered ? LOG.atInfo() : LOG.atWarn(), verdict.meaning());
             }
             if (verdict == Verdict.UNKNOWN_KEY) {

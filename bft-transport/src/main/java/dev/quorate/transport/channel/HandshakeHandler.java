@@ -177,11 +177,14 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         if (ConnectionHandler.begin(setup, ctx.channel(), known, session)) {
             ended = true;
             outcome.opened();
-        } else {
+        } else if (setup.acceptor().enforcesQuotas()) {
             refuse(
                     ctx,
                     RejectionReason.QUOTA_EXCEEDED,
-                    "too many connections of this peer or of clients, almost no file descriptors left, or a shutdown in progress");
+                    "too many connections of this peer or of clients, or almost no file descriptors left");
+        } else {
+            ended = true;
+            Channels.close(ctx.channel());
         }
     }
 

@@ -83,7 +83,7 @@ final class ReplicaNetwork implements Network, Acceptor {
 
     private final ChannelSetup asking;
 
-    /** What has frames to flush. For the rounds. */
+    /** The connections with frames to flush. Round thread only. */
     private final Set<Connection> written = new LinkedHashSet<>();
 
     ReplicaNetwork(
@@ -192,7 +192,7 @@ final class ReplicaNetwork implements Network, Acceptor {
 
     @Override
     public Optional<Receiver> opened(Connection connection) {
-        if (closed || channels.isIsolated()) {
+        if (isOffline()) {
             return Optional.empty();
         }
         if (connection.peer() instanceof Peer.OfReplica replica) {
@@ -208,6 +208,15 @@ final class ReplicaNetwork implements Network, Acceptor {
         return files.exceed(2 * limits.spareFiles()) && clients.add(client, connection)
                 ? unlessLate(connection, receiver(connection, () -> {}, () -> clients.remove(client, connection)))
                 : Optional.empty();
+    }
+
+    @Override
+    public boolean enforcesQuotas() {
+        return !isOffline();
+    }
+
+    private boolean isOffline() {
+        return closed || channels.isIsolated();
     }
 
     /** Nothing else would close a connection that was added while all were being closed. */
@@ -338,7 +347,7 @@ final class ReplicaNetwork implements Network, Acceptor {
     @Override
     public List<KeyRefusal> askPeers() {
         synchronized (asking) {
-            if (closed || channels.isIsolated()) {
+            if (isOffline()) {
                 stopAsking();
             } else if (questions.all().isEmpty()) {
                 questions = Dialers.NONE.goOn(
