@@ -137,7 +137,7 @@ final class MapRunsTest {
                                 && fault.trigger()
                                         .filter(at -> at.moment() == Trigger.Moment.STORES_MAP && at.occurrence() < 4)
                                         .isPresent()
-                                && List.of(MapDamage.values()).get(fault.strength() - 1) == MapDamage.CORRUPT_FILES));
+                                && MapDamage.ofStrength(fault.strength()) == MapDamage.CORRUPT_FILES));
 
         // A run may end before the damage strikes, or before it is noticed.
         long seed = damaging.limit(8)

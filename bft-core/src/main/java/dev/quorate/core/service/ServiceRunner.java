@@ -64,6 +64,8 @@ public final class ServiceRunner {
      */
     public static final int PORTION_BYTES = 4 << 20;
 
+    private static final int BATCHES_PER_GAUGE_TURN = 4;
+
     private record RunningCall(Operation operation, boolean isFastRead) {}
 
     private final ReplicatedService service;
@@ -342,13 +344,13 @@ public final class ServiceRunner {
                 deadlineMillis());
     }
 
-    /** One caller, however large the batch. Every fourth batch adds any client in turn, because the calls of others may free its room. */
+    /** One caller, however large the batch. Some batches add any client in turn, because the calls of others may free its room. */
     private List<ClientId> nextToMeasure() {
         List<ClientId> next = new ArrayList<>();
         unmeasured.stream().findFirst().ifPresent(next::add);
         List<ClientId> all = clients;
-        if (!all.isEmpty() && executed.value() % 4 == 0) {
-            next.add(all.get(Math.floorMod(executed.value() / 4, all.size())));
+        if (!all.isEmpty() && executed.value() % BATCHES_PER_GAUGE_TURN == 0) {
+            next.add(all.get(Math.floorMod(executed.value() / BATCHES_PER_GAUGE_TURN, all.size())));
         }
         next.forEach(unmeasured::remove);
         return next;

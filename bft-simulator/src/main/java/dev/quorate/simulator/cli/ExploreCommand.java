@@ -34,6 +34,7 @@ import java.util.function.BooleanSupplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -84,8 +85,8 @@ final class ExploreCommand implements Callable<Integer> {
                     "With --depth: require progress from every final state only up to N disturbed rounds. Much faster.")
     private String progressDepth;
 
-    @Option(names = "--jobs", paramLabel = "N", description = "Number of parallel checks (default: one per processor).")
-    private int jobs = Runtime.getRuntime().availableProcessors();
+    @Mixin
+    private Jobs jobs;
 
     @Option(
             names = "--traces",
@@ -125,7 +126,7 @@ final class ExploreCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         List<SmallWorld> worlds = chosen();
-        require(jobs > 0 && events > 0, "--jobs and --events must be at least 1");
+        require(events > 0, "--events must be at least 1");
         require(depth == null || minutes == null, "give --depth or --minutes, not both");
         require(minutes == null || minutes > 0, "--minutes must be above 0");
         require(progressDepth == null || depth != null, "--progress-depth needs --depth");
@@ -187,7 +188,7 @@ final class ExploreCommand implements Callable<Integer> {
                 ? start
                 : start + (long) (minutes * Duration.ofMinutes(1).toNanos());
         notBegun.set(worlds.size());
-        ExecutorService threads = Executors.newFixedThreadPool(jobs);
+        ExecutorService threads = Executors.newFixedThreadPool(jobs.threads());
         try {
             List<Future<Timed>> results = worlds.stream()
                     .map(world -> threads.submit(() -> search(world)))
@@ -230,7 +231,7 @@ final class ExploreCommand implements Callable<Integer> {
     /** Half of the world's time goes to the safety depth, and the rest to the progress depth. Later worlds get what is left. */
     private Exploration inTime(SmallWorld world, long start) {
         int left = notBegun.getAndDecrement();
-        long share = (deadline - start) * Math.min(jobs, left) / left;
+        long share = (deadline - start) * Math.min(jobs.threads(), left) / left;
         Exploration safety = run(world, new Depth(Depth.ALL, 0), () -> System.nanoTime() - start > share / 2);
         if (safety.counterexample().isPresent()) {
             return safety;

@@ -9,12 +9,25 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /** Runs numbered tasks on as many threads as {@code --jobs} allows, lowest numbers first. */
 final class Jobs {
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command;
+
     @Option(names = "--jobs", paramLabel = "N", description = "Number of parallel runs (default: one per processor).")
     private int threads = Runtime.getRuntime().availableProcessors();
+
+    int threads() {
+        if (threads < 1) {
+            throw new ParameterException(command.commandLine(), "--jobs must be at least 1, not " + threads);
+        }
+        return threads;
+    }
 
     /**
      * Does the pieces from {@code first} to {@code last}.
@@ -22,9 +35,6 @@ final class Jobs {
      * @param work does one piece, and returns whether to go on
      */
     void run(long first, long last, LongPredicate work) throws InterruptedException {
-        if (threads < 1) {
-            throw new IllegalArgumentException("--jobs must be at least 1, not " + threads);
-        }
         AtomicLong next = new AtomicLong(first);
         AtomicBoolean ended = new AtomicBoolean();
         Callable<Void> worker = () -> {
@@ -40,7 +50,7 @@ final class Jobs {
                 throw e;
             }
         };
-        ExecutorService pool = Executors.newFixedThreadPool(threads);
+        ExecutorService pool = Executors.newFixedThreadPool(threads());
         try {
             for (Future<Void> done : pool.invokeAll(Collections.nCopies(threads, worker))) {
                 done.get();

@@ -191,10 +191,7 @@ public final class FaultInjector {
                 replicas(fault, replica -> replica.health().corrupt(CORRUPTIONS.get(fault.strength() - 1)));
             case WRONG_PREDICTIONS -> setOutlook(fault, WRONG_OUTLOOKS.get(fault.strength() - 1));
             case DAMAGED_MAP ->
-                replicas(
-                        fault,
-                        replica ->
-                                replica.map().damage(List.of(MapDamage.values()).get(fault.strength() - 1)));
+                replicas(fault, replica -> replica.map().damage(MapDamage.ofStrength(fault.strength())));
         }
     }
 

@@ -56,15 +56,14 @@ final class MapFaults {
                 fallBehind(plan, List.of(victim), random);
                 // Lesser damage seldom shows while the state is being installed.
                 MapDamage how = random.pick(List.of(MapDamage.LOST_ENGINE, MapDamage.CORRUPT_FILES));
-                int strength = 1 + List.of(MapDamage.values()).indexOf(how);
-                plan.addAt(Moment.COMPLETES_IMPORT, 1, Kind.DAMAGED_MAP, List.of(victim), strength, random);
+                plan.addAt(Moment.COMPLETES_IMPORT, 1, Kind.DAMAGED_MAP, List.of(victim), how.strength(), random);
             }
         });
     }
 
     /** While it runs, while it is down, or at a protocol event. Often it also stops during the repair. */
     private static void damageOnce(PlanBuilder plan, List<Peer> victim, Randomness random) {
-        int how = 1 + random.below(MapDamage.values().length);
+        int how = random.pick(List.of(MapDamage.values())).strength();
         long at = random.between(0, plan.phaseNanos);
         List<Moment> rare = plan.changes.isEmpty()
                 ? List.of(Moment.IMPORTS_NODES, Moment.FINISHES_TRANSFER)

@@ -30,6 +30,15 @@ public enum MapDamage {
     private static final String JOURNAL = "map-journal";
     private static final int FEW = 3;
 
+    /** The damage that a fault's strength stands for. */
+    public static MapDamage ofStrength(int strength) {
+        return List.of(values()).get(strength - 1);
+    }
+
+    public int strength() {
+        return 1 + List.of(values()).indexOf(this);
+    }
+
     /** Does this damage. */
     void strike(SimEngine engine, SimulatedDisk disk, Randomness random) throws StoreException {
         List<Bytes> keys = engine.keys();

@@ -16,7 +16,6 @@ import dev.quorate.simulator.fault.MapPlan;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.CoreFactory;
 import dev.quorate.simulator.node.MapDamage;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -104,6 +103,6 @@ final class BrokenMapsTest {
         return plan.service().map().flatMap(MapPlan::shape).orElseThrow().ballastKeys() >= 200
                 && plan.faults().stream()
                         .anyMatch(fault -> fault.kind() == Fault.Kind.DAMAGED_MAP
-                                && List.of(MapDamage.values()).get(fault.strength() - 1) == MapDamage.LOST_RECORDS);
+                                && MapDamage.ofStrength(fault.strength()) == MapDamage.LOST_RECORDS);
     }
 }
