@@ -25,7 +25,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** The reconfigurations that a client has asked for. Each ends once: in effect, refused or failed. For the driver's thread. */
+/**
+ * Tracks the reconfigurations that a client has requested. Each has exactly one outcome: in effect, refused or failed.
+ * Confined to the driver's thread.
+ */
 final class AwaitedChanges {
     private static final String FAILED_MIGRATION =
             "the migration has failed and was undone, so nothing has been changed. The replicas' logs say why: fix the service, and raise its version again";
@@ -34,7 +37,7 @@ final class AwaitedChanges {
 
     private final Map<Long, Awaited> byTicket = new TreeMap<>();
 
-    /** The tickets whose requests have not ended. A change may end before its request does. */
+    /** The tickets whose requests are still in flight. A reconfiguration may complete before its request does. */
     private final Set<Long> requests = new TreeSet<>();
 
     private final Consumer<ClientEffect> outcomes;
@@ -52,7 +55,10 @@ final class AwaitedChanges {
         return byTicket.isEmpty();
     }
 
-    /** Takes an effect that ends the request of a change. Returns false for any other effect. An accepted change goes on waiting. */
+    /**
+     * Consumes an effect that completes a reconfiguration request, and returns false for any other effect. An accepted
+     * reconfiguration remains pending.
+     */
     boolean take(ClientEffect effect, ClusterConfig inForce) {
         if (effect instanceof ClientEffect.Fail fail && requests.remove(fail.ticket())) {
             end(fail.ticket(), fail);
@@ -76,7 +82,7 @@ final class AwaitedChanges {
         }
     }
 
-    /** Finds the reason by checking the change as the replicas do. */
+    /** Finds the reason for a refusal by checking the reconfiguration as the replicas do. */
     private static String whyRefused(SignedChange change, ClusterConfig inForce) {
         try {
             change.verify(inForce);
@@ -86,7 +92,7 @@ final class AwaitedChanges {
         }
     }
 
-    /** Fails the changes whose deadline has passed. */
+    /** Fails the reconfigurations whose deadline has passed. */
     void expire(long nowNanos) {
         new TreeMap<>(byTicket).forEach((ticket, change) -> {
             if (nowNanos - change.deadlineNanos > 0) {
@@ -95,7 +101,10 @@ final class AwaitedChanges {
         });
     }
 
-    /** An epoch has ended. If its number rises, each change that was made for it is in effect, or never will be. */
+    /**
+     * Handles the end of an epoch. If the epoch number rises, each reconfiguration created for the old epoch is either
+     * in effect or never will be.
+     */
     void onHandover(ClusterConfig ended, Handover handover) {
         if (isEmpty()) {
             return;
@@ -119,7 +128,10 @@ final class AwaitedChanges {
         });
     }
 
-    /** Empty if the change cannot follow this configuration. It may follow a later one, and otherwise the replicas refuse it. */
+    /**
+     * Returns the requested configuration, or empty if it cannot follow {@code inForce}. It may still follow a later
+     * one; otherwise the replicas refuse it.
+     */
     private static Optional<ClusterConfig> wanted(SignedChange change, ClusterConfig inForce) {
         try {
             return Optional.of(change.verify(inForce));
@@ -128,10 +140,13 @@ final class AwaitedChanges {
         }
     }
 
-    /** Whether {@code next} has all that {@code wanted} changes. A recovery may add to a change, for example a revocation. */
+    /**
+     * Returns whether {@code next} includes every change in {@code wanted}. A recovery may add to a reconfiguration,
+     * for example a revocation.
+     */
     private static boolean includes(ClusterConfig next, ClusterConfig wanted, ClusterConfig before) {
         List<String> lines = new ArrayList<>(ChangeText.lines(before, wanted));
-        lines.removeAll(ChangeText.ofClients(before, wanted)); // Such a line may only count its clients.
+        lines.removeAll(ChangeText.ofClients(before, wanted)); // These lines may give only a client count.
         return ChangeText.lines(before, next).containsAll(lines)
                 && ChangeText.newKeys(before, next).containsAll(ChangeText.newKeys(before, wanted))
                 && clientsOnlyIn(next, before).containsAll(clientsOnlyIn(wanted, before))

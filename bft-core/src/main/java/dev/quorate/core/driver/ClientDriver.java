@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Runs one session of a client on a {@link ClientHost}, through all epochs. For one thread. If a method throws, the session is in an
- * unknown state, and the host has to {@link #close} it.
+ * Runs one client session on a {@link ClientHost}, across all epochs. Confined to one thread. If a method throws, the
+ * session is in an unknown state, and the host must {@link #close} it.
  */
 public final class ClientDriver {
     private static final ClientTimer EPOCH_TIMER = new ClientTimer(ClientTimer.Kind.EPOCH, 0);
@@ -48,7 +48,7 @@ public final class ClientDriver {
         this.changes = new AwaitedChanges(host::deliver);
     }
 
-    /** Its parts in the epoch that it is in. */
+    /** Returns the client's components for its current epoch. */
     public ClientCore core() {
         return core;
     }
@@ -61,7 +61,10 @@ public final class ClientDriver {
         handle(new ClientEvent.Disconnected(replica));
     }
 
-    /** Validates a frame of a replica. What is accepted goes to {@link #take}; it may serve all sessions of this client. */
+    /**
+     * Validates a frame from a replica. Pass an accepted message to {@link #take}; it may be shared by all sessions of
+     * this client.
+     */
     public Validation validate(Bytes frame, Peer from) {
         Validation validation = core.validator().validate(frame, from);
         return validation instanceof Validation.Accepted accepted
@@ -70,7 +73,7 @@ public final class ClientDriver {
                 : validation;
     }
 
-    /** A valid message has arrived. */
+    /** Handles a validated message. */
     public void take(Verified<? extends Message> message) {
         switch (message.message().type()) {
             case REPLY -> handle(new ClientEvent.ReplyReceived(message.as(Reply.class)));
@@ -102,7 +105,7 @@ public final class ClientDriver {
         host.connect();
     }
 
-    /** Asks for a reconfiguration. It ends like an invocation, but succeeds only when the change is in effect. */
+    /** Requests a reconfiguration. It completes like an invocation, but succeeds only once it is in effect. */
     public void change(long ticket, SignedChange change) {
         Duration timeout = core.protocol().config().limits().period(Limit.CLIENT_TIMEOUT);
         changes.add(ticket, change, host.nanoTime() + timeout.toNanos());
@@ -111,7 +114,7 @@ public final class ClientDriver {
         planWake();
     }
 
-    /** Asks all replicas while a change is awaited, because the HANDOVERs that they send unasked may get lost. */
+    /** Polls all replicas while a reconfiguration is pending, because their unsolicited HANDOVERs may be lost. */
     private void pollEpoch() {
         changes.expire(host.nanoTime());
         if (!isClosed && !changes.isEmpty()) {
@@ -120,12 +123,12 @@ public final class ClientDriver {
         }
     }
 
-    /** A message without effect. A replica in a later epoch answers it with this epoch's HANDOVER. */
+    /** Returns a message with no side effects, which a replica in a later epoch answers with this epoch's HANDOVER. */
     public Verified<Inspect> epochProbe() {
         return core.sealer().seal(new Inspect(core.id(), 0));
     }
 
-    /** The time of {@link ClientHost#wakeAt} has come. */
+    /** Fires the timers that are due. The host calls this at the time passed to {@link ClientHost#wakeAt}. */
     public void fireTimers() {
         wakeNanos = OptionalLong.empty();
         long now = host.nanoTime();
@@ -139,7 +142,7 @@ public final class ClientDriver {
         planWake();
     }
 
-    /** Has the protocol handle an event, such as an invocation, and carries out its effects. */
+    /** Passes an event, such as an invocation, to the protocol and applies its effects. */
     public void handle(ClientEvent event) {
         if (!isClosed) {
             List<ClientEffect> effects = core.protocol().handle(event, host.nanoTime());
@@ -163,7 +166,7 @@ public final class ClientDriver {
         }
     }
 
-    /** Only an earlier time is asked for: most timers are stopped long before they are due. */
+    /** Schedules a wake-up, but never postpones one, because most timers are stopped long before they are due. */
     private void planWake() {
         if (!isClosed && !timers.isEmpty()) {
             long now = host.nanoTime();
@@ -175,7 +178,7 @@ public final class ClientDriver {
         }
     }
 
-    /** The protocol gets no further event. */
+    /** Closes the driver, so that the protocol receives no further events. */
     public void close() {
         isClosed = true;
     }

@@ -12,44 +12,59 @@ import dev.quorate.core.wire.Verified;
 import java.util.List;
 import java.util.Optional;
 
-/** What a {@link ClientDriver} needs from its machine. All calls come from the driver's thread. Whatever is sent may get lost. */
+/**
+ * The environment in which a {@link ClientDriver} runs. All methods are called on the driver's thread. Any message sent
+ * may be lost.
+ */
 public interface ClientHost {
     /**
-     * A client in the epoch that it enters.
+     * A client's configuration and components for the epoch that it enters.
      *
-     * @param core made for that epoch. The driver takes its validator and its sealer, and goes on with its own session
+     * @param core the components for that epoch. The driver adopts their validator and sealer, but keeps its own
+     *     session
      */
     record Next(ClusterConfig config, ClientCore core) {}
 
-    /** A monotonic clock with any origin. */
+    /** Returns the time of a monotonic clock with an arbitrary origin. */
     long nanoTime();
 
-    /** Has {@link ClientDriver#fireTimers} called at that time, and not at the time that was asked for before. */
+    /**
+     * Schedules a call of {@link ClientDriver#fireTimers} at the given time, replacing any previously scheduled call.
+     */
     void wakeAt(long nanos);
 
     void send(ReplicaId to, Verified<? extends ClientMessage> message);
 
     void sendToAll(Verified<? extends ClientMessage> message);
 
-    /** Gets each effect that is meant for the application: the end of an invocation or a watch, or a replica's wrong answer. */
+    /**
+     * Delivers an effect to the application: the completion of an invocation or a watch, or a report of a replica's
+     * wrong answer.
+     */
     void deliver(ClientEffect outcome);
 
-    /** Gets an INSPECTION or a BACKUP-PART. The protocol does not ask for these. */
+    /** Receives an INSPECTION or a BACKUP-PART, which the protocol itself never requests. */
     default void answered(Verified<? extends Message> answer) {}
 
     /**
-     * The epoch has ended, and its channels are no longer used.
+     * Leaves the epoch that has ended. Its channels are no longer used.
      *
-     * @return empty if the next one does not admit this client
+     * @return the client in the next epoch, or empty if that epoch does not admit it
      */
     Optional<Next> leave(Verified<Handover> handover);
 
-    /** The driver has closed, because {@link #leave} returned nothing. Invocations that are still open get no outcome. */
+    /**
+     * Called after the driver has closed because {@link #leave} returned empty. Invocations still in flight receive no
+     * outcome.
+     */
     default void removed() {}
 
-    /** Connects to the replicas of the epoch that {@link #leave} has named. Each counts as lost until it is {@linkplain ClientDriver#connected connected}. */
+    /**
+     * Connects to the replicas of the epoch returned by {@link #leave}. Each counts as disconnected until it is
+     * reported as {@linkplain ClientDriver#connected connected}.
+     */
     void connect();
 
-    /** The protocol has handled an event, and its effects follow. */
+    /** Called after the protocol has handled an event, and before its effects are applied. */
     default void handled(ClientEvent event, List<ClientEffect> effects) {}
 }

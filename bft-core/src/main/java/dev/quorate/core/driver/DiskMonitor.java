@@ -6,18 +6,21 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 
-/** Looks after a replica's store and USIG even while nothing is written: stops the replica if one is gone, and warns if room is short. Thread-safe. */
+/**
+ * Monitors a replica's store and USIG, even while nothing is being written. Stops the replica if either disappears, and
+ * warns if disk space is low. Thread-safe.
+ */
 public final class DiskMonitor {
     private final Logger log;
     private final ReplicaLifecycle lifecycle;
     private final Host host;
     private final UsigSteps usig;
-    /** When the inspection that is in progress was asked for; null if there is none. */
+    /** When the current inspection was requested; null if none is in progress. */
     private final AtomicReference<Long> askedNanos = new AtomicReference<>();
 
     private volatile Optional<DiskUse> use = Optional.empty();
 
-    /** The least free space of which it has warned. */
+    /** The lowest free space for which a warning has been logged. */
     private volatile long warnedAt = Long.MAX_VALUE;
 
     DiskMonitor(ReplicaLifecycle lifecycle, Host host, UsigSteps usig) {
@@ -39,13 +42,16 @@ public final class DiskMonitor {
         }
     }
 
-    /** How long the present inspection has taken. It waits behind reads of the map, so it shows when their lane hangs. */
+    /**
+     * Returns how long the current inspection has taken. It queues behind map reads, so it reveals a hang in their
+     * lane.
+     */
     long waitingNanos() {
         Long asked = askedNanos.get();
         return asked == null ? 0 : host.nanoTime() - asked;
     }
 
-    /** Warns again whenever the room has halved, or has been ample in between. */
+    /** Warns of low disk space, and again whenever the free space has halved or has been ample in between. */
     private void warnIfLow(DiskUse now) {
         if (now.isLow() && now.freeBytes() < warnedAt / 2) {
             warnedAt = now.freeBytes();
@@ -58,7 +64,7 @@ public final class DiskMonitor {
         }
     }
 
-    /** The result of the last inspection; empty if the store cannot tell. */
+    /** Returns the disk usage at the last inspection, or empty if the store cannot report it. */
     public Optional<DiskUse> use() {
         return use;
     }

@@ -13,9 +13,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** Carries out the effects of one epoch's protocol. For the rounds. */
+/** Applies the effects of one epoch's protocol. Confined to the round thread. */
 final class EffectApplier {
-    /** Small requests can ask for large results again, and each reply that waits holds copies of one. */
+    /**
+     * Bounds queued replies, because small retries can ask for large results and each queued reply holds copies of its
+     * result.
+     */
     private static final int MOST_REPLY_BYTES = 4 << 20;
 
     private final ReplicaDriver driver;
@@ -31,10 +34,10 @@ final class EffectApplier {
     private long replyBytes;
     private boolean mayBlock;
     private boolean hasSlowWork;
-    // The records that wait.
+    // The records waiting to be written.
     private int records;
     private long recordBytes;
-    /** When written records have to be synced, if there are any. */
+    /** The deadline for syncing the unsynced records, if there are any. */
     private long syncDueNanos;
 
     private Optional<Effect.EndEpoch> end = Optional.empty();
@@ -57,7 +60,7 @@ final class EffectApplier {
         this.storeMayBlock = driver.lifecycle().durability().orElse(Durability.MEMORY) != Durability.MEMORY;
     }
 
-    /** Adds effects, which wait for {@link #apply}. But a halt happens at once. */
+    /** Queues effects until {@link #apply} is called. A halt, however, takes effect immediately. */
     void add(List<Effect> wanted) {
         effects.add(wanted);
         for (Effect effect : wanted) {
@@ -76,7 +79,7 @@ final class EffectApplier {
         }
     }
 
-    /** A record that binds nobody waits for its sync no longer than a status interval. */
+    /** Requests a sync if one is due, so that a non-binding record stays unsynced for at most one status interval. */
     void syncIfDue(long nowNanos) {
         if (nanosToSync(nowNanos) == 0) {
             effects.requestSync();
@@ -88,22 +91,22 @@ final class EffectApplier {
         return effects.hasUnsynced() ? Math.max(0, syncDueNanos - nowNanos) : Long.MAX_VALUE;
     }
 
-    /** Whether {@link #apply} may have to wait for a disk, a device or a lock. */
+    /** Returns whether {@link #apply} may have to wait for a disk, a device or a lock. */
     boolean mayBlock() {
         return mayBlock || hasSlowWork;
     }
 
-    /** Whether {@link #apply} may have to wait for more than a write and a sync of the log. */
+    /** Returns whether {@link #apply} may have to wait for more than a write and a sync of the log. */
     boolean mayTakeLong() {
         return hasSlowWork || (mayBlock && !driver.lifecycle().hasCapacity(records, recordBytes));
     }
 
-    /** Whether the queued effects should be applied before anything more is handled. */
+    /** Returns whether the queued effects should be applied before anything more is handled. */
     boolean mustApply() {
         return replyBytes > MOST_REPLY_BYTES;
     }
 
-    /** Applies what waits, until the host lets a job of the store wait. The rest follows when that is done. */
+    /** Applies queued effects until the host defers a store job. The rest are applied when that job completes. */
     void apply() {
         replyBytes = 0;
         mayBlock = false;
@@ -117,7 +120,10 @@ final class EffectApplier {
         return effects.isIdle();
     }
 
-    /** How the epoch has ended; empty if it has not, or at the second call. */
+    /**
+     * Returns and clears the effect that ended the epoch; empty if the epoch has not ended or the effect was already
+     * taken.
+     */
     Optional<Effect.EndEpoch> takeEnd() {
         Optional<Effect.EndEpoch> taken = end;
         end = Optional.empty();
@@ -185,7 +191,7 @@ final class EffectApplier {
         return effect instanceof Effect.Persist || effect instanceof Effect.Discard;
     }
 
-    /** The store, with what a round adds to its steps. */
+    /** Wraps the store to set the sync deadline and to flush the network before a sync. */
     private final class Log implements EffectQueue.Store {
         @Override
         public void persist(List<Effect.Persist> group) throws IOException {
@@ -200,7 +206,7 @@ final class EffectApplier {
             return driver.lifecycle().defersSyncs();
         }
 
-        /** Peers work on what was sent while this replica waits for its disk. */
+        /** Flushes the network first, so that peers can process the messages while this replica waits for its disk. */
         @Override
         public void sync() throws IOException {
             network.flush();

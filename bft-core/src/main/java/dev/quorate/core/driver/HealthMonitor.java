@@ -26,13 +26,14 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
- * A replica's health, for as long as the replica lives. The rounds feed the judge. Any other thread reads the last verdict
- * without waiting, and so also notices when no new one comes.
+ * Tracks a replica's health throughout its lifetime. The round thread updates the {@code HealthJudge}. Other threads
+ * read the latest verdict without blocking, and can therefore also detect that it has become stale.
  */
 public final class HealthMonitor {
     /**
-     * The states in which the cause is on this machine. Peers learn of a rejoin from the REJOIN, which is never out of date. A faulty
-     * peer can cause an abstention, so that must not cost the others their quorum.
+     * The states whose cause is local to this machine. Rejoining is excluded because peers learn of it from the REJOIN,
+     * which is never out of date. Abstaining is excluded because a faulty peer can cause it, so it must not cost the
+     * others their quorum.
      */
     private static final Set<ReplicaHealth> CANNOT_VOTE =
             EnumSet.of(ReplicaHealth.REPAIRING, ReplicaHealth.WRONG_CLOCK, ReplicaHealth.BLOCKED, ReplicaHealth.HUNG);
@@ -48,16 +49,19 @@ public final class HealthMonitor {
     private final DiskMonitor disk;
     private final LongSupplier overdueNanos;
 
-    /** Null while the replica recovers, which may take any time. */
+    /** Null while the replica recovers, which may take arbitrarily long. */
     private volatile Verdict verdict;
 
     // Guarded by this.
     private ReplicaHealth logged = ReplicaHealth.STARTING;
     private boolean hasBeenReady;
-    /** When the log last named the clock of a peer, by its number. */
+    /** When each peer's clock drift was last logged, by replica number. */
     private final Map<Integer, Long> driftLoggedAt = new TreeMap<>();
 
-    /** @param overdueNanos how long the USIG has been late with a UI, or the tick that logs has lasted */
+    /**
+     * @param overdueNanos how long a UI has been overdue, or how long the current tick, which writes log messages, has
+     *     been running
+     */
     HealthMonitor(
             ClusterConfig first,
             Host host,
@@ -76,12 +80,12 @@ public final class HealthMonitor {
         this.overdueNanos = overdueNanos;
     }
 
-    /** For the rounds. */
+    /** Returns the judge, which only the round thread may use. */
     HealthJudge judge() {
         return judge;
     }
 
-    /** Makes a new verdict. For the rounds. */
+    /** Computes a new verdict. Must be called on the round thread. */
     void update(ProtocolStatus status, Voting voting, long now) {
         verdict = judge.judge(status, voting, now);
     }
@@ -94,14 +98,14 @@ public final class HealthMonitor {
         if (last == null) {
             return ReplicaHealth.STARTING;
         }
-        // Without its USIG a replica cannot vote, so that counts like a thread that is blocked.
+        // A replica cannot vote without its USIG, so an overdue USIG counts as a blocked thread.
         long blockedNanos = Math.max(host.nanoTime() - last.at(), overdueNanos.getAsLong());
         ReplicaHealth health =
                 last.healthAt(last.at() + blockedNanos, Math.max(service.busyNanos(), disk.waitingNanos()));
         return health.isReady() && usig.isExhausted() ? ReplicaHealth.ABSTAINING : health;
     }
 
-    /** The call in which the service has been for longer than the grace period, if there is one. */
+    /** Returns the call that the service has been executing for longer than the grace period, if any. */
     Optional<Trouble> hang() {
         Verdict last = verdict;
         return last != null && service.busyNanos() > last.grace()
@@ -109,7 +113,10 @@ public final class HealthMonitor {
                 : Optional.empty();
     }
 
-    /** By their ids in {@code config}. None if the rounds no longer hear them. */
+    /**
+     * Returns the ids in {@code config} of the working peers, or an empty list if rounds have stopped processing
+     * messages.
+     */
     List<ReplicaId> workingPeers(ClusterConfig config) {
         Verdict last = verdict;
         return last == null || last.isStale(host.nanoTime()) || !isRunning.getAsBoolean()
@@ -118,8 +125,8 @@ public final class HealthMonitor {
     }
 
     /**
-     * See {@link CrossCheck#unheard}. A replica that is not ready works with nobody, so its peers' probes leave it out as the command
-     * {@code may-stop} does.
+     * See {@link CrossCheck#unheard}. A replica that is not ready reports no working peers, so its peers' probes
+     * exclude it, as the {@code may-stop} command does.
      */
     List<Integer> unheard(ClusterConfig config, ReplicaId self) {
         if (!config.versions().has(Versions.Feature.REPORTED_LINKS)) {
@@ -134,7 +141,10 @@ public final class HealthMonitor {
                 .toList();
     }
 
-    /** The time to tell the peer with this number, or any peer in a greeting. That makes a wrong clock known before its replica counts. */
+    /**
+     * Returns the clock reading for the peer with this number, or for any peer in a greeting. The greeting exposes a
+     * wrong clock before its replica is counted.
+     */
     CrossCheck.Clock clockFor(ClusterConfig config, Optional<Integer> peer) {
         long offset = clocks().flatMap(clocks -> peer.map(clocks.millis()::get)).orElse(0L);
         return ClockOffsets.report(config, host.wallClockMillis(), offset);
@@ -163,7 +173,7 @@ public final class HealthMonitor {
         return peers.isEmpty() ? 0 : verdict.linksIn(config).largestGroup(peers);
     }
 
-    /** Logs a change of health, and clocks that drift. Not from the rounds, which may be what is blocked. */
+    /** Logs health changes and clock drift. Must not be called on the round thread, which may itself be blocked. */
     public synchronized void logChange(String self) {
         clocks().ifPresent(clocks -> logDrift(self, clocks));
         ReplicaHealth health = health();

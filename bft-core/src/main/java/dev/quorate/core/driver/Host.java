@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a {@link ReplicaDriver} needs from its machine: time, threads and channels. Methods are called from the rounds, unless they
- * say otherwise.
+ * The environment in which a {@link ReplicaDriver} runs: clocks, threads and channels. Unless stated otherwise, methods
+ * are called on the round thread, that is, whichever thread is running the driver's rounds.
  */
 public interface Host {
     /** The default of {@link #longestRound}. */
@@ -19,59 +19,73 @@ public interface Host {
     /** The work of a {@link Job}. */
     @FunctionalInterface
     interface Step {
-        /** Does the work that may block, and returns what the driver does next. */
+        /** Performs the work that may block, and returns the driver's continuation. */
         Runnable perform() throws IOException;
     }
 
-    /** A monotonic clock with any origin. On any thread. */
+    /** Returns the time of a monotonic clock with an arbitrary origin. May be called from any thread. */
     long nanoTime();
 
-    /** Milliseconds since 1970. */
+    /** Returns the wall-clock time in milliseconds since 1970. */
     long wallClockMillis();
 
     /** Returns at least 16 unpredictable bytes. Each call returns new ones. */
     Bytes secret();
 
-    /** A round may be due earlier than {@link ReplicaDriver#nextDueNanos} has said. On any thread, and it must not block. */
+    /**
+     * Signals that a round may be due earlier than {@link ReplicaDriver#nextDueNanos} reported. May be called from any
+     * thread, and must not block.
+     */
     void wake();
 
     /**
-     * Performs a step on the job's lane, and then runs what it returns. Either may happen at once or later. What it returns may
-     * give the lane its next job. If a step throws, the host has to {@linkplain ReplicaDriver#end end} the driver. On any lane.
+     * Performs a step on the job's lane, and then runs the continuation that it returns. Either may happen immediately
+     * or later. The continuation may submit the lane's next job. If a step throws, the host must
+     * {@linkplain ReplicaDriver#end end} the driver. May be called from any lane.
      */
     void run(Job job, Step step);
 
-    /** An epoch begins: connects to its members. Their frames go to the {@linkplain Rounds#inbox inboxes} of {@code rounds}. */
+    /**
+     * Connects to the members of a new epoch, and passes their frames to the {@linkplain Rounds#inbox inboxes} of
+     * {@code rounds}.
+     */
     Network enter(Rounds rounds) throws IOException;
 
-    /** The protocol tells its operator something. */
+    /** Reports a notice from the protocol to the operator. */
     void report(Notice notice);
 
-    /** The replica has found its own state wrong, and the driver ends. */
+    /** Called when the driver ends because the replica has found its own state to be wrong. */
     void halted(String reason);
 
-    /** The replica was removed from the cluster, and the driver ends. From the rounds, or from a tick. */
+    /**
+     * Called when the driver ends because the replica was removed from the cluster. Runs on the round thread or in a
+     * tick.
+     */
     void removed();
 
-    /** The peers no longer know the replica's key, and the driver ends. From a tick. */
+    /** Called from a tick when the driver ends because the peers no longer recognise the replica's key. */
     default void keyRefused(ConfigException advice) {
         halted(advice.getMessage());
     }
 
-    /** The log of one of the driver's parts. On any thread. */
+    /** Returns the logger for one of the driver's components. May be called from any thread. */
     default Logger log(Class<?> part) {
         return LoggerFactory.getLogger(part);
     }
 
-    /** How many events a round takes at most from replicas and lanes. It takes half as many from clients. */
+    /**
+     * Returns the maximum number of events that a round takes from replicas and lanes. The limit for clients is half of
+     * this.
+     */
     default int longestRound() {
         return LONGEST_ROUND;
     }
 
     /**
-     * A lane is about to hand a result to the rounds. A host whose lanes are threads lets it wait while too many bytes are in flight.
+     * Called before a lane passes a result to the round thread. A host whose lanes are threads blocks the lane while
+     * too many bytes are in flight.
      *
-     * @return runs once the result has been handled or dropped
+     * @return a callback to run once the result has been handled or dropped
      */
     default Runnable admit(Event result) {
         return () -> {};

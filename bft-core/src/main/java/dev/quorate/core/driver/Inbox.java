@@ -14,26 +14,29 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Takes the frames that one channel brings in one epoch. For one thread at a time, which may be any. */
+/** Receives the frames of one channel during one epoch. May be used by any thread, but by only one at a time. */
 public final class Inbox {
     private static final long SHORTEST_PAUSE_MILLIS = 100;
-    /** The rate at which all replicas together repeat a HANDOVER to one member: a fifth of 1 Mbit/s. */
+    /** The combined rate at which all replicas resend a HANDOVER to one member: a fifth of 1 Mbit/s. */
     private static final long REPEATED_BYTES_PER_MILLI = 25;
-    /** Bounds the signatures that a peer can leave to the rounds at a time. */
+    /** The maximum number of a peer's signatures that may await verification on the round thread. */
     private static final int MOST_DEFERRED = 8;
 
     /** An authenticated channel to a replica or a client. */
     public interface Channel {
-        /** Who is at its other end, by the ids of the epoch. */
+        /** Returns the remote member, identified by its id in this epoch. */
         Peer peer();
 
-        /** Sends a frame back at once. On the thread of the inbox, or from the rounds. */
+        /** Sends a frame back immediately. Called on the inbox's thread or the round thread. */
         void answer(Bytes frame);
 
-        /** The protocol has handled a message that came over this channel. */
+        /** Called after the protocol has handled a message from this channel. */
         default void handled(Verified<? extends Message> message) {}
 
-        /** A round has dropped a {@linkplain Inbox#defer deferred} frame: for this reason, or because it was not needed. */
+        /**
+         * Called when a round drops a {@linkplain Inbox#defer deferred} frame. The reason is empty if the frame was
+         * merely not needed.
+         */
         default void dropped(Bytes frame, Optional<Validation.Rejected> reason) {}
     }
 
@@ -41,7 +44,7 @@ public final class Inbox {
     private final Host host;
     private final Channel channel;
 
-    /** The end of an epoch of which the peer was told last, and when; null if it never was. */
+    /** The handover last sent to the peer, and when it was sent; null if there was none. */
     private volatile Handovers.Ended told;
 
     private volatile long toldNanos;
@@ -54,7 +57,10 @@ public final class Inbox {
         this.channel = channel;
     }
 
-    /** Validates a frame, and queues its message. It does not {@linkplain Host#wake wake} the host, which knows that it has called. */
+    /**
+     * Validates a frame and queues its message. Does not {@linkplain Host#wake wake} the host, since the host is the
+     * caller.
+     */
     public Validation receive(Bytes frame) {
         Validation validation = screen(frame, validator().validate(frame, channel.peer()));
         if (validation instanceof Validation.Accepted accepted) {
@@ -64,10 +70,10 @@ public final class Inbox {
     }
 
     /**
-     * Queues a peer's own PREPARE without verifying it: the round does that if the vote counts. A host calls this first where the same
-     * thread is going to run the round.
+     * Queues a peer's own PREPARE unverified; the round verifies it only if the vote is needed. A host tries this
+     * method first if the calling thread will also run the round.
      *
-     * @return false if the frame has to be {@linkplain #receive received}
+     * @return false if the frame must be {@linkplain #receive received} instead
      */
     public boolean defer(Bytes frame) {
         if (hasForged || deferred.get() == MOST_DEFERRED) {
@@ -81,7 +87,10 @@ public final class Inbox {
         return claimed.isPresent();
     }
 
-    /** The turn of a deferred frame has come. Returns its message if that is needed and valid. For the rounds. */
+    /**
+     * Processes a deferred frame, and returns its message if it is needed and valid. Must be called on the round
+     * thread.
+     */
     Optional<Work.Received> settle(Bytes frame, boolean isSurplus) {
         deferred.decrementAndGet();
         if (isSurplus) {
@@ -97,7 +106,9 @@ public final class Inbox {
         return Optional.empty();
     }
 
-    /** An exception in a round would stop the replica, and no peer may bring that about. */
+    /**
+     * Turns exceptions into rejections, because a peer must not be able to stop the replica by making a round throw.
+     */
     private Validation validateInRound(Bytes frame) {
         try {
             return validator().validate(frame, channel.peer());
@@ -112,7 +123,10 @@ public final class Inbox {
         return rounds.epoch().core().validator();
     }
 
-    /** The second step of {@link #receive}: refuses what is meant for clients, and answers a peer that is in an earlier epoch. */
+    /**
+     * Rejects messages meant for clients, and answers a peer that is in an earlier epoch. This is the second step of
+     * {@link #receive}.
+     */
     public Validation screen(Bytes frame, Validation validation) {
         if (validation instanceof Validation.Accepted accepted
                 && !accepted.message().message().type().isForReplicas()) {
@@ -124,12 +138,15 @@ public final class Inbox {
         return validation;
     }
 
-    /** The last step of {@link #receive}. */
+    /** Queues a validated message. This is the last step of {@link #receive}. */
     public void add(Verified<? extends Message> message) {
         rounds.receive(new Work.Received(message, channel));
     }
 
-    /** At a limited rate. But a peer that has been away for long follows from epoch to epoch, and is told of each at once. */
+    /**
+     * Sends a HANDOVER at a limited rate. One for a later epoch is sent immediately, so that a long-absent peer can
+     * catch up epoch by epoch.
+     */
     private void tell(Handovers.Ended ended) {
         long now = host.nanoTime();
         if (told == null || now - toldNanos >= pauseNanos(told) || Epoch.isBefore(told.epoch(), ended.epoch())) {
@@ -139,7 +156,10 @@ public final class Inbox {
         }
     }
 
-    /** The last copy is rarely lost, but no probe crosses epochs. Copies that filled the peer's link would keep it behind, and draw more. */
+    /**
+     * Returns the delay before resending a HANDOVER. Loss is rare, but probes cannot detect it across epochs. Copies
+     * that saturated the peer's link would keep it behind, and so trigger more copies.
+     */
     private long pauseNanos(Handovers.Ended ended) {
         long bytes = (long) ended.frame().length()
                 * rounds.epoch().membership().config().n();

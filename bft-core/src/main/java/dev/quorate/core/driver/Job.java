@@ -3,15 +3,18 @@ package dev.quorate.core.driver;
 import dev.quorate.core.ConfigException;
 import java.io.IOException;
 
-/** The kinds of work that may block, and that a driver therefore gives to its {@link Host}. */
+/** The kinds of work that may block, and that a driver therefore delegates to its {@link Host}. */
 public enum Job {
     /** Appends records to the store, syncs them, or discards old ones. */
     WRITE_LOG(Lane.ROUNDS),
     /** Begins a generation of the USIG. */
     RENEW_USIG(Lane.ROUNDS),
-    /** Stores the next epoch, and connects to its members. It throws a {@link ConfigException} if the replica is unfit for that. */
+    /**
+     * Stores the next epoch and connects to its members. Throws a {@link ConfigException} if the replica cannot run in
+     * that epoch.
+     */
     ENTER_EPOCH(Lane.ROUNDS),
-    /** Has the service execute, read, predict or judge. */
+    /** Calls the service to execute, read, predict or check a prediction. */
     CALL(Lane.SERVICE),
     INSTALL_STATE(Lane.SERVICE),
     KEEP_INSTALLED_STATE(Lane.SERVICE),
@@ -25,14 +28,17 @@ public enum Job {
     CHANGE_MAP(Lane.SNAPSHOT),
     /** Reads nodes for a peer, a backup or a proof. */
     READ_MAP(Lane.MAP_READS),
-    /** Checks that the store is still there, and measures it. */
+    /** Checks that the store still exists, and measures its disk usage. */
     INSPECT_STORE(Lane.MAP_READS),
-    /** Checks that the USIG is still there, and waits if it hangs. Not on its own lane, where a UI may wait for long. */
+    /**
+     * Checks that the USIG still exists, and blocks if it hangs. Avoids the USIG's own lane, where a UI may wait for a
+     * long time.
+     */
     INSPECT_USIG(Lane.MAP_READS),
-    /** Has the USIG make a UI. */
+    /** Obtains a UI from the USIG. */
     CERTIFY(Lane.USIG);
 
-    /** Where a job runs. Lanes may run side by side. */
+    /** Where a job runs. Lanes may run concurrently. */
     public enum Lane {
         /** The thread that runs the round. */
         ROUNDS,
@@ -53,7 +59,7 @@ public enum Job {
         return lane;
     }
 
-    /** What it means for an operator that its step has thrown {@code cause}. */
+    /** Returns a description, for the operator, of this job failing with {@code cause}. */
     public String failure(Throwable cause) {
         boolean isExpected = cause instanceof IOException || cause instanceof ConfigException;
         return switch (this == INSPECT_USIG ? Lane.USIG : lane) {
@@ -68,7 +74,10 @@ public enum Job {
         };
     }
 
-    /** Whether it runs on one of the service's lanes, but uses only the replica's own files or the map's engine, and none of the service's code. */
+    /**
+     * Returns whether this job runs on one of the service's lanes, but uses only the replica's own files or the map's
+     * engine, and no service code.
+     */
     public boolean usesStore() {
         return switch (this) {
             case KEEP_INSTALLED_STATE, STORE_MAP, KEEP_SNAPSHOT, CHANGE_MAP, READ_MAP, INSPECT_STORE, INSPECT_USIG ->

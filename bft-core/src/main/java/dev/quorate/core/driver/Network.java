@@ -7,9 +7,12 @@ import dev.quorate.core.message.Message;
 import dev.quorate.core.wire.Verified;
 import java.util.List;
 
-/** A replica's channels in one epoch. Whatever is sent may get lost. For the rounds, unless a method says otherwise. */
+/**
+ * A replica's channels in one epoch. Any message sent may be lost. Methods are called on the round thread, unless
+ * stated otherwise.
+ */
 public interface Network {
-    /** What a host adds to a {@link ReplicaStatus}; the components are explained there. */
+    /** The host's contribution to a {@link ReplicaStatus}, which documents the components. */
     record Figures(
             List<ReplicaId> connectedReplicas,
             int connectedClients,
@@ -17,14 +20,14 @@ public interface Network {
             long surplusMessages,
             List<ReplicaId> faulty,
             boolean fetchingState) {
-        /** Those of a host that counts nothing. */
+        /** Creates the figures for a host that keeps no counters. */
         public Figures(List<ReplicaId> connectedReplicas) {
             this(connectedReplicas, 0, 0, 0, List.of(), false);
         }
     }
 
     /**
-     * A peer's answer that this replica's key is no member's.
+     * A peer's reply that this replica's key does not belong to any member.
      *
      * @param epoch the code of the epoch that the peer claims to be in
      * @param remembersRemoval whether the peer knows the key as that of a removed replica
@@ -41,25 +44,25 @@ public interface Network {
     /** Sends to all clients that are connected. */
     void sendToClients(Verified<? extends Message> message);
 
-    /** A round has ended: what it has sent has to leave now. */
+    /** Flushes the messages sent so far. Called at the end of a round, and before a deferred sync of the log. */
     default void flush() {}
 
-    /** The epoch has ended, and nothing more is sent. Its channels may serve the next one. */
+    /** Called when the epoch has ended, after which nothing more is sent. The next epoch may reuse the channels. */
     default void end() {}
 
-    /** On any thread. */
+    /** Returns the current figures. May be called from any thread. */
     Figures figures();
 
     /**
-     * Asks all peers whether they accept this replica's key, until {@link #stopAsking} or the end of the epoch. On any thread, and it
-     * must not wait for answers.
+     * Asks all peers whether they accept this replica's key, until {@link #stopAsking} or the end of the epoch. May be
+     * called from any thread, and must not wait for answers.
      *
-     * @return the refusals so far, at most one of each peer
+     * @return the refusals so far, at most one per peer
      */
     default List<KeyRefusal> askPeers() {
         return List.of();
     }
 
-    /** Ends the questions of {@link #askPeers}, if there are any, and forgets their answers. On any thread. */
+    /** Cancels any queries started by {@link #askPeers}, and discards their answers. May be called from any thread. */
     default void stopAsking() {}
 }

@@ -7,26 +7,30 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds out whether the cluster went on without this replica while it was away. A replica that has missed more than f peers for a
- * while asks all of them. It believes f+1 that are in a later epoch and refuse its key: one of them is correct. A watch serves one
- * epoch, and one thread at a time.
+ * Detects that the cluster has moved on without this replica while it was offline. A replica that has been disconnected
+ * from more than f peers for a while queries all peers. It trusts the answer once f+1 of them are in a later epoch and
+ * refuse its key, since one of those must be correct. An instance covers one epoch, and is used by one thread at a
+ * time.
  */
 final class RemovalWatch {
     /** What f+1 peers say. */
     enum Finding {
         /** They remember that this replica was removed. */
         REMOVED,
-        /** They do not know its key. Perhaps they have restarted since it was removed, or it has got another key. */
+        /**
+         * They do not recognise its key. They may have restarted since its removal, or it may have been assigned a new
+         * key.
+         */
         UNKNOWN
     }
 
-    /** Longer than the farewell of a replica that has seen its own removal. */
+    /** Longer than a replica lingers after it has seen its own removal. */
     private static final int INTERVALS_BEFORE_ASKING = 70;
 
     private final ClusterConfig config;
     private final Network network;
 
-    /** When the replica last missed at most f peers. */
+    /** The last time at which at most f peers were disconnected. */
     private long connectedNanos;
 
     RemovalWatch(ClusterConfig config, Network network, long nowNanos) {

@@ -12,11 +12,13 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Runs a replica on a {@link Host}, through all its epochs. The host calls {@link #connect} and {@link #begin}, and then
- * {@link #runRound} whenever there is {@linkplain #hasWork work} or a round is {@linkplain #nextDueNanos due}. It also calls {@link #tick}.
+ * Runs a replica on a {@link Host}, across all its epochs. The host calls {@link #connect} and {@link #begin}, and then
+ * {@link #runRound} whenever there is {@linkplain #hasWork work} or a round is {@linkplain #nextDueNanos due}. It also
+ * calls {@link #tick}.
  *
- * <p>Those methods are <i>for the rounds</i>: for one thread at a time, which need not always be the same. If one of them throws,
- * the host has to {@link #end} the driver.
+ * <p>The methods that connect, begin, schedule and run rounds must be called by one thread at a time, the <i>round
+ * thread</i>, which need not always be the same thread. If any of the methods above throws, the host must {@link #end}
+ * the driver.
  */
 public final class ReplicaDriver {
     /** How often a host calls {@link #tick}. */
@@ -32,17 +34,19 @@ public final class ReplicaDriver {
     private final HealthMonitor health;
     private final DiskMonitor disk;
 
-    /** Null until it has connected. */
+    /** Null until the driver has connected. */
     private volatile Rounds rounds;
 
     private volatile boolean isStopping;
     private volatile boolean hasEnded;
     private long ticks;
 
-    /** When the present tick began; empty between ticks. A log that blocks would end all later ones. */
+    /**
+     * When the current tick began; empty between ticks. Tracked because a blocked logger would prevent all later ticks.
+     */
     private volatile OptionalLong tickBeganNanos = OptionalLong.empty();
 
-    /** The host closes the lifecycle, once the driver has ended and its lanes are idle. */
+    /** Creates a driver. The host must close the lifecycle once the driver has ended and its lanes are idle. */
     public ReplicaDriver(ReplicaLifecycle lifecycle, Host host, ReplicaObserver observer) {
         this(
                 lifecycle,
@@ -51,7 +55,7 @@ public final class ReplicaDriver {
                 new ServiceSteps(lifecycle.current().core().service(), lifecycle::keep, host));
     }
 
-    /** Creates a driver with steps that a simulation watches, or a test plays. */
+    /** Creates a driver with the given service steps, which a simulation can observe or a test can stub. */
     public ReplicaDriver(ReplicaLifecycle lifecycle, Host host, ReplicaObserver observer, ServiceSteps service) {
         this.lifecycle = lifecycle;
         this.host = host;
@@ -63,9 +67,12 @@ public final class ReplicaDriver {
                 lifecycle.membership().config(), host, this::isRunning, service, usig, disk, this::overdueNanos);
     }
 
-    // --- for the rounds
+    // --- on the round thread
 
-    /** Has the host {@linkplain Host#enter enter} the epoch that the replica is in. What arrives waits for {@link #begin}. */
+    /**
+     * Asks the host to {@linkplain Host#enter enter} the replica's current epoch. Incoming messages are queued until
+     * {@link #begin}.
+     */
     public void connect() throws IOException {
         health.judge().enter(lifecycle.membership().config());
         service.dropWaiting();
@@ -77,40 +84,43 @@ public final class ReplicaDriver {
         }
     }
 
-    /** Starts the protocol with what the replica remembers. */
+    /** Starts the protocol from the replica's recovered state. */
     public void begin() {
         rounds.begin();
     }
 
-    /** Does nothing while the round before waits for the store. */
+    /** Runs one round. Does nothing while the previous round is waiting for the store. */
     public void runRound() {
         handleWork();
         applyEffects();
     }
 
-    /** The first half of a round. It never blocks. */
+    /** Runs the first half of a round, which handles queued work and due timers. Never blocks. */
     public void handleWork() {
         if (isRunning()) {
             rounds.handleWork();
         }
     }
 
-    /** Whether {@link #applyEffects} may block. */
+    /** Returns whether {@link #applyEffects} may block. */
     public boolean effectsMayBlock() {
         return rounds.effectsMayBlock();
     }
 
-    /** Whether {@link #applyEffects} may block for longer than a write and a sync of the log take. */
+    /** Returns whether {@link #applyEffects} may block for longer than a write and a sync of the log take. */
     public boolean effectsMayTakeLong() {
         return rounds.effectsMayTakeLong();
     }
 
-    /** The second half of a round. If that ends the epoch, the driver connects and begins again. */
+    /**
+     * Runs the second half of a round, which applies the effects. If they end the epoch, the driver connects and begins
+     * again.
+     */
     public void applyEffects() {
         rounds.applyEffects();
     }
 
-    /** When the next round is due if no work comes, by {@link Host#nanoTime}. */
+    /** Returns the {@link Host#nanoTime} at which the next round is due if no work arrives. */
     public long nextDueNanos() {
         return rounds.nextDueNanos();
     }
@@ -153,13 +163,15 @@ public final class ReplicaDriver {
         tickBeganNanos = OptionalLong.empty();
     }
 
-    /** How long the USIG has been late, or a tick has lasted. */
+    /** Returns how long the USIG has been overdue or the current tick has been running, whichever is longer. */
     private long overdueNanos() {
         OptionalLong began = tickBeganNanos;
         return Math.max(usig.overdueNanos(), began.isPresent() ? host.nanoTime() - began.getAsLong() : 0);
     }
 
-    /** The host hears the reason first, because its thread for the rounds may end as soon as the driver does. */
+    /**
+     * Notifies the host before ending the driver, because the host's round thread may exit as soon as the driver ends.
+     */
     private void dismiss(RemovalWatch.Finding finding) {
         if (finding == RemovalWatch.Finding.REMOVED) {
             host.log(RemovalWatch.class)
@@ -175,18 +187,18 @@ public final class ReplicaDriver {
 
     // --- on any thread
 
-    /** Whether a round would find something to do besides its timers. */
+    /** Returns whether a round would have work to do, apart from timers. */
     public boolean hasWork() {
         Rounds current = rounds;
         return current != null && current.hasWork();
     }
 
-    /** Where the replica stands. It completes in the next round, or when the driver ends. */
+    /** Returns the replica's status. The future completes in the next round, or when the driver ends. */
     public CompletableFuture<ReplicaStatus> status() {
         return rounds.status();
     }
 
-    /** Where it stood a moment ago, unless its rounds are blocked. */
+    /** Returns the last known status, which is recent unless the round thread is blocked. */
     public ReplicaStatus recentStatus() {
         return rounds.recentStatus();
     }
@@ -216,20 +228,20 @@ public final class ReplicaDriver {
         return !isStopping && !hasEnded;
     }
 
-    /** No further round or epoch begins. The round that has begun may still apply its effects. */
+    /** Prevents further rounds and epochs from starting. A round in progress may still apply its effects. */
     public void stop() {
         isStopping = true;
         host.wake();
     }
 
-    /** No further effect is applied, as after a crash. */
+    /** Ends the driver. As after a crash, no further effects are applied. */
     public void end() {
         hasEnded = true;
         Optional.ofNullable(rounds).ifPresent(Rounds::drop);
         stop();
     }
 
-    // --- for its parts
+    // --- for the driver's components
 
     boolean hasEnded() {
         return hasEnded;

@@ -34,12 +34,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Runs the protocol of one epoch in rounds. It has queues and timers of its own, so nothing that was meant for one epoch reaches the
- * protocol of the next. Its public methods are thread-safe; the others are for the rounds, unless they say otherwise.
+ * Runs the protocol of one epoch in rounds. Each instance has its own queues and timers, so nothing meant for one epoch
+ * reaches the protocol of the next. Public methods are thread-safe; the others are confined to the round thread, unless
+ * stated otherwise.
  *
- * <p>A round takes the waiting events, has the protocol handle each, and then applies the effects of all of them together: one sync,
- * one flush. Load, not a timer, forms the groups. What other replicas sent goes before what clients sent, but clients get their turn
- * in each round.
+ * <p>A round passes the queued events to the protocol, and then applies all their effects together, with one sync and
+ * one flush. Grouping thus depends on load, not on a timer. Messages from replicas take priority over those from
+ * clients, but every round also serves clients.
  */
 public final class Rounds {
     private static final long LONGEST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -53,7 +54,7 @@ public final class Rounds {
     /** Empty if all proposals are sent whole. */
     private final Optional<ProposalAssembler> assembler;
 
-    // The host bounds the messages. Of everything else there is a constant number at a time.
+    // The host bounds the number of queued messages. All other work is bounded by a constant.
     private final Queue<Work> urgent = new ConcurrentLinkedQueue<>();
     private final Queue<Work> normal = new ConcurrentLinkedQueue<>();
 
@@ -63,12 +64,12 @@ public final class Rounds {
     private EffectApplier applier;
     private RemovalWatch removal;
 
-    /** Ticks go on while a round is blocked, and must not fill its queue. */
+    /** Keeps ticks, which continue while a round is blocked, from filling the queue. */
     private final AtomicBoolean isComparisonQueued = new AtomicBoolean();
-    /** Whether the protocol knows what time it is in this round. */
+    /** Whether the protocol has been given the time in this round. */
     private boolean clockIsRead;
 
-    /** What the protocol knows of its USIG's budget. */
+    /** The USIG's write budget, as last reported to the protocol. */
     private Optional<UsigBudget> budget = Optional.empty();
 
     private long roundNanos;
@@ -101,22 +102,22 @@ public final class Rounds {
 
     // --- on any thread
 
-    /** The epoch's members, and this replica's parts in it. */
+    /** Returns the epoch's membership, and this replica's components for it. */
     public ReplicaLifecycle.Current epoch() {
         return epoch;
     }
 
-    /** Where the frames of a channel go. */
+    /** Creates an inbox for a channel's frames. */
     public Inbox inbox(Inbox.Channel channel) {
         return new Inbox(this, host, channel);
     }
 
-    /** The frame that has to be the first on each new channel to a peer, if there is one. */
+    /** Returns the frame, if any, that must be sent first on each new channel to a peer. */
     public Optional<Bytes> greeting() {
         return checks.greeting();
     }
 
-    /** Has a round send a CROSS-CHECK to each peer. */
+    /** Schedules a CROSS-CHECK to be sent to each peer. */
     void crossCheck() {
         if (checks.hasWork() && isComparisonQueued.compareAndSet(false, true)) {
             post(new Work.Compare());
@@ -127,17 +128,17 @@ public final class Rounds {
         return removal;
     }
 
-    /** Has a round handle an event, such as the loss of a channel. */
+    /** Queues an event, such as the loss of a channel, for a round to handle. */
     public void post(Event event) {
         post(new Work.Happened(event, () -> {}));
     }
 
-    /** Has a round handle what the service has done. */
+    /** Queues a result from the service for a round to handle. */
     void postResult(Event result) {
         post(new Work.Happened(result, host.admit(result)));
     }
 
-    /** Completes in the next round, or when there will be none. */
+    /** Returns the status. The future completes in the next round, or when the rounds end. */
     CompletableFuture<ReplicaStatus> status() {
         CompletableFuture<ProtocolStatus> answer = new CompletableFuture<>();
         post(new Work.Query(answer));
@@ -148,7 +149,7 @@ public final class Rounds {
         return describe(lastStatus);
     }
 
-    /** As of a moment ago. On any thread. */
+    /** Returns a recent count of the waiting reservations. May be called from any thread. */
     public int waitingReservations() {
         return lastStatus.waitingReservations();
     }
@@ -177,7 +178,7 @@ public final class Rounds {
         return !isWaiting && !(urgent.isEmpty() && normal.isEmpty());
     }
 
-    /** There will be no more rounds: drops all work, so that nobody waits for it. */
+    /** Drops all work after the last round, so that no caller waits for it forever. */
     void drop() {
         isOver = true;
         normal.clear();
@@ -217,7 +218,7 @@ public final class Rounds {
                 driver.health().details(epoch.membership().config(), figures));
     }
 
-    /** The protocol has reported something. */
+    /** Handles a notice from the protocol. */
     void onNotice(Notice notice) {
         if (notice instanceof Notice.CheckpointsStall stall) {
             checks.onStall(stall);
@@ -251,7 +252,7 @@ public final class Rounds {
         removal = new RemovalWatch(epoch.membership().config(), network, host.nanoTime());
     }
 
-    /** The first round. No variable keeps its first event, which may hold whole states. */
+    /** Runs the first round. The first event is not kept in a variable, because it may hold entire states. */
     void begin() {
         give(driver.lifecycle().takeFirstEvent());
         followView();
@@ -259,7 +260,7 @@ public final class Rounds {
         applyEffects();
     }
 
-    /** The first half of a round. It never blocks. */
+    /** Runs the first half of a round. Never blocks. */
     void handleWork() {
         if (isWaiting) {
             return;
@@ -273,7 +274,7 @@ public final class Rounds {
         isBusy |= fireTimers();
         applier.syncIfDue(roundNanos);
         if (isBusy) {
-            // At the end of each round, even if something came meanwhile: under load it always does.
+            // Signalled at the end of each round even if more work has arrived, as it always has under load.
             handle(new Event.Drained(host.wallClockMillis()));
         }
     }
@@ -373,7 +374,7 @@ public final class Rounds {
         }
     }
 
-    /** Has the protocol handle an event. Its effects wait for {@link #applyEffects}. */
+    /** Passes an event to the protocol, and queues its effects until {@link #applyEffects}. */
     void give(Event event) {
         if (!driver.hasEnded()) {
             List<Effect> wanted = protocol.handle(event);
@@ -382,7 +383,7 @@ public final class Rounds {
         }
     }
 
-    /** Whether {@link #applyEffects} may block. */
+    /** Returns whether {@link #applyEffects} may block. */
     boolean effectsMayBlock() {
         return applier.mayBlock();
     }
@@ -391,7 +392,7 @@ public final class Rounds {
         return applier.mayTakeLong();
     }
 
-    /** The second half of a round. */
+    /** Runs the second half of a round. */
     void applyEffects() {
         if (!isWaiting) {
             applier.apply();
@@ -402,7 +403,7 @@ public final class Rounds {
         }
     }
 
-    /** The store has finished a job, and the effects behind it have been applied as far as possible. */
+    /** Called when a store job has completed and the effects queued behind it have been applied as far as possible. */
     void onStored() {
         if (isWaiting && applier.isDone()) {
             isWaiting = false;

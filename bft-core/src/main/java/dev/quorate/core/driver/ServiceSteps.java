@@ -13,18 +13,18 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * Turns the effects for the service into {@linkplain Job jobs}. The service executes, reads and takes snapshots in the order of the
- * protocol. A snapshot is written on another lane, while the service goes on. But only one is open at a time, so a service that cannot
- * write its state within a checkpoint interval slows its replica down.
+ * Turns the effects for the service into {@linkplain Job jobs}. The service executes, reads and takes snapshots in
+ * protocol order. Snapshots are written on a separate lane while the service continues. Only one can be open at a time,
+ * so a service that cannot write its state within a checkpoint interval slows its replica down.
  *
- * <p>The snapshot's lane also does all other work that changes the map's engine, and a third lane reads that for others. Thread-safe.
- * Tests subclass it to play the service.
+ * <p>The snapshot lane also performs all other writes to the map's engine, and a third lane reads the engine on behalf
+ * of other members. Thread-safe. Tests subclass this class to stub the service.
  */
 public class ServiceSteps {
-    /** Keeps the service's states. */
+    /** Stores the service's states. */
     @FunctionalInterface
     public interface StateStore {
-        /** Returns when the state is durable. */
+        /** Stores a state, and returns once it is durable. */
         void keep(SequenceNumber at, StateImage image) throws StoreException;
     }
 
@@ -32,14 +32,17 @@ public class ServiceSteps {
     private final StateStore states;
     private final Host host;
 
-    // The protocol bounds them: it executes no further than its window, and admits few reads.
+    // The protocol bounds these queues: it never executes beyond its window, and admits few reads.
     private final TaskQueue calls = new TaskQueue();
     private final TaskQueue mapWrites = new TaskQueue();
     private final TaskQueue mapReads = new TaskQueue();
 
-    /** Null if there is none. For the tasks in {@link #calls}. */
+    /** The open snapshot, or null if there is none. Used by the tasks in {@link #calls}. */
     private volatile OpenSnapshot open;
-    /** When the current call began; empty if there is none, or if it installs or migrates a state, which may take any time. */
+    /**
+     * When the current call began; empty if there is none, or if it installs or migrates a state, which may take
+     * arbitrarily long.
+     */
     private volatile OptionalLong callBeganNanos = OptionalLong.empty();
 
     public ServiceSteps(ServiceRunner service, StateStore states, Host host) {
@@ -49,9 +52,9 @@ public class ServiceSteps {
     }
 
     /**
-     * Has the service do something, after all earlier work of its lane.
+     * Schedules an effect for the service, after all earlier work on the same lane.
      *
-     * @param done gets what the service did
+     * @param done receives the resulting events
      */
     public void carryOut(Effect.ForService effect, Consumer<Event> done) {
         if (effect instanceof Effect.ReadsMap work) {
@@ -69,12 +72,15 @@ public class ServiceSteps {
         }
     }
 
-    /** An epoch has ended, and its calls that have not begun are not needed. The next one begins by installing a state. */
+    /**
+     * Drops the calls that have not started when an epoch ends. They are not needed, because the next epoch begins by
+     * installing a state.
+     */
     public void dropWaiting() {
         calls.dropWaiting();
     }
 
-    /** How long the service has been in its current call. */
+    /** Returns how long the service has been in its current call. */
     public long busyNanos() {
         OptionalLong began = callBeganNanos;
         return began.isPresent() ? host.nanoTime() - began.getAsLong() : 0;
@@ -85,7 +91,10 @@ public class ServiceSteps {
         return service.runningCall();
     }
 
-    /** Closes the open snapshot, if there is one. A host calls this last, on the service's lane, when that of snapshots has ended. */
+    /**
+     * Closes the open snapshot, if any. A host calls this last, on the service lane, after the snapshot lane has
+     * terminated.
+     */
     public void closeSnapshot() {
         OpenSnapshot last = open;
         open = null;
@@ -164,7 +173,7 @@ public class ServiceSteps {
         });
     }
 
-    /** Goes on when the open snapshot, if there is one, is written and closed. */
+    /** Runs {@code next} once the open snapshot, if any, has been written and closed. */
     private void afterSnapshot(Runnable next) {
         OpenSnapshot last = open;
         if (last == null) {
@@ -196,7 +205,10 @@ public class ServiceSteps {
             storeMap(answer.andThen(answered -> onWritten()));
         }
 
-        /** The engine gets the map first, and then the store gets the state: a crash may separate them. */
+        /**
+         * Writes the map to the engine before the state is written to the store, because a crash may occur between the
+         * two.
+         */
         private void storeMap(Consumer<Event> done) {
             unlessDamaged(Job.STORE_MAP, done, () -> {
                 snapshot.storeMap();
@@ -239,7 +251,7 @@ public class ServiceSteps {
             if (equals(open)) {
                 afterSnapshot(ended);
             } else {
-                ended.run(); // A call that waited for it has closed it.
+                ended.run(); // Already closed by a call that was waiting for it.
             }
         }
 

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Finds the client that had requests in most of the recent batches, each of which has cost a UI. Thread-safe. */
+/** Finds the client with requests in the largest number of recent batches, each of which cost a UI. Thread-safe. */
 final class Spenders {
     private final Map<ClientId, Long> batchesOf = new TreeMap<>();
     private final Set<ClientId> inLastBatch = new TreeSet<>();
@@ -32,7 +32,7 @@ final class Spenders {
         }
     }
 
-    /** A sentence for the log; empty if no request was counted. */
+    /** Returns a log sentence that names the busiest client, or empty if no request was counted. */
     synchronized Optional<String> busiest() {
         return batchesOf.entrySet().stream()
                 .max(Map.Entry.comparingByValue())

@@ -4,11 +4,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 
-/** Begins each task when the one before has ended. A task may consist of several jobs. Thread-safe. */
+/** Runs tasks one after another. A task may consist of several jobs. Thread-safe. */
 final class TaskQueue {
     @FunctionalInterface
     interface Task {
-        /** Gives the host the first job. The last one runs {@code ended}, unless the replica fails before. */
+        /** Submits the first job to the host. The last job runs {@code ended}, unless the replica fails first. */
         void begin(Runnable ended);
     }
 
@@ -34,7 +34,7 @@ final class TaskQueue {
         return Optional.ofNullable(waiting.poll());
     }
 
-    /** Without the lock, because a host may perform a job at once. */
+    /** Must be called without holding the lock, because a host may perform a job immediately. */
     private void begin(Optional<Task> task) {
         task.ifPresent(next -> next.begin(() -> begin(next())));
     }

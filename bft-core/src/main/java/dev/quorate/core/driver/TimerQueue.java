@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 
 /**
- * The timers of one state machine, each named by a {@code T}. Times are nanoseconds from any origin, and may overflow. Of two timers
- * with one deadline, the one that was started first fires first. Not thread-safe.
+ * The timers of one state machine, each identified by a {@code T}. Times are nanoseconds from an arbitrary origin, and
+ * may overflow. Timers with the same deadline fire in the order in which they were started. Not thread-safe.
  */
 final class TimerQueue<T> {
     private record Armed<T>(T timer, long deadlineNanos, long order) implements Comparable<Armed<T>> {
@@ -20,7 +20,7 @@ final class TimerQueue<T> {
 
     /** Looked up only, never iterated over. */
     private final Map<T, Armed<T>> armed = new HashMap<>();
-    /** Holds replaced and stopped timers until their time has come. */
+    /** May still contain replaced and stopped timers until their deadlines. */
     private final PriorityQueue<Armed<T>> byDeadline = new PriorityQueue<>();
 
     private long started;
@@ -39,7 +39,7 @@ final class TimerQueue<T> {
         armed.remove(timer);
     }
 
-    /** A timer whose time has come, which is then no longer running; empty if there is none. */
+    /** Removes and returns a timer that is due, or returns empty if there is none. */
     Optional<T> pollDue(long nowNanos) {
         if (nanosToNext(nowNanos, 1) > 0) {
             return Optional.empty();
@@ -49,7 +49,7 @@ final class TimerQueue<T> {
         return Optional.of(due);
     }
 
-    /** How long until the next timer is due: at most {@code most}, and 0 if one is. */
+    /** Returns the time until the next timer is due, capped at {@code most}, or 0 if one is already due. */
     long nanosToNext(long nowNanos, long most) {
         while (!byDeadline.isEmpty() && !isRunning(byDeadline.peek())) {
             byDeadline.remove();

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 
-/** Has the USIG make the UIs that the protocol asks for, and measures it. Thread-safe. */
+/** Obtains the UIs that the protocol requests from the USIG, and measures how long that takes. Thread-safe. */
 public final class UsigSteps {
     private final Logger log;
     private final ReplicaLifecycle lifecycle;
@@ -22,13 +22,13 @@ public final class UsigSteps {
     private final Spenders spenders = new Spenders();
     private final AtomicLong busyNanos = new AtomicLong();
     private volatile Duration lastUiTime = Duration.ZERO;
-    /** When the UI that is in progress should be there, by what the USIG declares; empty if none is in progress. */
+    /** When the pending UI is due, according to the USIG's declared latency; empty if none is pending. */
     private volatile OptionalLong dueNanos = OptionalLong.empty();
 
     private final AtomicBoolean isInspecting = new AtomicBoolean();
     private volatile OptionalLong inspectionBeganNanos = OptionalLong.empty();
 
-    // Whether these were logged since the budget was last ample.
+    // Whether these warnings have been logged since the write budget was last ample.
     private volatile boolean hasWarnedOfBudget;
     private volatile boolean hasWarnedOfReserve;
 
@@ -102,7 +102,7 @@ public final class UsigSteps {
         return spenders;
     }
 
-    /** How long the replica has waited for its USIG in all. */
+    /** Returns the total time that the replica has waited for its USIG. */
     public Duration busyTime() {
         return Duration.ofNanos(busyNanos.get());
     }
@@ -111,7 +111,10 @@ public final class UsigSteps {
         return lastUiTime;
     }
 
-    /** For how long an inspection or a UI has been overdue. A UI that waits for the budget is not: a restart would not help. */
+    /**
+     * Returns how long an inspection or a UI has been overdue. Waiting for the write budget does not count, because a
+     * restart would not help.
+     */
     long overdueNanos() {
         return Math.max(nanosSince(inspectionBeganNanos), isExhausted() ? 0 : nanosSince(dueNanos));
     }
@@ -120,7 +123,7 @@ public final class UsigSteps {
         return time.isPresent() ? Math.max(0, host.nanoTime() - time.getAsLong()) : 0;
     }
 
-    /** Whether the next vote has to wait for the budget. */
+    /** Returns whether the next vote has to wait for the budget. */
     boolean isExhausted() {
         return lifecycle.usigMeter().budget().filter(UsigBudget::isExhausted).isPresent();
     }

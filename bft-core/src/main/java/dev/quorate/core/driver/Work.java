@@ -10,27 +10,27 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.concurrent.CompletableFuture;
 
-/** What waits for a round. */
+/** An item queued for a round. */
 sealed interface Work {
     /** A valid message. */
     record Received(Verified<? extends Message> message, Inbox.Channel source) implements Work {}
 
-    /** A proposal that {@code last} and earlier stripes have restored. */
+    /** A proposal reassembled from {@code last} and earlier stripes. */
     record Restored(Verified<Stripe> last, Validation proposal) implements Work {}
 
-    /** A PREPARE that is verified only if it counts. */
+    /** A PREPARE that is verified only if its vote is needed. */
     record Unverified(Prepare claimed, Bytes frame, Inbox inbox) implements Work {}
 
     /**
-     * Anything else that the protocol has to know.
+     * Any other event for the protocol.
      *
      * @param done runs once the event's effects are applied, or the event is dropped
      */
     record Happened(Event event, Runnable done) implements Work {}
 
-    /** It is time to compare the service with those of the peers. */
+    /** A request to compare the service with those of the peers. */
     record Compare() implements Work {}
 
-    /** Somebody asks where the replica stands. */
+    /** A request for the replica's status. */
     record Query(CompletableFuture<ProtocolStatus> answer) implements Work {}
 }

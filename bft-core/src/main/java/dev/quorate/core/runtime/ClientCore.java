@@ -12,17 +12,17 @@ import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Signer;
 
 /**
- * The parts of one client that a driver puts together.
+ * The components of one client, which a driver connects.
  *
  * @param id the client that the identity's key belongs to
- * @param validator for any number of threads
- * @param protocol for one thread
- * @param sealer for messages that the driver itself sends in the client's name; for any number of threads
+ * @param validator validates incoming messages; thread-safe
+ * @param protocol the state machine; confined to one thread
+ * @param sealer seals the messages that the driver itself sends on the client's behalf; thread-safe
  */
 public record ClientCore(ClientId id, MessageValidator validator, ClientProtocol protocol, Sealer sealer) {
 
     /**
-     * Creates the parts of the client that the identity's key belongs to.
+     * Creates the components of the client that the identity's key belongs to.
      *
      * @param session an id that no other session of this client has; a clock reading will do, even from a wrong clock
      * @throws ConfigException if the identity's key is not that of a client of the cluster

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** A client that changes how calls are made, and leaves all else to another client. */
+/** A client that customises how calls are made, and delegates everything else to another client. */
 public abstract class ClientView implements BftClient {
     private final BftClient client;
 
@@ -30,7 +30,10 @@ public abstract class ClientView implements BftClient {
         this.client = client;
     }
 
-    /** Like {@link CompletableFuture#thenApply}, but a failure is passed on as it is, and cancelling the result withdraws the call. */
+    /**
+     * Like {@link CompletableFuture#thenApply}, but propagates a failure unwrapped, and cancels the call if the result
+     * is cancelled.
+     */
     public static <A, B> CompletableFuture<B> then(CompletableFuture<A> call, Function<A, B> next) {
         CompletableFuture<B> result = call.newIncompleteFuture();
         var unused = call.thenApply(next).whenComplete((value, failure) -> {

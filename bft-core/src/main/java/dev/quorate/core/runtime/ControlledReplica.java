@@ -20,12 +20,15 @@ public interface ControlledReplica extends Replica {
     /** Sets how far the replica's wall clock is ahead of the machine's. Its timers are not affected. */
     void setClockAhead(Duration ahead);
 
-    /** Completes with the cause if the replica stops because of a failure, before {@link #isRunning} turns false. */
+    /**
+     * Returns a stage that completes with the cause if the replica stops because of a failure, before
+     * {@link #isRunning} becomes false.
+     */
     CompletionStage<Throwable> failure();
 
-    /** What runs the service. Use only the methods that allow any thread. */
+    /** Returns the service's runner. Use only those of its methods that may be called from any thread. */
     ServiceRunner runner();
 
-    /** Whether the replica has stopped with operations that its next start will execute again. */
+    /** Returns whether the replica has stopped with operations that its next start will execute again. */
     boolean hasLeftReplay();
 }

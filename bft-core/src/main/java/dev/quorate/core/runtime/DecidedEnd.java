@@ -32,9 +32,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The protocol of a replica that has carried out a {@link Decision}, for the rest of that epoch. Its store has the state with which
- * the epoch ends. It votes for nothing and executes nothing, but only vouches for that state. A quorum of these CHECKPOINTs is an
- * ordinary HANDOVER, which clients and other replicas follow. docs/internals/epochs.md has the argument.
+ * The protocol that a replica runs for the rest of the epoch after carrying out a {@link Decision}. Its store holds the
+ * epoch's final state. The replica neither votes nor executes, but only signs a CHECKPOINT for that state. A quorum of
+ * these CHECKPOINTs forms an ordinary HANDOVER, which clients and other replicas follow. See docs/internals/epochs.md
+ * for the correctness argument.
  */
 final class DecidedEnd implements ReplicaProtocol {
     private static final TimerId TICK = new TimerId(TimerId.Kind.STATUS, View.ZERO);
@@ -94,7 +95,10 @@ final class DecidedEnd implements ReplicaProtocol {
         return List.of();
     }
 
-    /** A HANDOVER of another end is ignored: this replica's signature may be part of one for this end. */
+    /**
+     * Ignores a HANDOVER that ends the epoch differently, because this replica's signature may already be part of one
+     * for the decided end.
+     */
     private List<Effect> receive(Verified<? extends Message> received) {
         List<Signed<Checkpoint>> arrived = List.of();
         if (received.message() instanceof Checkpoint) {
@@ -123,7 +127,10 @@ final class DecidedEnd implements ReplicaProtocol {
                 new Event.Recovered(memory.states().tailMap(decided.end(), true), past(next), false, true)));
     }
 
-    /** What this replica's USIG has certified still takes up its counters, as after a start with a newer configuration. */
+    /**
+     * Returns a PAST for each message certified by this replica's USIG. Their counter values remain used, as after a
+     * start with a newer configuration.
+     */
     private List<Verified<? extends Message>> past(ClusterConfig next) {
         Optional<ReplicaId> later =
                 next.replicaNumbered(config.replica(self).number()).map(ReplicaInfo::id);

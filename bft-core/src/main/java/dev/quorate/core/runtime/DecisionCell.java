@@ -17,12 +17,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The cell with which a store is bound to a {@link dev.quorate.core.Decision}: its replica takes no further part in that epoch, and vouches for no other
- * decision.
+ * The cell that binds a store to a {@link dev.quorate.core.Decision}. Its replica takes no further part in that epoch,
+ * and vouches for no other decision.
  *
  * @param epoch the code of the epoch that the decision ends
- * @param end the position at which it ends
- * @param root that of the state there
+ * @param end the position at which the epoch ends
+ * @param root the root digest of the state at that position
  */
 public record DecisionCell(long epoch, SequenceNumber end, Digest root) {
     private static final String NAME = "decision";
@@ -48,7 +48,9 @@ public record DecisionCell(long epoch, SequenceNumber end, Digest root) {
         }
     }
 
-    /** Binds the store. Its replica does not start until {@link Seeds#keep} has given it the state, too. */
+    /**
+     * Binds the store to this decision. Its replica does not start until {@link Seeds#keep} has also stored the state.
+     */
     public void writeTo(ReplicaStore store) throws StoreException {
         store.append(List.of(new LogEntry.Cell(
                 NAME,
@@ -64,9 +66,10 @@ public record DecisionCell(long epoch, SequenceNumber end, Digest root) {
     }
 
     /**
-     * Whether it binds the replica in this epoch.
+     * Returns whether this decision binds the replica in the given epoch.
      *
-     * @throws ConfigException if the epoch has ended in another way. The store then has a state that the cluster never had
+     * @throws ConfigException if the decision's epoch ended differently, so that the store holds a state that the
+     *     cluster never had
      */
     boolean bindsIn(Epoch now) {
         if (now.code() != epoch

@@ -9,14 +9,18 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Applies a replica's effects in their order, in production as in a simulation. Effects that follow a record wait until
- * the record is written, and if it {@linkplain Effect.Persist#binds binds} until it is durable. One sync serves all records that wait when it begins. If the store fails, no waiting
- * effect is ever applied. For one thread.
+ * Applies a replica's effects in order, both in production and in simulations. Effects that follow a record wait until
+ * it is written or, if it is {@linkplain Effect.Persist#binds binding}, until it is durable. One sync covers all
+ * records that are pending when it begins. If the store fails, no queued effect is ever applied. Confined to one
+ * thread.
  */
 public final class EffectQueue {
     /** Stores a replica's records. */
     public interface Store {
-        /** Appends the records in this order. Unless the store {@link #defersSyncs}, they are then as durable as it promises. */
+        /**
+         * Appends the records in order. Unless the store {@link #defersSyncs}, they have its promised durability on
+         * return.
+         */
         void persist(List<Effect.Persist> records) throws IOException;
 
         boolean defersSyncs();
@@ -24,17 +28,20 @@ public final class EffectQueue {
         /** Makes all records durable, if the store {@link #defersSyncs}. */
         void sync() throws IOException;
 
-        /** Forgets what is not needed any more. */
+        /** Discards data that is no longer needed. */
         void discard(Effect.Discard discard) throws IOException;
     }
 
-    /** Something that the store does. */
+    /** An operation on the store. */
     @FunctionalInterface
     public interface StoreAction {
         void run() throws IOException;
     }
 
-    /** How a driver waits for the store: production by having its thread wait, a simulation by letting virtual time pass. */
+    /**
+     * How a driver waits for the store: by blocking its thread in production, or by advancing virtual time in a
+     * simulation.
+     */
     @FunctionalInterface
     public interface Waiting {
         /** Runs {@code action}, and then {@code then}, now or later. If the action fails, ends the replica instead. */
@@ -45,7 +52,7 @@ public final class EffectQueue {
     private final Waiting waiting;
     private final Consumer<Effect> carryOut;
     private final Deque<Effect> queue = new ArrayDeque<>();
-    /** How many of the first records in the queue are written. */
+    /** The number of records at the front of the queue that have been written. */
     private int written;
 
     private boolean hasUnsynced;
@@ -54,14 +61,18 @@ public final class EffectQueue {
     private boolean storeIsBusy;
     private boolean applying;
 
-    /** @param carryOut completes an effect; a record is written by then, and perhaps not yet synced */
+    /**
+     * Creates an empty queue.
+     *
+     * @param carryOut completes an effect; a record has been written by then, but not necessarily synced
+     */
     public EffectQueue(Store store, Waiting waiting, Consumer<Effect> carryOut) {
         this.store = store;
         this.waiting = waiting;
         this.carryOut = carryOut;
     }
 
-    /** Adds effects, which wait for {@link #apply}. But a {@code Effect.Halt} happens at once. */
+    /** Queues effects until {@link #apply} is called. An {@code Effect.Halt}, however, takes effect immediately. */
     public void add(List<Effect> effects) {
         if (effects.isEmpty()) {
             return;
@@ -75,7 +86,10 @@ public final class EffectQueue {
         }
     }
 
-    /** What waits may follow from the wrong state, so it stays unsaid. What is reported may explain the halt. */
+    /**
+     * Drops the queued effects, which may stem from the wrong state. Reports are still delivered, because they may
+     * explain the halt.
+     */
     private void halt(Effect.Halt halt) {
         List<Effect> cancelled = List.copyOf(queue);
         queue.clear();
@@ -87,24 +101,27 @@ public final class EffectQueue {
         carryOut.accept(halt);
     }
 
-    /** Whether a loss of power may cost records. */
+    /** Returns whether there are unsynced records, which a power failure could lose. */
     public boolean hasUnsynced() {
         return hasUnsynced;
     }
 
-    /** Has the next {@link #apply} sync the records that are written by now, after the effects that need not wait for that. */
+    /** Makes the next {@link #apply} sync the records written so far, after applying the effects that need no sync. */
     public void requestSync() {
         wantsSync = hasUnsynced;
     }
 
-    /** Whether an effect waits for the sync of all earlier records. So does a new state, which must not be durable before its log. */
+    /**
+     * Returns whether an effect must wait until all earlier records are synced. This includes a new state, which must
+     * not become durable before its log.
+     */
     public static boolean needsSync(Effect effect) {
         return effect instanceof Effect.Persist record
                 ? record.binds()
                 : effect instanceof Effect.TakeSnapshot || effect instanceof Effect.InstallState;
     }
 
-    /** Whether all effects have been applied. */
+    /** Returns whether all effects have been applied. */
     public boolean isIdle() {
         return queue.isEmpty() && !storeIsBusy && !applying;
     }
@@ -112,7 +129,7 @@ public final class EffectQueue {
     /** Applies waiting effects until one has to wait for the store. The rest follow automatically. */
     public void apply() {
         if (applying) {
-            return; // Applying an effect led to more of them: the loop below takes them in their turn.
+            return; // A reentrant call: the running loop applies the new effects in order.
         }
         applying = true;
         while ((wantsSync || !queue.isEmpty()) && !storeIsBusy) {
@@ -130,7 +147,7 @@ public final class EffectQueue {
 
     private void apply(Effect effect) {
         if (effect instanceof Effect.Persist) {
-            written--; // It was carried out with all others of its group.
+            written--; // Already applied with the rest of its group.
         } else if (effect instanceof Effect.Discard discard) {
             await(() -> store.discard(discard), () -> carryOut.accept(effect));
         } else if (effect instanceof Effect.EndEpoch) {

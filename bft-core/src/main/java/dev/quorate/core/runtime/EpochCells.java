@@ -18,18 +18,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The cells of a store that say in which epoch its replica is, and how earlier epochs ended. */
+/** The store cells that record a replica's current epoch, and how earlier epochs ended. */
 final class EpochCells {
-    /** The HANDOVER of a change; the number of its epoch modulo {@link Handovers#KEPT} follows. */
+    /** The name prefix for a reconfiguration's HANDOVER, followed by its epoch number modulo {@link Handovers#KEPT}. */
     private static final String HANDOVER = "handover-";
 
-    /** The HANDOVER of a configuration's newest renewal; the number follows likewise. */
+    /** The name prefix for the HANDOVER to a configuration's latest rejoin epoch, numbered in the same way. */
     private static final String RENEWAL = "renewal-";
 
-    /** The current configuration, if the cluster was changed while it ran. */
+    /** The current configuration, if the cluster has been reconfigured. */
     private static final String CONFIGURATION = "configuration";
 
-    /** What the current renewal changes in the configuration: its number, where the epoch began, and the {@link Renewal}. */
+    /** The current rejoin epoch: the number of its configuration, where it began, and the {@link Renewal}. */
     private static final String RENEWED = "renewed";
 
     /** Marks the store of a new replica as used. It holds the version of the service at that time, or nothing for version 0. */
@@ -38,9 +38,9 @@ final class EpochCells {
     private EpochCells() {}
 
     /**
-     * The membership in the later of two epochs: that of the cells, and that of {@code given}.
+     * Returns the membership in the stored epoch or in that of {@code given}, whichever is later.
      *
-     * @throws ConfigException if {@code given} was edited in a way that the store rules out
+     * @throws ConfigException if {@code given} was edited in a way that conflicts with the store
      */
     static Membership read(Map<String, Bytes> cells, ClusterConfig given, ReplicaId id) {
         Handovers handovers = Handovers.NONE;
@@ -64,7 +64,7 @@ final class EpochCells {
                             ? firstServiceVersion(cells, given)
                             : stored.versions().service());
         }
-        // Without that HANDOVER, the store has only what an earlier file said, and that file may be the wrong one.
+        // Without that HANDOVER, the stored configuration is only a copy of an earlier file, which may be wrong.
         if (handovers.hasChangeTo(stored.epoch())) {
             requireUnedited(given, stored);
         }
@@ -79,7 +79,10 @@ final class EpochCells {
         return begun.isEmpty() ? 0 : begun.unsafeBuffer().getInt();
     }
 
-    /** The service would read its state in the wrong format, and never migrate it. */
+    /**
+     * Rejects an edited service version, with which the service would read its state in the wrong format and never
+     * migrate it.
+     */
     private static void requireServiceVersion(ClusterConfig given, int stored) {
         if (given.versions().service() != stored) {
             throw new ConfigException(
@@ -89,7 +92,7 @@ final class EpochCells {
         }
     }
 
-    /** Other addresses are fine: that is how a whole cluster moves to another network. */
+    /** Rejects an edited configuration. Addresses may differ, so that a whole cluster can move to another network. */
     private static void requireUnedited(ClusterConfig given, ClusterConfig stored) {
         if (given.epoch().code() == stored.epoch().code()
                 && !given.fingerprint().equals(stored.fingerprint())) {
@@ -121,12 +124,15 @@ final class EpochCells {
         return Epoch.isBefore(one.epoch().code(), other.epoch().code()) ? other : one;
     }
 
-    /** Whether a cell holds a HANDOVER. It is signed, and so stays true when the other records are lost. */
+    /**
+     * Returns whether a cell holds a HANDOVER, which is signed and therefore remains valid if the other records are
+     * lost.
+     */
     static boolean isHandover(String name) {
         return name.startsWith(HANDOVER) || name.startsWith(RENEWAL);
     }
 
-    /** The cell of a replica that starts for the first time. */
+    /** Returns the cell of a replica that starts for the first time. */
     static LogEntry begun(ClusterConfig config) {
         int version = config.versions().service();
         return new LogEntry.Cell(
@@ -138,7 +144,7 @@ final class EpochCells {
                                 .array()));
     }
 
-    /** The cells of a replica that starts in the epoch of {@code config}. */
+    /** Returns the cells of a replica that starts in the epoch of {@code config}. */
     static List<LogEntry> of(ClusterConfig config) {
         List<LogEntry> cells = new ArrayList<>();
         if (!config.epoch().isFirst()) {
@@ -150,7 +156,10 @@ final class EpochCells {
         return cells;
     }
 
-    /** The cells that change when {@code handover} leads to {@code next}. A renewal spares the configuration, which may be long. */
+    /**
+     * Returns the cells that change when {@code handover} leads to {@code next}. A rejoin epoch does not rewrite the
+     * configuration, which may be large.
+     */
     static List<LogEntry> after(Verified<Handover> handover, ClusterConfig next) {
         long number = handover.envelope().membershipEpoch() % Handovers.KEPT;
         return Handovers.isRenewal(handover.message())

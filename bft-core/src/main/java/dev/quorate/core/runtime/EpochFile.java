@@ -13,15 +13,15 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The files that a {@link ClusterFolder} keeps of each epoch, for good. */
+/** The files that a {@link ClusterFolder} keeps permanently for each epoch. */
 public enum EpochFile {
-    /** The configuration. It is trusted, so it lies apart from the history, which parties exchange. */
+    /** The configuration. Because it is trusted, it is stored separately from the history, which parties exchange. */
     CONFIGURATION("yaml"),
     /** The configuration with the votes of the previous epoch's replicas. */
     HANDOVER("handover"),
-    /** The change that began the epoch, with the administrators' signatures. */
+    /** The reconfiguration that began the epoch, with the administrators' signatures. */
     CHANGE("change"),
-    /** The same for a recovery. Administrators can replace a decision until a replica has carried it out. */
+    /** The signed decision for a recovery. Administrators can replace it until a replica has carried it out. */
     DECISION("decision");
 
     private final String extension;
@@ -35,12 +35,14 @@ public enum EpochFile {
         return directory.resolve("epoch-" + epoch + "." + extension);
     }
 
-    /** Writes the file, but replaces only a decision. Several processes may do this at once. */
+    /**
+     * Writes the file unless it exists; only a decision is overwritten. Several processes may call this concurrently.
+     */
     public void keep(ClusterFolder folder, long epoch, Bytes content) throws IOException {
         Path file = in(folder, epoch);
         Path directory = file.getParent();
         if (Files.isSymbolicLink(directory)) {
-            // The folder's owner must not be able to have root write elsewhere.
+            // The cluster directory's owner must not be able to make root write elsewhere.
             throw new IOException(directory + " must be a directory, not a link");
         } else if (!PrivateFiles.exists(directory)) {
             PrivateFiles.giveToFolderOwner(Files.createDirectories(directory));
@@ -51,7 +53,7 @@ public enum EpochFile {
         }
     }
 
-    /** The regular files of this kind in a directory, by the number of their epoch. */
+    /** Returns the regular files of this kind in a directory, by the number of their epoch. */
     public SortedMap<Long, Path> list(Path directory) throws IOException {
         Pattern names = Pattern.compile("epoch-(0|[1-9][0-9]{0,9})\\." + extension);
         SortedMap<Long, Path> found = new TreeMap<>();

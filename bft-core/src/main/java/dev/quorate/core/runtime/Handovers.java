@@ -19,13 +19,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * How the last epochs ended: for replicas and clients that are still in one of them. Immutable.
+ * The handovers of recent epochs, kept for replicas and clients that are still in one of them. Immutable.
  *
- * <p>Keeps, for each of {@value #KEPT} configurations, the newest {@link Renewal} and the change that ended it. A
- * member that has missed more changes needs a current cluster configuration.
+ * <p>For each of {@value #KEPT} configurations, holds the latest rejoin epoch ({@link Renewal}) and the reconfiguration
+ * that replaced the configuration. A member that has missed more reconfigurations needs a current cluster
+ * configuration.
  */
 public final class Handovers {
-    /** No epoch has ended yet, as far as is known. */
+    /** The empty instance, for when no epoch is known to have ended. */
     public static final Handovers NONE = new Handovers(new TreeMap<>(), new TreeMap<>());
 
     static final int KEPT = 16;
@@ -38,7 +39,7 @@ public final class Handovers {
      */
     public record Ended(long epoch, Bytes frame) {}
 
-    /** By the number of the configuration. */
+    /** Keyed by configuration number. */
     private final NavigableMap<Integer, Ended> renewals;
 
     private final NavigableMap<Integer, Ended> changes;
@@ -48,13 +49,13 @@ public final class Handovers {
         this.changes = changes;
     }
 
-    /** A copy with one more handover, which this replica knows to be valid. */
+    /** Returns a copy with one more handover, which this replica knows to be valid. */
     public Handovers with(Verified<Handover> handover) {
         long epoch = handover.envelope().membershipEpoch();
         return with(epoch, handover.frame(), isRenewal(handover.message()));
     }
 
-    /** A copy with one more handover that a store has kept. */
+    /** Returns a copy with one more handover, read from a store. */
     Handovers with(Bytes frame, boolean isRenewal) {
         return Envelope.unverified(frame)
                 .map(envelope -> with(envelope.membershipEpoch(), frame, isRenewal))
@@ -78,16 +79,18 @@ public final class Handovers {
     }
 
     /**
-     * The reply to a frame from an epoch that is over: that epoch's HANDOVER. A HANDOVER gets no reply, because its
-     * sender already knows, and two replicas must not keep answering each other.
+     * Returns the reply to a frame from a past epoch, which is that epoch's HANDOVER. A HANDOVER gets no reply, because
+     * its sender already knows that the epoch has ended, and two replicas must not keep answering each other.
      *
-     * @param frame of a member; valid or not
+     * @param frame a frame from a member, which need not be valid
      */
     public Optional<Bytes> answerTo(Bytes frame) {
         return endOf(frame).map(Ended::frame);
     }
 
-    /** The epoch of a frame, if it is over and its sender does not know that. As above. */
+    /**
+     * Returns the frame's epoch if it has ended and the sender is unaware of that, by the rules of {@code answerTo}.
+     */
     public Optional<Ended> endOf(Bytes frame) {
         return renewals.isEmpty() && changes.isEmpty()
                 ? Optional.empty()
@@ -96,7 +99,7 @@ public final class Handovers {
                         .flatMap(envelope -> after(envelope.membershipEpoch()));
     }
 
-    /** The next step for a member that is still in {@code epoch}; empty for the epoch in effect. */
+    /** Returns the next handover for a member that is still in {@code epoch}, or empty for the epoch in effect. */
     public Optional<Ended> after(long epoch) {
         Ended renewal = renewals.get((int) epoch);
         return renewal != null && !Epoch.isBefore(renewal.epoch, epoch)
@@ -105,8 +108,9 @@ public final class Handovers {
     }
 
     /**
-     * The frames that lead to {@code current} without a gap, by the number of their configuration. A renewal precedes the change that
-     * follows it. A replica that has started with a newer file lacks some, and those before them lead nowhere.
+     * Returns the unbroken chain of frames that leads to {@code current}, keyed by configuration number. Within a
+     * configuration, the rejoin epoch precedes the reconfiguration. A replica that was started with a newer file lacks
+     * some handovers, and those before the gap are omitted.
      */
     NavigableMap<Long, List<Bytes>> leadingTo(Epoch current) {
         NavigableMap<Long, List<Bytes>> frames = new TreeMap<>();
@@ -115,13 +119,13 @@ public final class Handovers {
             long ended = step.get().epoch();
             frames.computeIfAbsent(Epoch.numberOf(ended), number -> new ArrayList<>())
                     .add(0, step.get().frame());
-            // A renewal stands for all earlier ones of its configuration.
+            // A rejoin epoch supersedes all earlier ones of its configuration.
             step = before(step.get().equals(renewals.get((int) ended)) ? Epoch.numberOf(ended) : ended);
         }
         return frames;
     }
 
-    /** Passes on each change for the history. */
+    /** Writes the handover of each reconfiguration to the history. */
     void keepIn(ReplicaFiles files) throws IOException {
         for (Ended ended : changes.values()) {
             EpochEndVote.Ballot ballot = EpochEndVote.allIn(ended.frame());
@@ -130,12 +134,12 @@ public final class Handovers {
         }
     }
 
-    /** Whether it has the change that led to the configuration of this epoch. */
+    /** Returns whether this holds the handover of the reconfiguration that led to the given epoch's configuration. */
     boolean hasChangeTo(Epoch epoch) {
         return before(epoch.number()).isPresent();
     }
 
-    /** The handover with which the epoch of this code began. */
+    /** Returns the handover with which the epoch of this code began. */
     private Optional<Ended> before(long epoch) {
         int number = (int) epoch;
         return epoch == number
@@ -144,7 +148,7 @@ public final class Handovers {
                         .filter(renewal -> Epoch.renewalsOf(renewal.epoch()) + 1 == Epoch.renewalsOf(epoch));
     }
 
-    /** The configuration in effect after an epoch that ended with {@code handover}. */
+    /** Returns the configuration in effect after an epoch that ended with {@code handover}. */
     public static ClusterConfig next(ClusterConfig ended, Handover handover) {
         return ended.followedBy(
                 handover.configuration(),

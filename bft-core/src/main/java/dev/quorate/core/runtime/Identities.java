@@ -15,7 +15,7 @@ public final class Identities {
     private Identities() {}
 
     /**
-     * The id of the replica, in the setup's cluster, that one of the setup's keys belongs to.
+     * Returns the id of the replica, in the setup's cluster, that one of the setup's keys belongs to.
      *
      * @throws ConfigException if none of them is that of a replica
      */
@@ -26,13 +26,13 @@ public final class Identities {
                 return setup.cluster().replicaWithKey(key).get();
             }
         }
-        return ReplicaCore.idOf(setup.cluster(), setup.identity()); // Says what is wrong.
+        return ReplicaCore.idOf(setup.cluster(), setup.identity()); // Throws an exception that explains why.
     }
 
     /**
-     * The key that a replica has to use in an epoch.
+     * Returns the key that a replica must use in an epoch.
      *
-     * @throws ConfigException if it is not there
+     * @throws ConfigException if the key is missing
      */
     public static Identity in(Membership membership, ReplicaSetup setup) {
         ClusterConfig config = membership.config();
@@ -43,12 +43,15 @@ public final class Identities {
                         + ", but the key is missing: start the replica with it"));
     }
 
-    /** The one of {@code keys} that a client has to use in an epoch; empty if there is none, or it is not admitted. */
+    /**
+     * Returns the key among {@code keys} that a client must use in an epoch, or empty if there is none or the client is
+     * not admitted.
+     */
     public static Optional<Identity> of(ClientId client, ClusterConfig config, List<Identity> keys) {
         return config.clientNumbered(client.value()).flatMap(admitted -> with(admitted.key(), keys, config));
     }
 
-    /** Whether a configuration gives a key to no replica and no client. */
+    /** Returns whether the key belongs to neither a replica nor a client of the configuration. */
     public static boolean isNobodys(Identity identity, ClusterConfig config) {
         PublicKey key = ReplicaCore.signer(config, identity).publicKey();
         return config.clientWithKey(key).isEmpty() && config.replicaWithKey(key).isEmpty();

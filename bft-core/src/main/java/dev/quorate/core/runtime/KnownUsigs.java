@@ -21,12 +21,12 @@ import org.slf4j.Logger;
 final class KnownUsigs implements UiVerifier {
 
     /**
-     * How far one REJOIN may raise the generation of a USIG. They are finite: a replica that jumped to the last one while it
-     * was compromised could never rejoin. A correct replica skips one or two for each start that fails.
+     * How far one REJOIN may raise a USIG's generation. Generations are finite, so a replica that jumped to the last
+     * one while compromised could never rejoin. A correct replica skips one or two for each failed start.
      */
     static final int LONGEST_STEP = 1 << 16;
 
-    /** For each replica, by the generations of its USIGs. */
+    /** The verifiers for each replica, keyed by USIG generation. */
     private final List<Map<Long, UsigVerifier>> verifiers = new ArrayList<>();
 
     private final UsigProvider provider;
@@ -34,11 +34,11 @@ final class KnownUsigs implements UiVerifier {
     private final UsigConfig usigs;
 
     /**
-     * Knows those of the configuration.
+     * Creates verifiers for the configuration's USIGs.
      *
-     * @param context the verifying replica's own
-     * @param earlier a replica's earlier USIGs that still count
-     * @throws IllegalArgumentException if one of them is no valid identity of that provider
+     * @param context the context of the verifying replica
+     * @param earlier returns a replica's earlier USIGs that are still accepted
+     * @throws IllegalArgumentException if a USIG of generation 0 is not a valid identity for the provider
      */
     KnownUsigs(
             UsigProvider provider,
@@ -81,8 +81,8 @@ final class KnownUsigs implements UiVerifier {
     }
 
     /**
-     * A USIG that is not newer is refused later, when its REJOIN executes. Stores of earlier releases hold such USIGs,
-     * for which nobody vouches.
+     * Accepts a USIG that is not newer, because stores of earlier releases hold such USIGs without any attestation. It
+     * is refused later, when its REJOIN executes.
      */
     @Override
     public boolean mayRejoinWith(ReplicaId replica, UsigIdentity usig) {

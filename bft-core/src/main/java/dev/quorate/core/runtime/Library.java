@@ -11,10 +11,11 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
- * A library whose version the application chooses, or its framework. One that is too old would fail much later, on some thread, with
- * a {@link LinkageError}. So each start checks the libraries that it needs, and names the version to set. Thread-safe.
+ * A library whose version is chosen by the application or its framework. An outdated version would fail much later, on
+ * an arbitrary thread, with a {@link LinkageError}. The required libraries are therefore checked at startup, and the
+ * error names the version to set. Thread-safe.
  *
- * <p>The check looks for code, because a shaded jar has lost the versions in its libraries' manifests.
+ * <p>The check looks for classes and methods, because a shaded jar loses the versions in its libraries' manifests.
  */
 @SuppressWarnings("ImmutableEnumChecker") // List.of makes an immutable list.
 public enum Library {
@@ -98,7 +99,7 @@ public enum Library {
         this.classOfEachJar = List.of(classOfEachJar);
     }
 
-    /** Throws a {@link ConfigException} that names those of the modules that this Java runtime lacks. */
+    /** Throws a {@link ConfigException} naming any of the given modules that this Java runtime lacks. */
     public static void requireModules(String... modules) {
         List<String> missing = Stream.of(modules)
                 .filter(module -> ModuleLayer.boot().findModule(module).isEmpty())
@@ -110,12 +111,13 @@ public enum Library {
     }
 
     /**
-     * Throws a {@link ConfigException} if a jar of this library is too old. Warns once if its jars have different versions.
+     * Throws a {@link ConfigException} if a jar of this library is too old. Warns once if its jars have different
+     * versions.
      *
-     * @param loader of the code that uses the library
+     * @param loader the class loader of the code that uses the library
      */
     public void require(ClassLoader loader) {
-        // Before the markers: a package that is in two jars takes the version of the class that is loaded first.
+        // Read these before the markers: a package split across two jars takes the version of the first class loaded.
         List<String> versions = classOfEachJar.stream()
                 .flatMap(each -> versionOf(each, loader))
                 .distinct()

@@ -16,18 +16,18 @@ import java.util.Optional;
  * @param handovers how earlier epochs ended
  */
 public record Membership(ClusterConfig config, ReplicaId self, boolean removed, Handovers handovers) {
-    /** The membership of a replica that has not seen an epoch end. */
+    /** Returns the membership of a replica that has not seen an epoch end. */
     public static Membership of(ClusterConfig config, ReplicaId self) {
         return new Membership(config, self, false, Handovers.NONE);
     }
 
-    /** This replica in the next epoch. */
+    /** Returns this replica's membership in the next epoch. */
     public Membership after(Verified<Handover> handover) {
         return new Membership(config, self, removed, handovers.with(handover))
                 .in(Handovers.next(config, handover.message()));
     }
 
-    /** This replica in a later configuration. */
+    /** Returns this replica's membership in a later configuration. */
     Membership in(ClusterConfig later) {
         Optional<ReplicaId> place =
                 later.replicaNumbered(config.replica(self).number()).map(ReplicaInfo::id);

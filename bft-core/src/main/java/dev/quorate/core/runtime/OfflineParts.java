@@ -27,14 +27,14 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The parts of a replica that a program needs to judge and execute a log outside of a replica, as every replica would. */
+/** Creates the components needed to validate and execute a log offline, exactly as a replica would. */
 public final class OfflineParts {
     private static final Logger LOG = LoggerFactory.getLogger(OfflineParts.class);
 
     private OfflineParts() {}
 
     /**
-     * Validates the messages of a configuration's epoch.
+     * Creates a validator for the messages of a configuration's epoch.
      *
      * @param usig the directory of any replica's USIG. It is read only if verifying needs a secret, as with {@code hmac}
      * @throws IOException if that secret is missing
@@ -58,11 +58,11 @@ public final class OfflineParts {
         }
     }
 
-    /** An execution whose results go to no client, and the parts that hold its state. */
+    /** An execution that sends no replies to clients, and the components that hold its state. */
     public record Executing(
             Execution execution, Window window, EpochEnd epochEnd, SessionTable sessions, Effects effects) {}
 
-    /** Executes the batches of a configuration's epoch. */
+    /** Creates an execution for the batches of a configuration's epoch. */
     public static Executing execution(ClusterConfig config) {
         CommonParts made = config.protocol() == Protocol.PBFT ? new PbftParts() : new CompatibleMinBft();
         Limits limits = config.limits();

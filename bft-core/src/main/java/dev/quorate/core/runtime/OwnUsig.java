@@ -31,11 +31,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A replica's own USIG, for as long as the replica runs. It is open while the protocol is MinBFT and the replica has not lost its
- * store.
+ * Manages a replica's own USIG throughout the replica's lifetime. The USIG is open while the protocol is MinBFT and the
+ * replica has not lost its store.
  *
- * <p>For one thread, except {@link #inspect} and {@link #certify}. While that runs, the protocol stays in its epoch, and nothing else here calls a USIG
- * that may block.
+ * <p>Confined to one thread, except for {@link #inspect} and {@link #certify}. While the latter runs, the protocol
+ * stays in its epoch, and nothing else in this class calls a USIG that may block.
  */
 final class OwnUsig implements AutoCloseable {
     /** Confirming may cost a round trip to a device, so it is done for this many counters at once. */
@@ -45,18 +45,18 @@ final class OwnUsig implements AutoCloseable {
     private final Optional<Path> directory;
     private final DurableState store;
 
-    /** Those of the current epoch; null before the first one with MinBFT. */
+    /** The provider and context of the current epoch; null before the first MinBFT epoch. */
     private UsigProvider provider;
 
     private UsigContext context;
 
-    /** Null unless it is open. */
+    /** Null unless the USIG is open. */
     private Usig usig;
 
     /** The counter up to which all certified messages are in the store. */
     private volatile long persisted;
 
-    // What the open USIG has said of itself.
+    // Cached properties of the open USIG.
     private long generation;
     private boolean mayBlock;
     private boolean isInLog;
@@ -72,17 +72,17 @@ final class OwnUsig implements AutoCloseable {
         this.store = store;
     }
 
-    /** Empty unless it is open. */
+    /** Returns the USIG, or empty if it is not open. */
     Optional<Usig> get() {
         return Optional.ofNullable(usig);
     }
 
     /**
-     * Takes provider and settings from an epoch's configuration.
+     * Adopts the provider and settings of an epoch's configuration.
      *
      * @param earlier each replica's older USIGs whose messages can still be read
      * @return the verifiers of all replicas
-     * @throws ConfigException if there is no such provider, or it does not take the settings
+     * @throws ConfigException if the provider does not exist, or rejects the settings
      */
     KnownUsigs configure(UsigConfig usigs, Function<ReplicaId, List<UsigIdentity>> earlier) throws IOException {
         UsigContext before = context;
@@ -120,7 +120,7 @@ final class OwnUsig implements AutoCloseable {
             throw new ConfigException("usig: " + e.getMessage(), e);
         } catch (UsigStateException e) {
             if (e.reason() == UsigStateException.Reason.LOG_LOST) {
-                requireSyncedLog(); // With no synced log, it is not lost, just unread.
+                requireSyncedLog(); // Without a synced log, the counter is merely unread, not lost.
             }
             throw e;
         }
@@ -145,7 +145,9 @@ final class OwnUsig implements AutoCloseable {
         inspectedDirectory = Optional.of(context.directory()).filter(Files::isDirectory);
     }
 
-    /** Throws if the open USIG or its files are gone. Otherwise nobody would notice that before the next start. */
+    /**
+     * Throws if the open USIG or its files have disappeared, which would otherwise go unnoticed until the next start.
+     */
     synchronized void inspect() throws IOException {
         if (inspected == null) {
             return;
@@ -156,7 +158,10 @@ final class OwnUsig implements AutoCloseable {
         inspected.inspect();
     }
 
-    /** A counter that was given out and then forgotten would be given out again, to another message. */
+    /**
+     * Requires a synced log, because a counter value that was issued and then lost would be reissued for another
+     * message.
+     */
     private void requireSyncedLog() {
         if (store.durability() != Durability.SYNC) {
             throw new ConfigException(
@@ -167,7 +172,7 @@ final class OwnUsig implements AutoCloseable {
         }
     }
 
-    /** Checks that a USIG that is going to be renewed has a place for its counter, and leaves it closed. */
+    /** Checks that a USIG about to be renewed can store its counter, and leaves it closed. */
     void requireRenewable(Optional<KnownCounter> known) throws IOException {
         try {
             open(known);
@@ -177,12 +182,12 @@ final class OwnUsig implements AutoCloseable {
         close();
     }
 
-    /** Whether the open USIG is the one that the configuration has for this replica. */
+    /** Returns whether the open USIG is the one that the configuration has for this replica. */
     boolean isThatOf(Membership membership) {
         return usig != null && usig.identity().equals(expected(membership));
     }
 
-    /** Whether the open USIG has begun a later generation than the configuration knows. */
+    /** Returns whether the open USIG has begun a later generation than the configuration knows. */
     boolean isLaterThanThatOf(Membership membership) {
         UsigIdentity expected = expected(membership);
         return usig.identity().provider().equals(expected.provider())
@@ -210,7 +215,10 @@ final class OwnUsig implements AutoCloseable {
         return membership.config().usig().orElseThrow().identity(membership.self());
     }
 
-    /** Notes in the store that the USIG's generation has begun. A counter in the log can only be opened again after that. */
+    /**
+     * Records in the store that the USIG's generation has begun. Until then, a USIG with its counter in the log cannot
+     * be reopened.
+     */
     void noteGeneration(Optional<KnownCounter> known) throws StoreException {
         if (known.filter(counter -> counter.epoch() == generation).isEmpty()) {
             store.note(new KnownCounter(generation, 0));
@@ -220,8 +228,8 @@ final class OwnUsig implements AutoCloseable {
     // --- after a crash
 
     /**
-     * The messages that the USIG has certified beyond {@code known}. The replica crashed before it stored them, but their drafts
-     * are there.
+     * Rebuilds, from their drafts, the messages beyond {@code known} that the USIG certified but the replica did not
+     * store before it crashed.
      */
     List<Bytes> completeDrafts(Optional<KnownCounter> known) throws IOException {
         long stored = known.filter(counter -> counter.epoch() == usig.identity().epoch())
@@ -250,7 +258,7 @@ final class OwnUsig implements AutoCloseable {
         return frames;
     }
 
-    /** The store has all messages from before the start. */
+    /** Called once the store holds all messages from before this start. */
     void onRecovered() throws IOException {
         draftFiles().delete();
         persisted = usig.lastCounter();
@@ -263,7 +271,7 @@ final class OwnUsig implements AutoCloseable {
 
     // --- while the replica runs
 
-    /** The messages of all earlier UIs are durable by now, so the USIG has room. */
+    /** Creates a UI. The messages of all earlier UIs are durable by now, so the USIG has capacity for another. */
     UniqueIdentifier certify(Digest message) throws IOException {
         confirmIfDue();
         UniqueIdentifier ui = usig.createUi(message);
@@ -275,7 +283,7 @@ final class OwnUsig implements AutoCloseable {
         return meter;
     }
 
-    /** The messages up to {@code counter} are durable, so the USIG need not be able to give their UIs again. */
+    /** Records that the messages up to {@code counter} are durable, so the USIG no longer needs to retain their UIs. */
     void onPersisted(long counter) throws IOException {
         meter.onUis(counter - persisted);
         persisted = counter;
@@ -292,7 +300,7 @@ final class OwnUsig implements AutoCloseable {
         }
     }
 
-    /** Records are about to be discarded. If the counter is the tail of the log, it must outlive them. */
+    /** Saves a counter that is kept in the log's tail, so that it outlives the records about to be discarded. */
     void beforeDiscard() throws StoreException {
         if (usig != null && isInLog) {
             store.note(new KnownCounter(generation, persisted));

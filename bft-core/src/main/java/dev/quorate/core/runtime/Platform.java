@@ -14,38 +14,40 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a {@link ReplicaLifecycle} finds around it, besides its store. Simulations and tests replace parts of it. */
+/** The dependencies of a {@link ReplicaLifecycle}, other than its store. Simulations and tests replace some of them. */
 public interface Platform {
-    /** Providers from the class path, the real protocols, files and a log. */
+    /** The platform that uses providers from the class path, and the real protocols, files and logger. */
     Platform PRODUCTION = new Platform() {};
 
-    /** The provider of that name. Throws {@link IllegalArgumentException} if there is none. */
+    /** Returns the provider of that name. Throws {@link IllegalArgumentException} if there is none. */
     default UsigProvider usigProvider(String name) {
         return UsigProvider.named(name);
     }
 
-    /** The state machines of a replica for one epoch. */
+    /** Creates a replica's state machines for one epoch. */
     default ReplicaCore core(
             ClusterConfig config, Identity identity, ReplicatedService service, Optional<ReplicaUsig> usig) {
         return ReplicaCore.create(config, identity, service, usig);
     }
 
-    /** The protocol of a replica that has carried out a decision. It takes the place of the one from {@link #core}. */
+    /**
+     * Returns the protocol for a replica that has carried out a decision, which replaces the one from {@link #core}.
+     */
     default ReplicaProtocol afterDecision(ReplicaProtocol vouching) {
         return vouching;
     }
 
-    /** The store of a service's map, on the engine that the replica's store has opened. */
+    /** Opens the store for a service's map, on the engine that the replica's store has opened. */
     default MapStore mapStore(StateEngine engine) throws StoreException {
         return MapStore.open(engine, MapStore.Memory.ofHeap());
     }
 
-    /** What an earlier release may have left beside a USIG. */
+    /** Returns the draft files that an earlier release may have left in a USIG's directory. */
     default DraftFiles draftFiles(Path usigDirectory) {
         return DraftFiles.in(usigDirectory);
     }
 
-    /** Where the lifecycle reports what it finds and does. */
+    /** Returns the lifecycle's logger. */
     default Logger log() {
         return LoggerFactory.getLogger(ReplicaLifecycle.class);
     }

@@ -17,11 +17,13 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.usig.UniqueIdentifier;
 import java.util.Optional;
 
-/** Reads the records of a replica's log in the epoch in which the replica is. The log may hold records of earlier epochs. */
+/**
+ * Reads a replica's log records in the context of its current epoch. The log may also hold records of earlier epochs.
+ */
 record RecordReader(Membership membership, MessageValidator validator) {
     /**
-     * The message in a record. A draft is none yet. A record of an earlier epoch binds nobody, but what this replica's USIG has
-     * certified there still takes up its counter, and is read as a PAST.
+     * Returns the message in a record, or empty for a draft. A record of an earlier epoch is no longer binding, but if
+     * this replica's USIG certified it, it still occupies its counter value and is read as a PAST.
      *
      * @throws StoreException if this replica cannot have written the record under this configuration
      */
@@ -44,7 +46,10 @@ record RecordReader(Membership membership, MessageValidator validator) {
                         + ". Has the cluster's configuration been changed?");
     }
 
-    /** The UI in a record, if this replica's USIG gave it. In an earlier epoch the replica may have had another id. */
+    /**
+     * Returns the UI in a record if this replica's USIG issued it. The replica may have had a different id in an
+     * earlier epoch.
+     */
     Optional<UniqueIdentifier> ownUi(Bytes record) {
         return isOfEarlierEpoch(record) ? ownPast(record).map(Verified::ui) : Envelope.uiOf(record, membership.self());
     }

@@ -23,24 +23,24 @@ import dev.quorate.crypto.Signer;
 import java.util.Optional;
 
 /**
- * The parts of one replica that a driver puts together, whether in production or in a simulation.
+ * The components of one replica, which a driver connects in production or in a simulation.
  *
  * @param id the replica that the identity's key belongs to
- * @param validator for any number of threads
- * @param protocol for one thread
- * @param service for one thread, which may be another
- * @param sealer for messages that the driver itself sends in the replica's name; for any number of threads
+ * @param validator validates incoming messages; thread-safe
+ * @param protocol the state machine; confined to one thread
+ * @param service runs the service; confined to one thread, which may differ from the protocol's
+ * @param sealer seals the messages that the driver itself sends on the replica's behalf; thread-safe
  */
 public record ReplicaCore(
         ReplicaId id, MessageValidator validator, ReplicaProtocol protocol, ServiceRunner service, Sealer sealer) {
 
-    /** Creates the parts of a replica without a USIG. */
+    /** Creates the components of a replica without a USIG. */
     public static ReplicaCore create(ClusterConfig config, Identity identity, ReplicatedService service) {
         return create(config, identity, service, Optional.empty());
     }
 
     /**
-     * Creates the parts of the replica that the identity's key belongs to.
+     * Creates the components of the replica that the identity's key belongs to.
      *
      * @param usig needed for MinBFT
      * @throws ConfigException if the identity's key is not that of a replica of the cluster, or the USIG is missing
@@ -73,18 +73,18 @@ public record ReplicaCore(
         };
     }
 
-    /** These parts with another protocol. */
+    /** Returns a copy with a different protocol. */
     ReplicaCore with(ReplicaProtocol other) {
         return new ReplicaCore(id, validator, other, service, sealer);
     }
 
-    /** These parts around another service runner. */
+    /** Returns a copy with a different service runner. */
     ReplicaCore with(ServiceRunner runner) {
         return new ReplicaCore(id, validator, protocol, runner, sealer);
     }
 
     /**
-     * The id of the replica that the identity's key belongs to.
+     * Returns the id of the replica that the identity's key belongs to.
      *
      * @throws ConfigException if it is not that of a replica of the cluster
      */

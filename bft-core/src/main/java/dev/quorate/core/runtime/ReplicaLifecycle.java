@@ -46,18 +46,19 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * A replica from its start to its end: {@link #open}, any number of {@link #nextEpoch}, and {@link #close}. The
+ * Manages a replica's lifecycle: {@link #open}, any number of calls to {@link #nextEpoch}, and {@link #close}. The
  * {@code ReplicaDriver} runs the protocol in between.
  *
  * <p>The store, the USIG and the service live as long as the replica. Only the {@link ReplicaCore} belongs to an epoch.
  *
- * <p>For one thread at a time, except {@link #keep} and {@link #certify}. After an exception the replica must send nothing more.
+ * <p>Must be used by one thread at a time, except for {@link #keep}, {@link #certify} and methods that state otherwise.
+ * After an exception, the replica must not send any more messages.
  */
 public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable {
     /**
-     * What a driver runs in one epoch.
+     * The membership and components with which a driver runs one epoch.
      *
-     * @param identity the key that the replica has in it
+     * @param identity the replica's key in that epoch
      */
     public record Current(Membership membership, Identity identity, ReplicaCore core) {}
 
@@ -85,7 +86,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     /** Closes the engine of the service's map; null if there is none. */
     private Closeable engine;
 
-    /** Null once it was taken, because it may hold whole states. */
+    /** Cleared once taken, because it may hold entire states. */
     private Event.Recovered firstEvent;
 
     private ReplicaLifecycle(ReplicaSetup setup, Platform platform, DurableState store, int number) {
@@ -102,7 +103,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     // --- open
 
     /**
-     * Opens the store and the USIG, and finds out in which epoch the replica is, and what it remembers.
+     * Opens the store and the USIG, and recovers the replica's epoch, records and states.
      *
      * @throws ConfigException if the setup does not fit the cluster
      * @throws IOException if the store or the USIG cannot be opened; the message says what to do
@@ -132,7 +133,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         Optional<KnownCounter> known = config().usig().isPresent() ? openUsig() : Optional.empty();
         enter();
 
-        // 2. Write: the engine's files, the epoch, and what the USIG has certified and the log lacks.
+        // 2. Write the engine's files, the epoch, and any certified messages that are missing from the log.
         if (ForwardingService.unwrap(setup.service()) instanceof MapService service) {
             openMap(service);
         }
@@ -247,20 +248,20 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     // --- next epoch
 
     /**
-     * Leaves the epoch that has ended, and enters the next one. The last core must not be used any more.
+     * Leaves the epoch that has ended, and enters the next one. The previous core must no longer be used.
      *
-     * @return false if the replica is no member of the next epoch
-     * @throws ConfigException if it lacks the key, the USIG or the code that it needs there
+     * @return false if the replica is not a member of the next epoch
+     * @throws ConfigException if the replica lacks the key, USIG or code that the next epoch requires
      */
     public boolean nextEpoch(Effect.EndEpoch end) throws IOException {
         membership = membership.after(end.handover());
         keepHistory(end.change());
         if (membership.removed()) {
-            // The store stays in the last epoch. If the replica is started again, it tells the others once more.
+            // The store stays in the old epoch, so a restarted replica announces the handover again.
             log.info("{} is no longer a member of the cluster, and stops", name());
             return false;
         }
-        // A replica that is too old stores nothing that it does not understand. Its next start repeats this step.
+        // An outdated replica must not store data that it does not understand. Its next start retries this step.
         config().versions().requireSupportedBy(setup.service());
         store.endEpoch(end, config()); // Durable before anything is sent.
         switchUsig();
@@ -275,13 +276,13 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         return true;
     }
 
-    /** A USIG goes on across epochs, unless the configuration names another one. */
+    /** Switches USIGs if the configuration names a different one. Otherwise the USIG stays open across epochs. */
     private void switchUsig() throws IOException {
         if (config().usig().isEmpty()) {
             usig.close();
             store.forgetCounter();
         } else if (store.hasLostStore()) {
-            usig.close(); // A replica that still rejoins needs another generation for its next REJOIN.
+            usig.close(); // A replica that is still rejoining needs a new generation for its next REJOIN.
         } else if (!usig.isThatOf(membership)) {
             configureUsigs();
             usig.open(Optional.empty());
@@ -290,16 +291,16 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         }
     }
 
-    // --- what both have in common
+    // --- shared by open and nextEpoch
 
-    /** Makes the core of the current epoch. */
+    /** Creates the core for the current epoch. */
     private void enter() throws IOException {
         usigs = config().usig().isPresent() ? Optional.of(configureUsigs()) : Optional.empty();
         Identity identity = Identities.in(membership, setup);
         ReplicaCore core =
                 platform.core(config(), identity, setup.service(), usigs.map(all -> new ReplicaUsig(usig.get(), all)));
         if (current != null) {
-            core = core.with(current.core().service()); // The service stays, with the state that it has.
+            core = core.with(current.core().service()); // The service and its state carry over.
             core.service().use(config());
         }
         Optional<DecisionCell> decided = DecisionCell.in(store.found().cells())
@@ -352,22 +353,25 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
 
     // --- within an epoch
 
-    /** On any thread. For a replica that was removed, it has the configuration that removed it. */
+    /**
+     * Returns the current membership. For a removed replica, it holds the configuration that removed it. May be called
+     * from any thread.
+     */
     public Membership membership() {
         return membership;
     }
 
-    /** How logs name this replica, even after its removal. On any thread. */
+    /** Returns this replica's name for log messages, even after its removal. May be called from any thread. */
     public String name() {
         return ReplicaNames.of(number, membership.self());
     }
 
-    /** The epoch that the replica has entered last. */
+    /** Returns the epoch that the replica entered most recently. */
     public Current current() {
         return current;
     }
 
-    /** The first event for the protocol of that epoch. It can be taken once. */
+    /** Returns the first event for the current epoch's protocol. May be called only once per epoch. */
     public Event.Recovered takeFirstEvent() {
         Event.Recovered first = Objects.requireNonNull(firstEvent, "taken already");
         firstEvent = null;
@@ -375,22 +379,24 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         return first.with(handovers, handovers.keySet().stream().findFirst().flatMap(setup.files()::configuration));
     }
 
-    /** What the store promises; empty if the replica was given none. */
+    /** Returns the store's durability, or empty if the replica was given no store. */
     public Optional<Durability> durability() {
         return setup.storage().map(given -> store.durability());
     }
 
-    /** The levels and service versions that the replica's code can run. On any thread. */
+    /**
+     * Returns the feature levels and service versions that the replica's code supports. May be called from any thread.
+     */
     public SupportedVersions supportedVersions() {
         return supported;
     }
 
-    /** The store's condition when it was opened. */
+    /** Returns the store's condition when it was opened. */
     public Condition condition() {
         return store.found().condition();
     }
 
-    /** What was wrong with the store when it was opened. */
+    /** Returns the problems found in the store when it was opened. */
     public List<Finding> findings() {
         return store.found().findings();
     }
@@ -426,7 +432,10 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         }
     }
 
-    /** Whether so many records take no more than a write and a sync: see {@link DeferredLog#hasCapacity}. */
+    /**
+     * Returns whether storing this many records takes no more than a write and a sync. See
+     * {@link DeferredLog#hasCapacity}.
+     */
     public boolean hasCapacity(int records, long bytes) {
         return deferredLog.isPresent() && deferredLog.get().hasCapacity(records, bytes);
     }
@@ -437,27 +446,27 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         store.discardBelow(discard.stable());
     }
 
-    /** Returns when a state is durable. For one other thread at a time. */
+    /** Stores a state, and returns once it is durable. May be called from other threads, one at a time. */
     public void keep(SequenceNumber at, StateImage image) throws StoreException {
         store.keep(at, image);
     }
 
-    /** See {@link ReplicaStore#inspect}. For one other thread at a time. */
+    /** See {@link ReplicaStore#inspect}. May be called from other threads, one at a time. */
     public Optional<DiskUse> inspectStore() throws StoreException {
         return store.inspect();
     }
 
-    /** Throws if the files of the open USIG are gone. On any thread. */
+    /** Throws if the open USIG's files have disappeared. May be called from any thread. */
     public void inspectUsig() throws IOException {
         usig.inspect();
     }
 
-    /** Makes the UI that the protocol has asked for. */
+    /** Creates the UI that the protocol has requested. */
     public UniqueIdentifier certify(Effect.Certify wanted) throws IOException {
         return usig.certify(wanted.message());
     }
 
-    /** On any thread. */
+    /** Returns the USIG's usage statistics. May be called from any thread. */
     public UsigMeter usigMeter() {
         return usig.meter();
     }
@@ -476,7 +485,10 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
 
     // --- close
 
-    /** Has the next start take the coming {@link #close} for a crash. For tests, on any thread. */
+    /**
+     * Makes the upcoming {@link #close} look like a crash to the next start. Intended for tests. May be called from any
+     * thread.
+     */
     public void pretendCrash() {
         pretendsCrash = true;
     }

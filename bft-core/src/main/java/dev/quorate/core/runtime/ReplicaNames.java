@@ -4,11 +4,17 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ReplicaId;
 
-/** How logs name a replica: by the number that commands take, followed by its id if that differs, as in {@code replica 4 (id 2)}. */
+/**
+ * Formats replica names for logs: the number that commands take, followed by the id if it differs, as in
+ * {@code replica 4 (id 2)}.
+ */
 public final class ReplicaNames {
     private ReplicaNames() {}
 
-    /** A late message may bear an id that the configuration no longer has. */
+    /**
+     * Returns a replica's name. Accepts an id that is no longer in the configuration, since a late message may carry
+     * one.
+     */
     public static String of(ClusterConfig config, ReplicaId id) {
         return config.hasReplica(id.value()) ? of(config.replica(id)) : "a replica with the former id " + id.value();
     }

@@ -5,27 +5,27 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 
 /**
- * Observes every event that enters a replica's state machine, and every effect that is applied: for recorders, tests
- * and debugging. An application wants a {@link dev.quorate.core.ReplicaListener} instead.
+ * Observes every event that enters a replica's state machine, and every effect that is applied. Intended for recorders,
+ * tests and debugging; applications should use a {@link dev.quorate.core.ReplicaListener} instead.
  *
- * <p>All calls for one replica come from one thread, the one that drives it, and in the order in which things happen: a
- * slow observer slows the replica down. An exception from a call is logged once and has no other consequence. One
- * observer may serve several replicas of a process; then calls for different replicas come at the same time.
+ * <p>All calls for one replica are made in order on the thread that drives it, so a slow observer slows the replica
+ * down. An exception from a call is logged once and otherwise ignored. An observer may be shared by several replicas in
+ * a process, in which case calls for different replicas are concurrent.
  */
 public interface ReplicaObserver {
     /** Ignores all calls. */
     ReplicaObserver NONE = new ReplicaObserver() {};
 
-    /** The replica's protocol has just handled {@code event}. */
+    /** Called after the replica's protocol has handled {@code event}. */
     default void handled(ReplicaId self, Event event) {}
 
     /**
-     * {@code effect} is about to be carried out; any part that has to be stored is durable already. After an
-     * {@code Effect.Halt} nothing is carried out any more: of the effects beside it only {@link Effect.Report}s are
-     * passed on, and the halt itself.
+     * Called just before {@code effect} is applied. Any part that must be stored has been written, though not
+     * necessarily synced. Nothing is applied after an {@code Effect.Halt}: of the effects queued with it, only
+     * {@link Effect.Report}s and the halt itself are passed on.
      */
     default void applied(ReplicaId self, Effect effect) {}
 
-    /** The replica has stopped, for whatever reason. The last call for this run of it. */
+    /** Called when the replica has stopped, for any reason. This is the last call for this run of the replica. */
     default void stopped(ReplicaId self) {}
 }

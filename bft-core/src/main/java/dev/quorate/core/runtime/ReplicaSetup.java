@@ -11,18 +11,18 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What a runtime needs to start a replica. No component is null.
+ * The settings that a runtime needs to start a replica. No component is null.
  *
  * @param identity the key of one of the cluster's replicas, which determines this replica's id
- * @param service in its initial state
+ * @param service the service, in its initial state
  * @param observer sees everything the replica does
  * @param listener receives the important events
- * @param usig the directory of the replica's own USIG; needed as soon as the protocol is MinBFT
- * @param storage where it keeps its binding records across restarts; if empty, it keeps nothing, and every start counts
- *     as the first
- * @param bootstrap whether an empty store means that the replica never ran before
- * @param files what the replica is started from
- * @param acceptChangedResults whether a replay may give other results than the stored ones
+ * @param usig the directory of the replica's own USIG; required as soon as the protocol is MinBFT
+ * @param storage where the replica keeps its binding records across restarts; if empty, it keeps nothing, and every
+ *     start counts as the first
+ * @param bootstrap whether an empty store means that the replica has never run before
+ * @param files the files from which the replica is started
+ * @param acceptChangedResults whether a replay may produce results that differ from the stored ones
  */
 public record ReplicaSetup(
         ClusterConfig cluster,
@@ -35,7 +35,7 @@ public record ReplicaSetup(
         boolean bootstrap,
         ReplicaFiles files,
         boolean acceptChangedResults) {
-    /** The setup of a replica whose key never changes. */
+    /** Creates the setup for a replica whose key never changes. */
     public ReplicaSetup(
             ClusterConfig cluster,
             Identity identity,

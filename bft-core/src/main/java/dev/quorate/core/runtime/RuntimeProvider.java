@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Function;
 
-/** Starts replicas and clients. Found through {@link java.util.ServiceLoader}; {@code bft-transport} has the usual one. */
+/**
+ * Starts replicas and clients. Loaded through {@link java.util.ServiceLoader}; {@code bft-transport} provides the
+ * standard implementation.
+ */
 public interface RuntimeProvider {
     /** See {@link Replica.Builder#start()}. */
     Replica start(ReplicaSetup setup) throws IOException;
@@ -25,9 +28,10 @@ public interface RuntimeProvider {
     }
 
     /**
-     * The one on the class path.
+     * Returns the provider on the class path.
      *
-     * @throws ConfigException if there is none, or a library that the core needs is too old, or Java lacks a module
+     * @throws ConfigException if there is none, a library that the core needs is too old, or the Java runtime lacks a
+     *     required module
      */
     static RuntimeProvider find() {
         Library.requireModules("java.logging");

@@ -12,16 +12,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A seeded store holds a state before its replica's first start. Its replica treats it as an empty one: it rejoins unless it is told
- * that it never ran. The store is marked as rejoining, so that releases that know no seeds never take it for a memory either.
+ * Creates and recognises seeded stores, which hold a state before their replica's first start. A replica treats such a
+ * store as empty, and rejoins unless it is started with {@code bootstrap}. The store is marked as rejoining, so that
+ * releases that predate seeding do not mistake it for a record of the replica's votes either.
  */
 public final class Seeds {
-    /** Not empty from the seeding until the first start. */
+    /** The cell that is set by seeding and cleared at the first start. */
     private static final String CELL = "seeded";
 
     private Seeds() {}
 
-    /** Keeps a state in a new store. Its map must be in the engine already. */
+    /** Writes a state to a new store. The state's map must already be in the engine. */
     public static void keep(ReplicaStore store, SequenceNumber at, StateImage image) throws StoreException {
         store.keep(StoredImages.toSnapshot(at, image));
     }
@@ -34,13 +35,13 @@ public final class Seeds {
         store.append(entries);
     }
 
-    /** Whether no replica has started with this seeded store. */
+    /** Returns whether the store is seeded and no replica has started with it yet. */
     public static boolean isUnused(Recovered contents) {
         return contents.condition() != Condition.LOST
                 && !contents.cells().getOrDefault(CELL, Bytes.EMPTY).isEmpty();
     }
 
-    /** What the first start stores. */
+    /** Returns the cell that marks a seeded store as used at the first start. */
     static LogEntry used() {
         return new LogEntry.Cell(CELL, Bytes.EMPTY);
     }

@@ -27,7 +27,7 @@ final class StoredImages {
         return new Snapshot(at, Bytes.EMPTY, Manifest.withMap(image.map(), image.manifest()), chunks);
     }
 
-    /** The states that are not damaged, by position. */
+    /** Returns the states that are not damaged, by position. */
     static NavigableMap<SequenceNumber, StateImage> read(List<StoredSnapshot> snapshots) {
         NavigableMap<SequenceNumber, StateImage> states = new TreeMap<>();
         Map<Digest, Bytes> chunks = new TreeMap<>();
@@ -37,7 +37,7 @@ final class StoredImages {
         return states;
     }
 
-    /** @param known the chunks that were read: consecutive states share most of theirs */
+    /** @param known the chunks read so far, cached because consecutive states share most of their chunks */
     private static Optional<StateImage> read(StoredSnapshot snapshot, Map<Digest, Bytes> known) {
         Bytes manifest = Manifest.withoutMap(snapshot.manifest());
         Optional<List<Digest>> digests = Manifest.chunkDigests(manifest);

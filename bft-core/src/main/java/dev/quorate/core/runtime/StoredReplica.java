@@ -16,30 +16,34 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 
-/** What a stopped replica's store holds, in the terms of the protocol. Nothing in it is verified. */
+/** The protocol's view of a stopped replica's store. The contents are not verified. */
 public final class StoredReplica {
     private final Recovered contents;
     private final Membership membership;
 
-    /** @param given the replica's cluster.yaml. The store may be in a later epoch */
+    /**
+     * Creates a view of a store's contents.
+     *
+     * @param given the replica's cluster.yaml. The store may be in a later epoch
+     */
     public StoredReplica(Recovered contents, ClusterConfig given, ReplicaId id) {
         this.contents = contents;
         this.membership = EpochCells.read(contents.cells(), new EarlierUsigs(contents.cells()).applyTo(given), id);
     }
 
-    /** The configuration with which the replica would start. */
+    /** Returns the configuration with which the replica would start. */
     public ClusterConfig config() {
         return membership.config();
     }
 
-    /** The frames of the HANDOVERs that lead to {@code epoch}, the oldest first. */
+    /** Returns the frames of the HANDOVERs that lead to {@code epoch}, the oldest first. */
     public List<Bytes> handoversTo(Epoch epoch) {
         return membership.handovers().leadingTo(epoch).values().stream()
                 .flatMap(List::stream)
                 .toList();
     }
 
-    /** The frames in the log, of any epoch. */
+    /** Returns the frames in the log, of any epoch. */
     public List<Bytes> frames() {
         return contents.records().stream()
                 .map(LogEntry.Logged::bytes)
@@ -52,7 +56,9 @@ public final class StoredReplica {
         return StoredImages.read(contents.snapshots());
     }
 
-    /** Reads the state at {@code at} onto the heap; empty unless the store has it with this root, and undamaged. */
+    /**
+     * Reads the state at {@code at} onto the heap. Returns empty if it is missing, is damaged or has a different root.
+     */
     public Optional<StateImage> state(SequenceNumber at, Digest root) {
         List<StoredSnapshot> there = contents.snapshots().stream()
                 .filter(snapshot -> snapshot.sequenceNumber().equals(at))

@@ -5,7 +5,10 @@ import dev.quorate.usig.UsigBudget;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What a replica's USIG has done since the replica started. Each figure has one writer at a time; any thread may read. */
+/**
+ * Usage statistics of a replica's USIG since the replica started. Each figure has one writer at a time, and may be read
+ * by any thread.
+ */
 public final class UsigMeter {
     private final AtomicLong uis = new AtomicLong();
     private volatile long writes;
@@ -13,12 +16,12 @@ public final class UsigMeter {
 
     UsigMeter() {}
 
-    /** How many messages with a UI the replica has made and stored. */
+    /** Returns the number of messages with a UI that the replica has created and stored. */
     public long uis() {
         return uis.get();
     }
 
-    /** What {@link Usig#writes()} said last; 0 for a USIG that does not wear out. */
+    /** Returns the last value of {@link Usig#writes()}, or 0 for a USIG that does not wear out. */
     public long writes() {
         return writes;
     }

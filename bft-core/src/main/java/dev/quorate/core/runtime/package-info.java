@@ -1,5 +1,5 @@
 /**
- * Where a runtime plugs in: threads, sockets and clocks around the state machines of this module.
+ * The integration points for a runtime, which provides threads, sockets and clocks for this module's state machines.
  *
  * <p>API level: internal.
  */
