@@ -211,7 +211,7 @@ class RestoreBordersTest {
                             "client 2 is revoked",
                             "ann is client 3",
                             "they are lost")
-                    .doesNotContain("intact stores");
+                    .doesNotContain("ruled out", "intact stores");
             assertThat(folder("ann").config().clientNumbered(1))
                     .isEqualTo(folder("old").config().clientNumbered(1));
             assertThat(folder("ann").config().revokedClients()).hasToString("2");

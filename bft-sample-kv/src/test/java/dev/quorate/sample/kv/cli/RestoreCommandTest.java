@@ -236,7 +236,7 @@ class RestoreCommandTest {
                 .contains(KvFolder.STORE_FILE + " differs");
         assertThat(run(0, "restore", at("ann"), at("file"), "--from", at("old"), "--up-to", "0", "--cards", card))
                 .contains("tolerates no fault at all", "Later writes were discarded")
-                .doesNotContain("every acknowledged write");
+                .doesNotContain("ruled out", "every acknowledged write");
     }
 
     @Tag("long")
