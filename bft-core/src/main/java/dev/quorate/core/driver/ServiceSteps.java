@@ -206,8 +206,7 @@ public class ServiceSteps {
         }
 
         /**
-         * Writes the map to the engine before the state is written to the store, because a crash may occur between the
-         * two.
+         * Writes the map to the engine before the state is written to the store. A crash may occur between the two.
          */
         private void storeMap(Consumer<Event> done) {
             unlessDamaged(Job.STORE_MAP, done, () -> {

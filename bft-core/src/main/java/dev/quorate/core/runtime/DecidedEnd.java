@@ -128,8 +128,8 @@ final class DecidedEnd implements ReplicaProtocol {
     }
 
     /**
-     * Returns a PAST for each message certified by this replica's USIG. Their counter values remain used, as after a
-     * start with a newer configuration.
+     * Returns a PAST for each stored message certified by the USIG generation that this replica keeps in {@code next}.
+     * Their counter values remain used, as after a start with a newer configuration.
      */
     private List<Verified<? extends Message>> past(ClusterConfig next) {
         Optional<ReplicaId> later =
