@@ -7,6 +7,7 @@ import static dev.quorate.simulator.scenario.CrashScripts.small;
 import static dev.quorate.simulator.scenario.Scripts.LATER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.View;
 import dev.quorate.simulator.network.LinkConditions;
@@ -54,7 +55,10 @@ public final class ClockScripts {
      * are fast again, one view is left that stays.
      */
     public static void o1AStormOfViewChanges(Protocol protocol, CoreFactory cores) {
-        Scenario scenario = small(protocol, cores).start();
+        // Links take a second at most, which MinBFT's default timeout and grace period would outlast.
+        int timeoutMillis = protocol == Protocol.MINBFT ? 200 : Limit.VIEW_TIMEOUT.defaultValue();
+        Scenario scenario =
+                small(protocol, cores).limit(Limit.VIEW_TIMEOUT, timeoutMillis).start();
         scenario.network(new LinkConditions(3_000_000_000L, 2_000_000_000L, 0, 1, 0, 0, 0));
         ask(scenario, 20);
         scenario.runFor(Duration.ofMinutes(2));
