@@ -78,8 +78,6 @@ final class ClientSession {
     private boolean isClosing;
     private long lastNumber;
     private PresumedView view;
-    /** The view when a probe was last answered. */
-    private View viewAtProbe;
 
     ClientSession(
             ClientId self,
@@ -106,7 +104,6 @@ final class ClientSession {
         replyQuorum = quorum;
         maxOutstanding = config.limits().get(Limit.REQUESTS_PER_SESSION);
         view = new PresumedView(config);
-        viewAtProbe = view.get();
         receipts = new PendingReceipts(config, by);
         complaints.configure(config, by);
         wholes.configure(config);
@@ -217,17 +214,12 @@ final class ClientSession {
         RequestId id = reply.request();
 
         if (complaints.isProbe(id)) {
-            // Calls are late, and the last primary may have kept any of them to itself.
-            if (!view.get().equals(viewAtProbe)) {
-                viewAtProbe = view.get();
-                outstanding.redirect(view.primary(), effects);
-            }
             complaints.onAnswer(reply.replica(), effects);
         }
         if (!isOwn(id)) {
             return;
         }
-        view.onReply(reply);
+        followView(reply, effects);
         Outstanding request = outstanding.get(id.number());
         if (request == null) {
             accepted.nameIfWrong(reply.replica(), id.number(), reply.answer(), effects);
@@ -256,6 +248,14 @@ final class ClientSession {
             wholes.onMissing(request, reply, retracts, effects);
         }
         caller.onRoom(effects);
+    }
+
+    private void followView(Reply reply, List<ClientEffect> effects) {
+        View before = view.get();
+        view.onReply(reply);
+        if (!view.get().equals(before)) {
+            outstanding.redirect(view.primary(), reply.request(), effects);
+        }
     }
 
     private boolean isOwn(RequestId id) {
@@ -299,7 +299,7 @@ final class ClientSession {
 
     /** A replica has answered a question. */
     void onAnswer(Reply answer, List<ClientEffect> effects) {
-        view.onReply(answer);
+        followView(answer, effects);
         outstanding.onAnswer(answer, effects);
     }
 

@@ -181,13 +181,14 @@ class ComplaintsTest {
     }
 
     @Test
-    void aLateRequestFollowsTheNewPrimaryEvenIfAnEarlierResultRevealedIt() {
+    void aRequestFollowsTheNewPrimaryOnceAndAsSoonAsAResultRevealsIt() {
         note(client.invokes(1, "a"));
         note(client.invokes(2, "b".repeat(32 << 10)));
         view = 1;
         RequestId first = new RequestId(ClientSteps.SELF, ClientSteps.SESSION, 1);
-        IntStream.of(1, 2).forEach(replica -> note(client.repliesTo(replica, view, first, Result.ok(Bytes.EMPTY))));
         effects.clear();
+        IntStream.of(1, 2).forEach(replica -> note(client.repliesTo(replica, view, first, Result.ok(Bytes.EMPTY))));
+        assertThat(effects).filteredOn(ClientEffect.Send.class::isInstance).hasSize(1);
 
         pass(250);
 

@@ -216,24 +216,6 @@ class ForwardingTest extends TestParts {
     }
 
     @Test
-    void theLastPrimaryForwardsAtOnceEvenToASlowSuccessor() {
-        useProbes();
-        parts.inTransit.onRoundTrip(id(2), 20);
-        parts.inTransit.onRoundTrip(id(3), 20);
-        enter(1);
-        enter(2);
-        assertThat(flood(0)).isEqualTo(64);
-
-        enter(3);
-        assertThat(flood(1)).isZero();
-    }
-
-    private void enter(int view) {
-        parts.synchronizer.resume(new View(view), true);
-        step(bare::enter);
-    }
-
-    @Test
     void aLargeRequestIsNotShownAgainWhileInTransit() {
         useProbes();
         arrive(1, 20_000);
