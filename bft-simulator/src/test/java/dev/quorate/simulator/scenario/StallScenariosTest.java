@@ -36,31 +36,55 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Replica 0 of three in MinBFT tries to stall the others, with valid messages and an honest USIG. The network loses nothing. */
 final class StallScenariosTest {
     private static final int K = Limit.CHECKPOINT_INTERVAL.defaultValue();
+    private static final int DEFAULT_TIMEOUT = Limit.VIEW_TIMEOUT.defaultValue();
 
     private final List<OverdueTimer> services = new ArrayList<>();
-    private final Scenario scenario = Scenario.minbft(3)
-            .played(0)
-            .usigs(UsigDurability.LOG)
-            .limit(Limit.HISTORY_BYTES, Limit.HISTORY_BYTES.defaultValue())
-            .limit(Limit.CLIENT_TIMEOUT, 3_600_000)
-            .cores(new CoreFactory() {
-                @Override
-                public ReplicaCore replica(
-                        ClusterConfig config, Identity identity, ReplicatedService service, ReplicaUsig usig) {
-                    services.add(0, new OverdueTimer());
-                    return CoreFactory.super.replica(config, identity, services.get(0), usig);
-                }
-            })
-            .start();
-    private final PlayedReplica played = scenario.played(0);
-    private final MinLiar liar = new MinLiar(scenario, 0);
-    private final ScriptedClient client = scenario.client(0);
+    private Scenario scenario;
+    private PlayedReplica played;
+    private MinLiar liar;
+    private ScriptedClient client;
     private long position;
 
-    /** A round trip between the correct replicas exceeds the view timeout. The liar's own links are fast. */
+    private void start(int viewTimeoutMillis) {
+        scenario = Scenario.minbft(3)
+                .limit(Limit.VIEW_TIMEOUT, viewTimeoutMillis)
+                .played(0)
+                .usigs(UsigDurability.LOG)
+                .limit(Limit.HISTORY_BYTES, Limit.HISTORY_BYTES.defaultValue())
+                .limit(Limit.CLIENT_TIMEOUT, 3_600_000)
+                .cores(new CoreFactory() {
+                    @Override
+                    public ReplicaCore replica(
+                            ClusterConfig config, Identity identity, ReplicatedService service, ReplicaUsig usig) {
+                        services.add(0, new OverdueTimer());
+                        return CoreFactory.super.replica(config, identity, services.get(0), usig);
+                    }
+                })
+                .start();
+        played = scenario.played(0);
+        liar = new MinLiar(scenario, 0);
+        client = scenario.client(0);
+    }
+
+    @Test
+    @Tag("long")
+    void v12ACallCompletesThoughARoundTripExceedsTheTimeout() {
+        start(DEFAULT_TIMEOUT);
+        completeCallOverSlowLinks(600);
+    }
+
+    /** Here a round trip exceeds even the longest grace period. */
     @Test
     @Tag("long")
     void v12TheTimeoutGrowsThoughOnlyTheBackupsTimerRunsOutInEachView() {
+        start(200);
+        completeCallOverSlowLinks(1_000);
+
+        assertThat(scenario.replica(1).viewTimeout()).isGreaterThan(Duration.ofMillis(200));
+    }
+
+    /** The liar's own links are fast. */
+    private void completeCallOverSlowLinks(long linkMillis) {
         List<MinAccept> heard = new ArrayList<>();
         scenario.lose(Flow.of(MinAccept.class, heard::add).to(0));
         client.invoke("call");
@@ -84,12 +108,11 @@ final class StallScenariosTest {
                     .filter(accept -> accept.view().primary(3).equals(accept.replica()))
                     .forEach(liar::second);
             heard.clear();
-            setLinkMillis(600);
+            setLinkMillis(linkMillis);
             runMillis(20);
         }
 
         assertThat(client.results()).as("results in view %d", viewOf(1)).hasSize(1);
-        assertThat(scenario.replica(1).viewTimeout()).isGreaterThan(Duration.ofSeconds(1));
     }
 
     /** The primary orders only markers, and hides them from replica 2. No client complains on a timer's behalf. */
@@ -97,6 +120,7 @@ final class StallScenariosTest {
     @ValueSource(ints = {700, 100})
     @Tag("long")
     void p13ATimerFiresThoughOneBackupFetchesStateAfterState(int periodMillis) {
+        start(DEFAULT_TIMEOUT);
         client.invoke("set");
         runMillis(20);
         liar.propose(0, ++position, PlayedReplica.batch(played.received(Request.class)));
@@ -124,6 +148,7 @@ final class StallScenariosTest {
     @Test
     @Tag("long")
     void v13ACallCompletesThoughEachPrimaryGetsAHeadStartAndAPaddedStream() {
+        start(DEFAULT_TIMEOUT);
         setLinkMillis(1);
         client.invoke("call");
         runMillis(50);
