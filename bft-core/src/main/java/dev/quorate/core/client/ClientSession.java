@@ -219,7 +219,14 @@ final class ClientSession {
         if (!isOwn(id)) {
             return;
         }
-        followView(reply, effects);
+        View before = view.get();
+        view.onReply(reply);
+        count(reply, effects);
+        redirectIfViewChanged(before, effects);
+    }
+
+    private void count(Reply reply, List<ClientEffect> effects) {
+        RequestId id = reply.request();
         Outstanding request = outstanding.get(id.number());
         if (request == null) {
             accepted.nameIfWrong(reply.replica(), id.number(), reply.answer(), effects);
@@ -250,11 +257,9 @@ final class ClientSession {
         caller.onRoom(effects);
     }
 
-    private void followView(Reply reply, List<ClientEffect> effects) {
-        View before = view.get();
-        view.onReply(reply);
+    private void redirectIfViewChanged(View before, List<ClientEffect> effects) {
         if (!view.get().equals(before)) {
-            outstanding.redirect(view.primary(), reply.request(), effects);
+            outstanding.redirect(view.primary(), effects);
         }
     }
 
@@ -299,7 +304,9 @@ final class ClientSession {
 
     /** A replica has answered a question. */
     void onAnswer(Reply answer, List<ClientEffect> effects) {
-        followView(answer, effects);
+        View before = view.get();
+        view.onReply(answer);
+        redirectIfViewChanged(before, effects);
         outstanding.onAnswer(answer, effects);
     }
 

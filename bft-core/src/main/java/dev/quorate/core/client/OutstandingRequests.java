@@ -7,7 +7,6 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.client.Outstanding.State;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
-import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Reservation;
 import dev.quorate.core.smr.CongestionWindow;
 import dev.quorate.core.wire.Sealer;
@@ -241,14 +240,10 @@ final class OutstandingRequests {
 
     /**
      * Sends the requests in flight to a new primary. A former one may withhold them, or forward them one at a time.
-     *
-     * @param answered the request whose reply has shown the new view
      */
-    void redirect(ReplicaId primary, RequestId answered, List<ClientEffect> effects) {
+    void redirect(ReplicaId primary, List<ClientEffect> effects) {
         for (Outstanding request : byNumber.values()) {
-            if (request.state == State.IN_FLIGHT
-                    && !request.id().equals(answered)
-                    && !defers(request, List.of(primary))) {
+            if (request.state == State.IN_FLIGHT && !defers(request, List.of(primary))) {
                 onResent(request);
                 effects.add(new ClientEffect.Send(primary, request.request));
             }

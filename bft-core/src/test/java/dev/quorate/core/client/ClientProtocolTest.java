@@ -326,7 +326,7 @@ class ClientProtocolTest {
     void repliesThatDisagreeMoveTheViewAllTheSame() {
         client.invokes(11, "a").whatever();
         client.replies(1, 5, 1, "A").nothingElse();
-        client.replies(2, 5, 1, "B").nothingElse();
+        client.replies(2, 5, 1, "B").sends(1, 1, "a").nothingElse();
         assertThat(client.client().view()).isEqualTo(new View(5));
         client.retryTimerFires().sendsToAll(1, "a").nothingElse();
     }

@@ -196,6 +196,23 @@ class ComplaintsTest {
     }
 
     @Test
+    void aFaultyReplyDoesNotKeepARequestFromTheNewPrimary() {
+        note(client.invokes(1, "a"));
+        note(client.invokes(2, "b".repeat(32 << 10)));
+        view = 1;
+        effects.clear();
+        note(client.replies(1, view, 1, "A"));
+        note(client.replies(0, view, 2, "forged"));
+        note(client.replies(2, view, 1, "A"));
+
+        pass(250);
+
+        assertThat(ClientSteps.messagesIn(effects, Request.class))
+                .extracting(request -> request.id().number())
+                .contains(2L);
+    }
+
+    @Test
     void aLateRequestFollowsEachNewPrimary() {
         note(client.invokes(1, "a".repeat(64 << 10)));
         view = 1;
