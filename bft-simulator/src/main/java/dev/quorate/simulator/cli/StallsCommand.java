@@ -32,7 +32,7 @@ final class StallsCommand implements Callable<Integer> {
             names = "--seeds",
             paramLabel = "A..B",
             converter = SeedRange.Converter.class,
-            defaultValue = "0..7",
+            defaultValue = "0..9",
             description = "Search once for each seed from A to B (default: ${DEFAULT-VALUE}).")
     private SeedRange seeds;
 

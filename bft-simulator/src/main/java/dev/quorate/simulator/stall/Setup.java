@@ -27,8 +27,11 @@ record Setup(
         boolean waitsForTimer,
         List<Integer> distant,
         int linkMillis) {
-    /** The view timeout exceeds a round trip on the first two, one way on the third, and not even that on the last. */
-    private static final List<Integer> LINKS_MILLIS = List.of(1, 350, 600, 1300);
+    /**
+     * The view timeout exceeds a round trip on the first two, one way on the third, and not even that on the others. On the last, a
+     * round trip also outlasts the grace period, so the timeout has to grow.
+     */
+    private static final List<Integer> LINKS_MILLIS = List.of(1, 350, 600, 1300, 4000);
 
     /** A short window makes markers cheap to simulate. */
     private static final Limits LIMITS = Limits.defaults()
@@ -36,7 +39,7 @@ record Setup(
             .with(Limit.WINDOW, 32)
             .with(Limit.CLIENT_TIMEOUT, 3_600_000);
 
-    /** Any eight seeds in a row have each kind of work on each kind of link. */
+    /** Any ten seeds in a row have each kind of work on each kind of link. */
     static Setup draw(Protocol protocol, int f, Seed seed) {
         Randomness random = seed.stream("stall: setup");
         int n = (protocol == Protocol.PBFT ? 3 : 2) * f + 1;

@@ -51,7 +51,7 @@ final class StallsCommandTest {
     @Test
     @Tag("long")
     void findsNoStallInProduction() {
-        assertThat(run(Main.commandLine(), "stalls --seeds 0..7 --attempts 10"))
+        assertThat(run(Main.commandLine(), "stalls --seeds 0..9 --attempts 10"))
                 .as(out::toString)
                 .isZero();
     }
@@ -65,7 +65,7 @@ final class StallsCommandTest {
                         ? new Effect.StartTimer(start.timer(), Duration.ofSeconds(1))
                         : effect));
 
-        assertThat(run(new CommandLine(new StallsCommand(cores)), "-f 1 --seeds 6..6 --protocol " + protocol))
+        assertThat(run(new CommandLine(new StallsCommand(cores)), "-f 1 --seeds 8..8 --protocol " + protocol))
                 .isOne();
         String finding = finding();
         assertThat(finding).contains("timeouts stay within [1000, 1000");
@@ -81,7 +81,7 @@ final class StallsCommandTest {
     void findsAReplicaThatForgetsItsTimersWhenItFetchesAState() {
         CommandLine command = new CommandLine(new StallsCommand(BrokenCores.withoutDeadlinesOfStates()));
 
-        assertThat(run(command, "-f 1 --seeds 9..9 --attempts 2000 --protocol minbft"))
+        assertThat(run(command, "-f 1 --seeds 11..11 --attempts 2000 --protocol minbft"))
                 .isOne();
         assertThat(finding()).contains("proposals of", "checkpoints to", "StateTransferFinished");
     }
