@@ -119,12 +119,12 @@ class EndToEndTest {
                 .eachReplica((builder, number) -> builder.observer(observer))
                 .open();
         try (BftClient client = cluster.connect(0)) {
-            for (int i = 1; i <= 30; i++) {
+            for (int i = 1; i <= 60; i++) {
                 client.invoke(Counter.add(1)).get();
             }
             cluster.kill(0);
-            assertThat(Counter.sum(client.invoke(Counter.add(1)).get())).isEqualTo(31);
-            // What each of the 30 batches prepared with is in it, three times.
+            assertThat(Counter.sum(client.invoke(Counter.add(1)).get())).isEqualTo(61);
+            // It holds the prepared certificates of all 60 batches.
             assertThat(arrived).isNotEmpty().allMatch(size -> size > 4 * frame);
         }
     }
