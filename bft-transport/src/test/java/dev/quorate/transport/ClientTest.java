@@ -77,7 +77,7 @@ class ClientTest {
                     // These results open the congestion window for the other eight.
                     for (int i = 1; i <= 12; i++) {
                         RequestId request = new RequestId(question.client(), question.session(), i);
-                        primary.receive();
+                        admitUntilCall(patient, primary, 0);
                         reply(patient, primary, 0, request, Bytes.EMPTY);
                         reply(patient, backup, 1, request, Bytes.EMPTY);
                     }
@@ -86,7 +86,10 @@ class ClientTest {
                 try (TestPeer backup = TestPeer.accept(second)) {
                     backup.greet(patient.config(), 0);
                     for (int i = 0; i < 8; i++) {
-                        assertThat(backup.receive().length()).isGreaterThan(size);
+                        assertThat(admitUntilCall(patient, backup, 1)
+                                        .operation()
+                                        .length())
+                                .isEqualTo(size);
                     }
                 }
             }
@@ -96,12 +99,29 @@ class ClientTest {
     /** The replica lets the client use the session that it asks for. Returns the question. */
     private static RequestId openSession(ClusterKeys keys, TestPeer replica, int id) throws IOException {
         replica.greet(keys.config(), 0);
+        RequestId question = receive(keys, replica).id();
+        answer(keys, replica, id, question);
+        return question;
+    }
+
+    /** The replica grants all reservations, and returns the next call. */
+    private static Request admitUntilCall(ClusterKeys keys, TestPeer replica, int id) throws IOException {
+        Request request = receive(keys, replica);
+        while (request.id().isQuestion()) {
+            answer(keys, replica, id, request.id());
+            request = receive(keys, replica);
+        }
+        return request;
+    }
+
+    private static Request receive(ClusterKeys keys, TestPeer replica) throws IOException {
         MessageValidator validator = new MessageValidator(keys.config(), message -> Optional.empty());
         Validation validation = validator.validate(replica.receive(), new Peer.OfClient(new ClientId(0)));
-        RequestId question =
-                ((Request) ((Validation.Accepted) validation).message().message()).id();
+        return (Request) ((Validation.Accepted) validation).message().message();
+    }
+
+    private static void answer(ClusterKeys keys, TestPeer replica, int id, RequestId question) throws IOException {
         reply(keys, replica, id, question, Bytes.wrap(Counter.add(question.session())));
-        return question;
     }
 
     private static void reply(ClusterKeys keys, TestPeer replica, int id, RequestId request, Bytes value)
