@@ -25,10 +25,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Real processes with synced stores, on links that clients keep full from start to end. */
 @Tag("long")
 @Timeout(1200)
+@Isolated("Beside a benchmark, the CPU is the bottleneck, and the links never fill")
 class FullLinksTest {
     private static final int CLIENTS = 12;
     private static final int VALUE_BYTES = 100 << 10;
