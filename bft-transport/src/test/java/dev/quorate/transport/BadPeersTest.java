@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
@@ -291,12 +292,16 @@ class BadPeersTest {
     @DisplayName("X5 Connections that say nothing are closed after a while")
     void x5SlowHandshakeTimesOut() throws IOException {
         restart(ReplicaRig.withHandshakes(limits(), Duration.ofSeconds(2), 100));
+        AtomicInteger attempts = new AtomicInteger(); // Each one times out, during TLS or after it.
         try (TestPeer silent = TestPeer.plain(port());
-                TestPeer withoutHello = inTime(() -> TestPeer.tls(port(), cluster.client(1)))) {
+                TestPeer withoutHello = inTime(() -> {
+                    attempts.incrementAndGet();
+                    return TestPeer.tls(port(), cluster.client(1));
+                })) {
             silent.awaitClosed();
             withoutHello.awaitClosed();
         }
-        awaitRejections(RejectionReason.QUOTA_EXCEEDED, 2);
+        awaitRejections(RejectionReason.QUOTA_EXCEEDED, 1L + attempts.get());
     }
 
     @Test
@@ -334,11 +339,9 @@ class BadPeersTest {
             first.close();
             eventually().until(() -> replica.status().connectedClients() == 1);
             assertAnswers(second, 1);
-            eventually().untilAsserted(() -> {
-                try (TestPeer another = client(1)) {
-                    assertAnswers(another, 1);
-                }
-            });
+            try (TestPeer another = TestPeer.admitted(cluster, port(), cluster.client(1), 1)) {
+                assertAnswers(another, 1);
+            }
         }
     }
 

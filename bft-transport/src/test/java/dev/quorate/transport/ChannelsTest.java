@@ -81,9 +81,11 @@ class ChannelsTest {
             eventually().until(() -> replica.status().connectedReplicas().isEmpty());
             Event connected = new Event.PeerConnected(new ReplicaId(1));
             Event disconnected = new Event.PeerDisconnected(new ReplicaId(1));
-            assertThat(protocol.events())
-                    .filteredOn(event -> event.equals(connected) || event.equals(disconnected))
-                    .containsExactly(connected, disconnected, connected, disconnected, connected, disconnected);
+            eventually()
+                    .untilAsserted(() -> assertThat(protocol.events())
+                            .filteredOn(event -> event.equals(connected) || event.equals(disconnected))
+                            .containsExactly(
+                                    connected, disconnected, connected, disconnected, connected, disconnected));
         }
     }
 

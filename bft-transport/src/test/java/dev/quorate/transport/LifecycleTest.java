@@ -15,6 +15,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.View;
+import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.runtime.ReplicaObserver;
@@ -137,7 +138,7 @@ class LifecycleTest {
 
     @Test
     void haltStopsTheReplicaAndDropsItsConnections() throws IOException {
-        FakeProtocol protocol = new FakeProtocol(event -> event instanceof Event.PeerConnected
+        FakeProtocol protocol = new FakeProtocol(event -> event instanceof Event.Received
                 ? List.of(
                         new Effect.StartTimer(TIMER, Duration.ZERO),
                         new Effect.Report(new Notice.Committed(View.ZERO, new SequenceNumber(9), Digest.sha256())),
@@ -145,6 +146,10 @@ class LifecycleTest {
                 : List.of());
         try (NettyReplica replica = ReplicaRig.start(cluster, 1, protocol);
                 TestPeer peer = TestPeer.member(cluster, cluster.port(1), cluster.replica(0), 0)) {
+            // A halt on connecting could close the connection before the replica has sent its HELLO.
+            peer.send(cluster.replicaSealer(0)
+                    .seal(new ReqViewChange(new ReplicaId(0), new View(1)))
+                    .frame());
             peer.awaitClosed();
             eventually().until(() -> !replica.isRunning());
             assertThat(replica.status().connectedClients()).isZero();

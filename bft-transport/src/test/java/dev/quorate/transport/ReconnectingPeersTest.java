@@ -89,12 +89,10 @@ class ReconnectingPeersTest {
         assertRefused(cluster.replica(0), 0);
         gate.countDown();
         eventually().until(() -> protocol.messages().size() == 3);
-        eventually().untilAsserted(() -> {
-            try (TestPeer peer = TestPeer.member(cluster, cluster.port(SELF), cluster.replica(0), 0)) {
-                assertThat(peer).isNotNull();
-                eventually().until(() -> replica.status().connectedReplicas().contains(new ReplicaId(0)));
-            }
-        });
+        try (TestPeer peer = TestPeer.admitted(cluster, cluster.port(SELF), cluster.replica(0), 0)) {
+            assertThat(peer).isNotNull();
+            eventually().until(() -> replica.status().connectedReplicas().contains(new ReplicaId(0)));
+        }
     }
 
     @Test

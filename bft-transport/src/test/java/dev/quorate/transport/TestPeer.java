@@ -1,5 +1,7 @@
 package dev.quorate.transport;
 
+import static dev.quorate.testing.Patience.eventually;
+
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
@@ -31,6 +33,7 @@ import javax.net.ssl.X509TrustManager;
 /** Somebody who speaks TLS with a key of choice, and then whatever a test wants. Blocking; for one thread. */
 public final class TestPeer implements AutoCloseable {
     private static final int KEEP_ALIVE_MILLIS = 500;
+    private static final int VERDICT_OFFSET = 6;
 
     private final Socket socket;
     /** What is below TLS, if there is TLS. */
@@ -40,6 +43,8 @@ public final class TestPeer implements AutoCloseable {
     private final DataOutputStream out;
     /** What is longer goes out in pieces of this size: between replicas. */
     private int pieceBytes = Integer.MAX_VALUE;
+
+    private boolean isWelcome;
 
     private TestPeer(Socket socket) throws IOException {
         this(socket, socket);
@@ -65,11 +70,25 @@ public final class TestPeer implements AutoCloseable {
         return new TestPeer(socket, wire);
     }
 
-    /** Connected as a member of the cluster, HELLOs exchanged. */
+    /** Connected as a member of the cluster, HELLOs exchanged. The replica must not stop meanwhile, and its HELLO may be a refusal. */
     public static TestPeer member(ClusterKeys cluster, int port, Identity identity, long session) throws IOException {
         TestPeer peer = tls(port, identity);
         peer.greet(cluster.config(), session);
         return peer;
+    }
+
+    /** Like {@link #member}, but retries until it is welcome: a replica frees a closed connection's room a moment later. */
+    public static TestPeer admitted(ClusterKeys cluster, int port, Identity identity, long session) {
+        return eventually()
+                .until(
+                        () -> {
+                            TestPeer peer = member(cluster, port, identity, session);
+                            if (!peer.isWelcome) {
+                                peer.close();
+                            }
+                            return peer;
+                        },
+                        peer -> peer.isWelcome);
     }
 
     /** Listens in the place of a replica. */
@@ -89,7 +108,7 @@ public final class TestPeer implements AutoCloseable {
 
     public void greet(ClusterConfig config, long session) throws IOException {
         sendHello(config, session);
-        receive();
+        isWelcome = ByteBuffer.wrap(receive().toArray()).getShort(VERDICT_OFFSET) == 0;
         keepAlive();
         if (session == 0) {
             pieceBytes = config.limits().get(Limit.MAX_FRAME_BYTES);
