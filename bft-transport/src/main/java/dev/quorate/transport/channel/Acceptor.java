@@ -7,17 +7,8 @@ import java.util.Optional;
 /** Decides which connections may stay. */
 @FunctionalInterface
 public interface Acceptor {
-    /**
-     * A connection stands. Called on its event loop, before anything is received over it.
-     *
-     * @return who receives; empty if the connection must close
-     */
-    Optional<Receiver> opened(Connection connection);
-
-    /** Whether {@link #opened} now turns connections away for lack of room. Otherwise this side is closing, and the peer is not at fault. */
-    default boolean enforcesQuotas() {
-        return false;
-    }
+    /** Decides on a new connection. Called on its event loop, before anything is received over it. */
+    Admission opened(Connection connection);
 
     /** The HANDOVER with which an epoch ended, if it is known. On any thread. */
     default Optional<Bytes> endOf(long epoch) {

@@ -70,7 +70,7 @@ public record ChannelSetup(
                 rejections,
                 traffic,
                 tlsTasks,
-                connection -> Optional.empty());
+                connection -> Admission.Denied.OFFLINE);
     }
 
     /** Why this side does not talk to a peer that has said {@code other} on that channel; empty if it does. */
@@ -124,7 +124,8 @@ public record ChannelSetup(
         Connection before = former.connection();
         Optional<Peer> peer = ownerOf(channel)
                 .filter(now -> now.getClass().equals(before.peer().getClass()));
-        if (peer.isEmpty() || !ConnectionHandler.begin(this, channel, peer.get(), before.session())) {
+        if (peer.isEmpty()
+                || ConnectionHandler.begin(this, channel, peer.get(), before.session()) instanceof Admission.Denied) {
             Channels.close(channel);
         }
     }

@@ -41,9 +41,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
      * Takes the place of a channel's last handler: that of the handshake, or this one's predecessor from the epoch before. On the
      * channel's event loop.
      *
-     * @return false if the {@link Acceptor} turns the connection away
+     * @return the {@link Acceptor}'s decision
      */
-    static boolean begin(ChannelSetup setup, Channel channel, Peer peer, long session) {
+    static Admission begin(ChannelSetup setup, Channel channel, Peer peer, long session) {
         ChannelPipeline pipeline = channel.pipeline();
         ChannelHandler last = pipeline.last();
         boolean greets = !Channels.isDialled(channel); // Whoever dialled has done so.
@@ -56,9 +56,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         ChannelLimits limits = setup.limitsFor(peer);
         Room room = setup.acceptor().roomFor(peer);
         Connection connection = new Connection(channel, peer, session, limits, setup.traffic(), room);
-        Optional<Receiver> receiver = setup.acceptor().opened(connection);
-        if (receiver.isEmpty()) {
-            return false;
+        Admission admission = setup.acceptor().opened(connection);
+        if (!(admission instanceof Admission.Granted granted)) {
+            return admission;
         }
         if (greets) {
             // Before anything else: other threads write through the event loop, which is busy here.
@@ -77,11 +77,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         pipeline.replace(
                 last,
                 "connection",
-                new ConnectionHandler(connection, receiver.get(), first, setup.rejections(), setup.traffic()));
+                new ConnectionHandler(connection, granted.receiver(), first, setup.rejections(), setup.traffic()));
         connection.setReading(true);
         if (peer instanceof Peer.OfReplica && setup.self() instanceof Peer.OfReplica) {
             meterLink(pipeline, peer, setup.rejections());
-            first.of(setup.hello().session()).ifPresent(receiver.get()::received);
+            first.of(setup.hello().session()).ifPresent(granted.receiver()::received);
         }
         // What was sent before the channel had its handler waits in the queue.
         connection.flush();
@@ -90,7 +90,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         } else {
             LOG.debug("{} is connected to {}", setup.self(), connection);
         }
-        return true;
+        return admission;
     }
 
     /** Each epoch gets a new meter, because the peer may have another id. */

@@ -66,9 +66,9 @@ public final class Dialer {
     /** The last one that did not open a connection. Written on the event loop only. */
     private volatile Optional<Hello> answer = Optional.empty();
     /** Why there is no connection, if one of the ends refuses the other. Written on the event loop only. */
-    private volatile Optional<String> refusal = Optional.empty();
+    private volatile Optional<Reason> refusal = Optional.empty();
 
-    private volatile boolean isAboutKey;
+    private record Reason(String text, boolean isAboutKey) {}
 
     /** @param limit of the target */
     public Dialer(EventLoop loop, ChannelSetup setup, ReplicaInfo target, DialLimit limit) {
@@ -159,12 +159,12 @@ public final class Dialer {
 
     /** Why the replica and this side do not talk to each other; empty if they do, or it cannot be reached. */
     public Optional<String> refusal() {
-        return refusal;
+        return refusal.map(Reason::text);
     }
 
     /** Whether the current {@link #refusal} is the replica's verdict against this side's key. */
     boolean isKeyRefused() {
-        return refusal.isPresent() && isAboutKey;
+        return refusal.filter(Reason::isAboutKey).isPresent();
     }
 
     /** The replica's last answer that did not open a connection. */
@@ -263,8 +263,7 @@ public final class Dialer {
 
         @Override
         public void refused(String why) {
-            isAboutKey = false;
-            report(LOG.atWarn(), why);
+            report(LOG.atWarn(), new Reason(why, false));
         }
 
         @Override
@@ -273,18 +272,17 @@ public final class Dialer {
             answer = Optional.of(hello);
             isAnswered = verdict == Verdict.REMOVED || setup.hello().verdict() == Verdict.QUESTION;
             if (verdict != Verdict.MEMBER) {
-                isAboutKey = verdict.refusesKey();
-                report(isAnswered ? LOG.atInfo() : LOG.atWarn(), verdict.meaning());
+                report(isAnswered ? LOG.atInfo() : LOG.atWarn(), new Reason(verdict.meaning(), verdict.refusesKey()));
             }
             if (verdict == Verdict.UNKNOWN_KEY) {
                 otherKey = otherKeys.map(Supplier::get);
             }
         }
 
-        private void report(LoggingEventBuilder line, String why) {
+        private void report(LoggingEventBuilder line, Reason why) {
             if (!refusal.equals(Optional.of(why))) {
                 refusal = Optional.of(why);
-                log(line, "cannot talk to {} at {}: {}", target.id(), address, why);
+                log(line, "cannot talk to {} at {}: {}", target.id(), address, why.text());
             }
         }
     }

@@ -174,10 +174,11 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void open(ChannelHandlerContext ctx, Peer known, long session) {
-        if (ConnectionHandler.begin(setup, ctx.channel(), known, session)) {
+        Admission admission = ConnectionHandler.begin(setup, ctx.channel(), known, session);
+        if (admission instanceof Admission.Granted) {
             ended = true;
             outcome.opened();
-        } else if (setup.acceptor().enforcesQuotas()) {
+        } else if (admission == Admission.Denied.NO_ROOM) {
             refuse(
                     ctx,
                     RejectionReason.QUOTA_EXCEEDED,

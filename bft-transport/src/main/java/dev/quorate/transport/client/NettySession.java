@@ -34,6 +34,7 @@ import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.transport.channel.Admission;
 import dev.quorate.transport.channel.Connection;
 import dev.quorate.transport.channel.Dialers;
 import dev.quorate.transport.channel.Receiver;
@@ -312,11 +313,11 @@ final class NettySession {
      *
      * @param epoch for which it was made: in another one, the replica may have another id
      */
-    Optional<Receiver> opened(Connection connection, Epoch epoch) {
+    Admission opened(Connection connection, Epoch epoch) {
         if (disconnected.isDone()
                 || !epoch.equals(cluster.epoch())
                 || !(connection.peer() instanceof Peer.OfReplica replica)) {
-            return Optional.empty();
+            return Admission.Denied.OFFLINE;
         }
         Connection previous = connections.put(replica.id(), connection);
         if (previous != null) {
@@ -327,7 +328,7 @@ final class NettySession {
             // An idle client has to follow, too: later, the key that it needs on the way may be gone.
             guard(() -> write(connection, driver.epochProbe()));
         }
-        return Optional.of(new Receiver() {
+        return new Admission.Granted(new Receiver() {
             private boolean repeated;
 
             @Override

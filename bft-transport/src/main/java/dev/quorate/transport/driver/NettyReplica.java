@@ -486,6 +486,11 @@ public final class NettyReplica implements ControlledReplica {
         reports.awaitListener(STOP_TIMEOUT_MILLIS);
     }
 
+    /** The current epoch's connections. */
+    ReplicaNetwork network() {
+        return epoch.network();
+    }
+
     @Override
     public void isolate() {
         channels.isolate();

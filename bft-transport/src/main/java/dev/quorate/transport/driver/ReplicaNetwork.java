@@ -16,6 +16,7 @@ import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.transport.channel.Acceptor;
+import dev.quorate.transport.channel.Admission;
 import dev.quorate.transport.channel.ChannelSetup;
 import dev.quorate.transport.channel.ClientMemory;
 import dev.quorate.transport.channel.Connection;
@@ -191,15 +192,15 @@ final class ReplicaNetwork implements Network, Acceptor {
     // --- on event loops
 
     @Override
-    public Optional<Receiver> opened(Connection connection) {
+    public Admission opened(Connection connection) {
         if (isOffline()) {
-            return Optional.empty();
+            return Admission.Denied.OFFLINE;
         }
         if (connection.peer() instanceof Peer.OfReplica replica) {
             int id = replica.id().value();
             if (connections.incrementAndGet(id) > CONNECTIONS_OF_A_REPLICA) {
                 connections.decrementAndGet(id);
-                return Optional.empty();
+                return Admission.Denied.NO_ROOM;
             }
             Receiver receiver = replicaConnected(replica.id(), connection);
             return unlessLate(connection, receiver);
@@ -207,12 +208,7 @@ final class ReplicaNetwork implements Network, Acceptor {
         ClientId client = ((Peer.OfClient) connection.peer()).id();
         return files.exceed(2 * limits.spareFiles()) && clients.add(client, connection)
                 ? unlessLate(connection, receiver(connection, () -> {}, () -> clients.remove(client, connection)))
-                : Optional.empty();
-    }
-
-    @Override
-    public boolean enforcesQuotas() {
-        return !isOffline();
+                : Admission.Denied.NO_ROOM;
     }
 
     private boolean isOffline() {
@@ -220,11 +216,11 @@ final class ReplicaNetwork implements Network, Acceptor {
     }
 
     /** Nothing else would close a connection that was added while all were being closed. */
-    private Optional<Receiver> unlessLate(Connection connection, Receiver receiver) {
+    private Admission unlessLate(Connection connection, Receiver receiver) {
         if (channels.isIsolated()) {
             connection.close(); // The epoch continues, so the receiver has to learn of it.
         }
-        return closed ? Optional.empty() : Optional.of(receiver);
+        return closed ? Admission.Denied.OFFLINE : new Admission.Granted(receiver);
     }
 
     @Override

@@ -52,7 +52,7 @@ class DialerTest {
                 new Rejections("a test"),
                 new Traffic(),
                 Runnable::run,
-                connection -> Optional.of(new Counting()));
+                connection -> new Admission.Granted(new Counting()));
     }
 
     /**

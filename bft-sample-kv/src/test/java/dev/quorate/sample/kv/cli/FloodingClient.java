@@ -10,6 +10,7 @@ import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.testing.Patience;
+import dev.quorate.transport.channel.Admission;
 import dev.quorate.transport.channel.ChannelSecurity;
 import dev.quorate.transport.channel.ChannelSetup;
 import dev.quorate.transport.channel.Connection;
@@ -27,7 +28,6 @@ import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -57,9 +57,9 @@ final class FloodingClient implements AutoCloseable {
         Patience.eventually().until(() -> connections.size() == config.n());
     }
 
-    private Optional<Receiver> opened(Connection connection) {
+    private Admission opened(Connection connection) {
         connections.put(((Peer.OfReplica) connection.peer()).id(), connection);
-        return Optional.of(new Receiver() {
+        return new Admission.Granted(new Receiver() {
             @Override
             public void received(Bytes frame) {}
 
