@@ -19,13 +19,17 @@ final class Jobs {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
 
-    @Option(names = "--jobs", paramLabel = "N", description = "Number of parallel runs (default: one per processor).")
     private int threads = Runtime.getRuntime().availableProcessors();
 
-    int threads() {
-        if (threads < 1) {
-            throw new ParameterException(command.commandLine(), "--jobs must be at least 1, not " + threads);
+    @Option(names = "--jobs", paramLabel = "N", description = "Number of parallel runs (default: one per processor).")
+    void setThreads(int count) {
+        if (count < 1) {
+            throw new ParameterException(command.commandLine(), "--jobs must be at least 1, not " + count);
         }
+        threads = count;
+    }
+
+    int threads() {
         return threads;
     }
 
@@ -50,7 +54,7 @@ final class Jobs {
                 throw e;
             }
         };
-        ExecutorService pool = Executors.newFixedThreadPool(threads());
+        ExecutorService pool = Executors.newFixedThreadPool(threads);
         try {
             for (Future<Void> done : pool.invokeAll(Collections.nCopies(threads, worker))) {
                 done.get();

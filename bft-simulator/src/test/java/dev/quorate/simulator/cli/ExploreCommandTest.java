@@ -62,10 +62,11 @@ final class ExploreCommandTest {
         "--depth=-1, a depth must be a number",
         "--progress-depth=1, needs --depth",
         "--jobs=0, at least 1",
+        "--list --jobs=0, at least 1",
         "--traces=no/such/place, a directory that exists"
     })
-    void saysWhatIsWrongWithACommand(String argument, String message) {
-        assertThat(run(Main.commandLine(), "explore", argument)).isEqualTo(2);
+    void saysWhatIsWrongWithACommand(String arguments, String message) {
+        assertThat(run(Main.commandLine(), ("explore " + arguments).split(" "))).isEqualTo(2);
 
         assertThat(err.toString()).contains(message);
     }
