@@ -219,13 +219,14 @@ final class ClientSession {
         if (!isOwn(id)) {
             return;
         }
-        View before = view.get();
-        view.onReply(reply);
-        count(reply, effects);
-        redirectIfViewChanged(before, effects);
+        boolean advanced = view.onReply(reply);
+        countTowardsQuorum(reply, effects);
+        if (advanced) {
+            outstanding.redirect(view.primary(), effects);
+        }
     }
 
-    private void count(Reply reply, List<ClientEffect> effects) {
+    private void countTowardsQuorum(Reply reply, List<ClientEffect> effects) {
         RequestId id = reply.request();
         Outstanding request = outstanding.get(id.number());
         if (request == null) {
@@ -255,12 +256,6 @@ final class ClientSession {
             wholes.onMissing(request, reply, retracts, effects);
         }
         caller.onRoom(effects);
-    }
-
-    private void redirectIfViewChanged(View before, List<ClientEffect> effects) {
-        if (!view.get().equals(before)) {
-            outstanding.redirect(view.primary(), effects);
-        }
     }
 
     private boolean isOwn(RequestId id) {
@@ -304,9 +299,9 @@ final class ClientSession {
 
     /** A replica has answered a question. */
     void onAnswer(Reply answer, List<ClientEffect> effects) {
-        View before = view.get();
-        view.onReply(answer);
-        redirectIfViewChanged(before, effects);
+        if (view.onReply(answer)) {
+            outstanding.redirect(view.primary(), effects);
+        }
         outstanding.onAnswer(answer, effects);
     }
 

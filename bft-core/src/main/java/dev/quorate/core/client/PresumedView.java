@@ -34,7 +34,9 @@ final class PresumedView {
         return view.primary(config.n());
     }
 
-    void onReply(Reply reply) {
+    /** Returns whether the reply has advanced the view. */
+    boolean onReply(Reply reply) {
+        View before = view;
         if (reply.view().compareTo(view) > 0) {
             named.merge(reply.replica(), reply.view(), BinaryOperator.maxBy(Comparator.<View>naturalOrder()));
             view = named.values().stream()
@@ -43,5 +45,6 @@ final class PresumedView {
                     .findFirst()
                     .orElse(view);
         }
+        return !view.equals(before);
     }
 }

@@ -344,7 +344,10 @@ public final class ServiceRunner {
                 deadlineMillis());
     }
 
-    /** One caller, however large the batch. Some batches add any client in turn, because the calls of others may free its room. */
+    /**
+     * Picks the clients whose quotas are measured after a batch. To bound the cost, it takes only the caller that has waited
+     * longest. Every few batches it adds one of all clients, round-robin, because others' calls may free an idle client's quota.
+     */
     private List<ClientId> nextToMeasure() {
         List<ClientId> next = new ArrayList<>();
         unmeasured.stream().findFirst().ifPresent(next::add);

@@ -19,6 +19,7 @@ import java.util.List;
 public final class ClockScripts {
     private static final List<Duration> JUMPS =
             List.of(Duration.ofHours(5), Duration.ofDays(-400), Duration.ofDays(4_000));
+    private static final LinkConditions SLOW = new LinkConditions(1_000_000_000L, 0, 0, 1, 0, 0, 0);
     private static final LinkConditions FAST = new LinkConditions(100_000, 100_000, 0, 1, 0, 0, 0);
 
     private ClockScripts() {}
@@ -59,14 +60,8 @@ public final class ClockScripts {
         int timeoutMillis = protocol == Protocol.MINBFT ? 200 : Limit.VIEW_TIMEOUT.defaultValue();
         Scenario scenario =
                 small(protocol, cores).limit(Limit.VIEW_TIMEOUT, timeoutMillis).start();
-        scenario.network(new LinkConditions(3_000_000_000L, 2_000_000_000L, 0, 1, 0, 0, 0));
-        ask(scenario, 20);
-        scenario.runFor(Duration.ofMinutes(2));
-        View stormy = scenario.status(1).view();
+        View stormy = storm(scenario);
         assertThat(stormy).isGreaterThan(View.ZERO);
-
-        scenario.network(FAST);
-        scenario.runUntil(scenario.client(0)::isIdle, LATER);
         finish(scenario, protocol);
         scenario.runFor(Duration.ofSeconds(10)); // The last complaints about the storm are still under way.
         View settled = scenario.status(1).view();
@@ -88,5 +83,16 @@ public final class ClockScripts {
             scenario.runUntil(scenario.client(0)::isIdle, LATER);
         }
         finish(scenario, protocol);
+    }
+
+    /** Client 0 calls over links that are slow for two minutes, and finishes over fast ones. Returns the view after those minutes. */
+    static View storm(Scenario scenario) {
+        scenario.network(SLOW);
+        ask(scenario, 20);
+        scenario.runFor(Duration.ofMinutes(2));
+        View stormy = scenario.status(1).view();
+        scenario.network(FAST);
+        scenario.runUntil(scenario.client(0)::isIdle, LATER);
+        return stormy;
     }
 }

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.core.View;
-import dev.quorate.simulator.network.LinkConditions;
 import dev.quorate.simulator.node.CoreFactory;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -20,11 +19,7 @@ final class StalePrimaryTest {
     void aClientThatMissedTwoViewChangesCausesNoThird() {
         Scenario scenario =
                 small(Protocol.PBFT, CoreFactory.PRODUCTION).clients(2).start();
-        scenario.network(new LinkConditions(1_000_000_000L, 0, 0, 1, 0, 0, 0));
-        ask(scenario, 20);
-        scenario.runFor(Duration.ofMinutes(2));
-        scenario.network(new LinkConditions(100_000, 0, 0, 1, 0, 0, 0));
-        scenario.runUntil(scenario.client(0)::isIdle, LATER);
+        ClockScripts.storm(scenario);
         replacePrimary(scenario);
         replacePrimary(scenario);
         scenario.runFor(Duration.ofSeconds(4));

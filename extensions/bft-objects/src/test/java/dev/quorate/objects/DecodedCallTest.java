@@ -12,10 +12,7 @@ import dev.quorate.objects.journal.Journal;
 import dev.quorate.objects.journal.JournalRules;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 class DecodedCallTest {
     enum Duration {
@@ -86,13 +83,7 @@ class DecodedCallTest {
     }
 
     @Test
-    @ResourceLock("the log filter of ObjectService")
     void anEnumWithTheNameOfABuiltInTypeIsReported() {
-        Logger logger = Logger.getLogger(ObjectService.class.getName());
-        List<String> lines = new CopyOnWriteArrayList<>();
-        logger.setFilter(line -> lines.add(line.getMessage()));
-        var unused = Codecs.of(Instant.class);
-        logger.setFilter(null);
-        assertThat(lines).anyMatch(line -> line.contains(Instant.class.getName()));
+        assertThat(ServiceLog.during(() -> Codecs.of(Instant.class))).contains(Instant.class.getName());
     }
 }

@@ -5,11 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.evolution.SinceVersion;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The check for an upgrade without a stop passes code that writes the same states, and names what would split a cluster. */
 @SuppressWarnings("SameNameButDifferent")
@@ -157,19 +153,11 @@ class SideBySideTest {
     }
 
     @Test
-    @ResourceLock("the log filter of ObjectService")
     void aMarkBeyondTheDeclaredVersionsIsWarnedOf() {
-        Logger log = Logger.getLogger(ObjectService.class.getName());
-        List<String> lines = new CopyOnWriteArrayList<>(); // Other tests log meanwhile.
-        log.setFilter(line -> lines.add(line.getMessage()));
-        try {
-            versioned.requireSideBySideWith(first.description(), 0);
-            assertThat(lines.toString()).doesNotContain("Accounts.freeze");
-
-            ObjectService.of(Later.Accounts.class, WithVersion::new).requireSideBySideWith(first.description(), 0);
-            assertThat(lines.toString()).contains("Accounts.freeze", "serviceVersions");
-        } finally {
-            log.setFilter(null);
-        }
+        assertThat(ServiceLog.during(() -> versioned.requireSideBySideWith(first.description(), 0)))
+                .doesNotContain("Accounts.freeze");
+        assertThat(ServiceLog.during(() -> ObjectService.of(Later.Accounts.class, WithVersion::new)
+                        .requireSideBySideWith(first.description(), 0)))
+                .contains("Accounts.freeze", "serviceVersions");
     }
 }
