@@ -81,7 +81,7 @@ final class StatusHandler implements Retransmission.Progress {
             send(peer, status()); // If that is true, the peer proves it in its answer.
         }
 
-        retransmission.onPeerExecuted(status.executed());
+        retransmission.onPeerExecuted(status.replica(), status.executed());
         retransmission.sendCheckpoints(peer, status.stable());
         Optional<Verified<? extends Message>> help = viewChanges
                 .helpFor(peer, status.view(), status.waiting())

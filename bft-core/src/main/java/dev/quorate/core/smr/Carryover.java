@@ -14,9 +14,16 @@ import java.util.TreeMap;
  * What a running replica takes from one epoch into the next, beside its states. A faulty replica can end epochs, and must not
  * erase any of this by doing so. None of it is stored: a restart begins with {@link #NONE}.
  *
+ * @param epochsWithLaggard how many renewals in a row have left a replica behind
  * @param chunks what an unfinished state transfer has fetched, by digest
  */
-public record Carryover(Timing timing, Judging judging, CoolDown coolDown, Ends ends, SortedMap<Digest, Bytes> chunks) {
+public record Carryover(
+        Timing timing,
+        Judging judging,
+        CoolDown coolDown,
+        Ends ends,
+        int epochsWithLaggard,
+        SortedMap<Digest, Bytes> chunks) {
     public static final Carryover NONE = new Carryover(new Timing(0, 0, Optional.empty()), new TreeMap<>());
 
     /**
@@ -58,7 +65,7 @@ public record Carryover(Timing timing, Judging judging, CoolDown coolDown, Ends 
 
     /** That of a replica whose service is quick, and which has tried no primary. */
     public Carryover(Timing timing, SortedMap<Digest, Bytes> chunks) {
-        this(timing, new Judging(0, List.of()), new CoolDown(0, 0), Ends.NONE, chunks);
+        this(timing, new Judging(0, List.of()), new CoolDown(0, 0), Ends.NONE, 0, chunks);
     }
 
     /** A replica's tenure as the primary, how many status intervals of it have passed, and whether the epoch had complaints. */

@@ -14,6 +14,8 @@ public record Work(Kind kind, Object id) {
 
     public enum Kind {
         REQUEST,
+        /** A laggard's reply to a request that its client keeps sending. */
+        REPLY,
         TIMER,
         REJOIN,
         /** For a proof, a backup, or the epoch's end. */

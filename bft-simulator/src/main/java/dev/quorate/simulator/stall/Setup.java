@@ -27,10 +27,7 @@ record Setup(
         boolean waitsForTimer,
         List<Integer> distant,
         int linkMillis) {
-    /**
-     * The view timeout exceeds a round trip on the first two, one way on the third, and not even that on the others. On the last, a
-     * round trip also outlasts the grace period, so the timeout has to grow.
-     */
+    /** One-way delays, from far below the view timeout of a second to a round trip that outlasts even the grace period. */
     private static final List<Integer> LINKS_MILLIS = List.of(1, 350, 600, 1300, 4000);
 
     /** A short window makes markers cheap to simulate. */

@@ -84,4 +84,12 @@ final class StateScenariosTest {
     void t9AnOlderState() {
         StateScripts.t9AnOlderState(CoreFactory.PRODUCTION);
     }
+
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("T7 checkpoints come faster than a round trip")
+    @Tag("long")
+    void t7CheckpointsOutpaceARoundTrip(Protocol protocol) {
+        StateScripts.t7CheckpointsOutpaceARoundTrip(protocol, CoreFactory.PRODUCTION);
+    }
 }

@@ -297,4 +297,24 @@ public final class StateScripts {
         runUntilEqual(scenario, 1, 0);
         assertThat(scenario.status(1).executed().value()).isEqualTo(40);
     }
+
+    /** T7: the others pass three checkpoints in each round trip of a distant replica, and the load never drops. */
+    public static void t7CheckpointsOutpaceARoundTrip(Protocol protocol, CoreFactory cores) {
+        int distant = Scripts.replicas(1, protocol) - 1;
+        Scenario scenario = small(Scripts.tolerating(1, protocol, cores))
+                .limit(Limit.HISTORY_BYTES, 0)
+                .start();
+        Valve away = scenario.lose(Flow.all().across(distant));
+        execute(scenario, 40);
+        away.open();
+
+        for (int trip = 0; trip < 40 && scenario.status(distant).executed().value() < 40; trip++) {
+            Valve link = scenario.hold(Flow.all().from(distant));
+            scenario.runFor(Duration.ofMillis(100));
+            execute(scenario, 12);
+            link.open();
+        }
+
+        assertThat(scenario.count("notice: StateTransferFinished")).isPositive();
+    }
 }

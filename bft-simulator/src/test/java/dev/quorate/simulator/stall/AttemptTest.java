@@ -56,6 +56,29 @@ final class AttemptTest {
         assertThat(outcome.behaviour()).containsKey(Notice.RejoinExecuted.class.getSimpleName());
     }
 
+    /** The client needs the distant replica's reply, but the liars help the others to end each epoch before it has the state. */
+    @Test
+    @Tag("long")
+    void rejoinsDoNotKeepADistantReplicaBehindForEver() {
+        Setup drawn = Setup.draw(Protocol.MINBFT, 2, new Seed(0));
+        Setup setup = new Setup(drawn.seed(), drawn.members(), drawn.n(), List.of(0, 2), false, List.of(4), 6000);
+        List<Rule> rules = Stream.of(
+                        Move.WISH_FOR_NEXT_VIEW,
+                        Move.VIEW_CHANGE,
+                        Move.NEW_VIEW,
+                        Move.ACCEPT,
+                        Move.VOTES,
+                        Move.CHECKPOINTS,
+                        Move.PROPOSAL_OF_REJOIN)
+                .map(Rule::always)
+                .toList();
+
+        Attempt.Outcome outcome = new Attempt(setup, CoreFactory.PRODUCTION).play(new Strategy(rules, 700));
+
+        assertThat(outcome.failure()).isEmpty();
+        assertThat(outcome.behaviour()).containsKey(Notice.StateTransferFinished.class.getSimpleName());
+    }
+
     private static List<Role> allBut(Role role) {
         return List.copyOf(EnumSet.complementOf(EnumSet.of(role)));
     }

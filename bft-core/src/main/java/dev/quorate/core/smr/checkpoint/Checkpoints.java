@@ -108,6 +108,11 @@ public class Checkpoints {
         return certificate;
     }
 
+    /** Whether a position of this epoch lies below the stable checkpoint. */
+    boolean hasPassed(SequenceNumber at) {
+        return window.low().isAfter(at) && !end.begin().sequenceNumber().isAfter(at);
+    }
+
     /** This replica's votes that are useful to a peer whose last stable checkpoint is {@code stable}. */
     public Collection<Verified<Checkpoint>> ownVotes(SequenceNumber stable) {
         Votes own = votes.get(self);

@@ -14,6 +14,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -23,7 +24,8 @@ import java.util.stream.Stream;
  *
  * <p>A peer leases a state by asking for its parts, and a faulty one might never stop asking. So peers that want
  * another state queue up, and while one is waiting, a lease lasts at most {@value #LONGEST_WAIT_TICKS} ticks. The peer
- * that has waited longest goes next. If nobody is waiting, even the slowest fetch keeps its lease.
+ * that has waited longest goes next. If nobody is waiting, even the slowest fetch keeps its lease. A lease also ends once
+ * all its holders have asked for later states.
  *
  * <p>Bound: each other replica has one place in the queue, until it has not asked for {@value #LEASE_TICKS} ticks.
  */
@@ -43,6 +45,8 @@ public final class HeldStates {
     private StateImage newest;
     /** The state that somebody is fetching; null if nobody is. */
     private SequenceNumber leased;
+
+    private final Set<ReplicaId> holders = new TreeSet<>();
 
     /** The checkpoint of a backup; it may lie ahead. */
     private Optional<SequenceNumber> ofBackup = Optional.empty();
@@ -133,18 +137,26 @@ public final class HeldStates {
 
     /** The state at a checkpoint for a peer that fetches it: one is kept as long as parts of it are asked for. */
     public Optional<StateImage> lease(SequenceNumber at, ReplicaId peer) {
+        if (leased != null && at.isAfter(leased) && holders.remove(peer) && holders.isEmpty()) {
+            endLease();
+        }
         if (images.containsKey(at)) {
             if (leased == null && isNext(peer)) {
                 leased = at;
             }
             if (at.equals(leased)) {
                 leaseTicks = LEASE_TICKS;
+                holders.add(peer);
                 waiting.remove(peer);
             } else {
                 waiting.put(peer, LEASE_TICKS); // Even a peer that fetched the leased state and is behind again.
             }
         }
         return Optional.ofNullable(images.get(at));
+    }
+
+    boolean isLeased(SequenceNumber at) {
+        return at.equals(leased);
     }
 
     private boolean isNext(ReplicaId peer) {
@@ -175,10 +187,15 @@ public final class HeldStates {
         leaseTicks--;
         waitedTicks += waiting.isEmpty() ? 0 : 1;
         if (leaseTicks <= 0 || waitedTicks >= LONGEST_WAIT_TICKS) {
-            leased = null;
-            waitedTicks = 0;
-            discard();
+            endLease();
         }
+    }
+
+    private void endLease() {
+        leased = null;
+        holders.clear();
+        waitedTicks = 0;
+        discard();
     }
 
     /** The window may have moved. */

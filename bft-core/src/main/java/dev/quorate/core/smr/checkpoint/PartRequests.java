@@ -7,9 +7,12 @@ import dev.quorate.core.smr.fetch.Fetches;
 import dev.quorate.core.smr.fetch.Sources;
 import dev.quorate.core.smr.state.StateImage;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Requests the parts of a {@link StateTransfer}'s target through {@link Fetches}, and tracks which peers still serve that target.
@@ -19,7 +22,7 @@ import java.util.function.ObjIntConsumer;
  *       renewed, because one part can take longer than a lease lasts.
  *   <li>A peer that sends a wrong part is not asked again during this transfer.
  *   <li>If at most {@code f} peers are left, all of them may be faulty. So they get only {@value HeldStates#LONGEST_WAIT_TICKS} ticks,
- *       and only while they deliver.
+ *       and only while they deliver. But the target stays for as long as {@linkplain Offers an anchor} is among them.
  * </ul>
  */
 final class PartRequests {
@@ -38,6 +41,7 @@ final class PartRequests {
     }
 
     private final Sources peers;
+    private final Supplier<Optional<ReplicaId>> anchor;
     private final ObjIntConsumer<ReplicaId> send;
     private final Fetches<Part> fetches;
     private final Set<ReplicaId> liars = new TreeSet<>();
@@ -50,8 +54,9 @@ final class PartRequests {
     private long targetSince;
 
     /** @param send asks a peer for a part */
-    PartRequests(Sources peers, ObjIntConsumer<ReplicaId> send) {
+    PartRequests(Sources peers, Supplier<Optional<ReplicaId>> anchor, ObjIntConsumer<ReplicaId> send) {
         this.peers = peers;
+        this.anchor = anchor;
         this.send = send;
         this.fetches = new Fetches<>(
                 peers,
@@ -138,7 +143,10 @@ final class PartRequests {
 
     void renewLeasesIfDue() {
         if ((tick - targetSince) % RENEWAL_TICKS == 0) {
-            serving().forEach(peer -> send.accept(peer, StateImage.NO_PART));
+            // An anchor that lacks the target has to keep its offer.
+            Stream.concat(serving().stream(), anchor.get().stream())
+                    .distinct()
+                    .forEach(peer -> send.accept(peer, StateImage.NO_PART));
         }
     }
 
@@ -148,6 +156,7 @@ final class PartRequests {
         boolean isStalled = left.stream().noneMatch(fetches::isResponsive);
         // Among f+1 peers one is correct, and probably only slow.
         return !lacking.isEmpty()
+                && anchor.get().filter(left::contains).isEmpty()
                 && (left.size() < peers.weakQuorum() ? isStalled || hasTakenLong() : isStalled && hasTakenLong());
     }
 

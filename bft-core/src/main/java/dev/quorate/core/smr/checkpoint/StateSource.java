@@ -2,8 +2,11 @@ package dev.quorate.core.smr.checkpoint;
 
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.map.NodeId;
 import dev.quorate.core.message.FetchState;
+import dev.quorate.core.message.Stable;
+import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.StatePart;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
@@ -35,6 +38,7 @@ public final class StateSource {
 
     private final ReplicaId self;
     private final Sealer sealer;
+    private final Checkpoints checkpoints;
     private final HeldStates states;
     private final Effects effects;
     /** What each peer was given in this interval, in bytes. */
@@ -43,10 +47,14 @@ public final class StateSource {
     /** How many parts the engine is reading for each peer. */
     private final Map<ReplicaId, Integer> reading = new TreeMap<>();
 
-    public StateSource(ReplicaId self, Sealer sealer, HeldStates states, Effects effects) {
+    /** The last offer that got the lease. */
+    private StableCertificate offered = StableCertificate.INITIAL;
+
+    public StateSource(ReplicaId self, Sealer sealer, Checkpoints checkpoints, Effects effects) {
         this.self = self;
         this.sealer = sealer;
-        this.states = states;
+        this.checkpoints = checkpoints;
+        this.states = checkpoints.states();
         this.effects = effects;
     }
 
@@ -65,6 +73,9 @@ public final class StateSource {
             return;
         }
         Optional<StateImage> state = states.lease(fetch.sequenceNumber(), peer);
+        if (state.isEmpty() && checkpoints.hasPassed(fetch.sequenceNumber())) {
+            offerStateAfter(fetch.sequenceNumber(), peer);
+        }
         if (fetch.nodes().isEmpty()) {
             Bytes content = state.map(image -> image.part(fetch.part())).orElse(Bytes.EMPTY);
             given.merge(peer, cost(content.length()), Long::sum);
@@ -75,6 +86,18 @@ public final class StateSource {
             reading.merge(peer, 1, Integer::sum);
             effects.add(new Effect.ReadNodes(fetch));
         }
+    }
+
+    /** Leases a later state to the peer, and names it: see {@link Offers}. Further requests for the discarded one renew that lease. */
+    private void offerStateAfter(SequenceNumber discarded, ReplicaId peer) {
+        boolean stands = states.isLeased(offered.sequenceNumber())
+                && offered.sequenceNumber().isAfter(discarded);
+        StableCertificate offer = stands ? offered : checkpoints.certificate();
+        states.lease(offer.sequenceNumber(), peer);
+        if (states.isLeased(offer.sequenceNumber())) {
+            offered = offer;
+        }
+        effects.add(new Effect.Send(peer, sealer.seal(new Stable(self, offer))));
     }
 
     /** Whether an answer to this peer waits for the engine. */

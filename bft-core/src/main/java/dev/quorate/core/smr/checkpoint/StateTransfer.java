@@ -6,6 +6,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.map.MapRoot;
 import dev.quorate.core.map.NodeId;
 import dev.quorate.core.message.FetchState;
+import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.StatePart;
 import dev.quorate.core.smr.Carryover;
@@ -37,8 +38,8 @@ import java.util.TreeSet;
  *
  * <p>Every part is checked when it arrives: the manifest against the checkpoint's root, a chunk against the manifest.
  * If the manifest has pages, its top comes first, then the pages like chunks, and then the chunks. {@link PartRequests} decides whom
- * to ask. If the others move on, so that too few have the target, the transfer switches to the newest stable checkpoint, and keeps
- * the chunks that are the same there.
+ * to ask. If the others move on, so that too few have the target, the transfer switches to the newest stable checkpoint or to
+ * {@linkplain Offers an offer}, and keeps the chunks that are the same there.
  *
  * <p>If the state has a map, its root comes with the manifest, and {@link MapFetch} adds parts with the nodes that are missing.
  *
@@ -52,6 +53,7 @@ public final class StateTransfer {
     private final Effects effects;
     private final PartRequests requests;
 
+    private Offers offers = new Offers();
     private StableCertificate target;
 
     /** The manifest, or its top as long as pages are missing; null if neither is there. */
@@ -84,7 +86,7 @@ public final class StateTransfer {
             Execution execution,
             Effects effects) {
         this.self = self;
-        this.requests = new PartRequests(peers, this::send);
+        this.requests = new PartRequests(peers, () -> offers.anchor(), this::send);
         this.sealer = sealer;
         this.checkpoints = checkpoints;
         this.execution = execution;
@@ -125,6 +127,7 @@ public final class StateTransfer {
             return;
         }
         if (target == null) {
+            offers = new Offers();
             effects.report(new Notice.StateTransferStarted(stable.sequenceNumber()));
         }
         target = stable;
@@ -147,8 +150,16 @@ public final class StateTransfer {
         return map.map(fetch -> fetch.nodesOf(part)).orElse(List.of());
     }
 
+    /** A peer has sent a certificate, which may be an offer. */
+    public void onStable(Stable stable) {
+        offers.onStable(stable);
+    }
+
     public void onPart(Verified<StatePart> received) {
         StatePart part = received.message();
+        if (part.content().isEmpty()) {
+            offers.onRefusal(part.replica());
+        }
         boolean isMissing = requests.expects(part);
         boolean isOfOtherNodes = isMissing && !part.nodes().equals(nodesOf(part.part()));
         boolean wasAsked = !isOfOtherNodes && requests.onAnswer(part);
@@ -320,6 +331,7 @@ public final class StateTransfer {
     /** A status interval has passed: lost and overdue requests go to other peers. */
     public void onTick() {
         requests.onTick();
+        offers.onTick();
         if (!isRunning()) {
             chunks.clear(); // Those of a transfer that has become unnecessary.
         }
@@ -331,13 +343,13 @@ public final class StateTransfer {
         requests.ask();
     }
 
-    /** Switches to the newest stable checkpoint, or else asks all peers again. */
+    /** Switches to a later checkpoint, or else asks all peers again. */
     private void giveUpIfHopeless() {
         if (!requests.isHopeless()) {
             return;
         }
         if (hasNewer()) {
-            start(checkpoints.certificate());
+            start(offers.switchFrom(target.sequenceNumber()).orElseGet(checkpoints::certificate));
         } else {
             requests.startOver();
         }

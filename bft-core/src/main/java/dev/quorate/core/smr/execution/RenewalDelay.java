@@ -23,25 +23,24 @@ public final class RenewalDelay {
 
     private final ClusterConfig config;
 
-    /** What is left: here, and at most at any correct primary. */
-    private long ticks;
+    private final long idleTicks;
 
-    private long mostTicks;
+    private Carryover.CoolDown coolDown = Carryover.NONE.coolDown();
+    private int doublings;
+    private long ticks;
 
     /** A restart forgets this, so corrected code can migrate at once. */
     private Carryover.Ends ends = Carryover.Ends.NONE;
 
     RenewalDelay(ClusterConfig config) {
         this.config = config;
-        this.ticks = (long) IDLE_INTERVALS
+        this.idleTicks = (long) IDLE_INTERVALS
                 * config.limits().get(Limit.IDLE_STATUS_INTERVAL)
                 / config.limits().get(Limit.STATUS_INTERVAL);
-        this.mostTicks = ticks;
     }
 
     public void inherit(Carryover last) {
-        ticks += COOL_DOWNS * last.coolDown().ticks();
-        mostTicks += COOL_DOWNS * last.coolDown().mostTicks();
+        coolDown = last.coolDown();
         ends = last.ends();
     }
 
@@ -75,19 +74,40 @@ public final class RenewalDelay {
         return ends.rejoined().stream().anyMatch(numbers -> numbers.contains(number));
     }
 
+    /** Whether the last epoch ended for this replica's REJOIN. */
+    public boolean hasJustRejoined(ReplicaId replica) {
+        List<List<Integer>> rejoined = ends.rejoined();
+        return !rejoined.isEmpty()
+                && rejoined.get(rejoined.size() - 1)
+                        .contains(config.replica(replica).number());
+    }
+
     void onTick() {
-        ticks--;
-        mostTicks--;
+        ticks++;
+    }
+
+    /** From now on, the idle intervals are doubled so many times. */
+    public void stretch(int times) {
+        doublings = times;
+    }
+
+    /** Whether clients have had time to follow into this epoch. */
+    public boolean haveClientsFollowed() {
+        return hasLasted(idleTicks, coolDown.ticks());
     }
 
     /** Whether this replica would order a repetition now. */
-    public boolean isOver() {
-        return ticks <= 0;
+    boolean isOver() {
+        return hasLasted(idleTicks << doublings, coolDown.ticks());
     }
 
     /** Whether every correct primary would. */
     boolean isOverEverywhere() {
-        return mostTicks <= 0;
+        return hasLasted(idleTicks << doublings, coolDown.mostTicks());
+    }
+
+    private boolean hasLasted(long idle, long coolDownTicks) {
+        return ticks >= idle + COOL_DOWNS * coolDownTicks;
     }
 
     boolean followsFailedMigration() {

@@ -147,6 +147,7 @@ public final class Departure {
                 parts.judge.carryover(),
                 parts.coolDown.carryover(),
                 parts.rejoins.delay().carryover(end.message()),
+                isRenewal ? parts.laggards.carryover() : 0,
                 parts.stateTransfer.fetched());
     }
 
@@ -156,6 +157,7 @@ public final class Departure {
         parts.judge.inherit(carryover.judging());
         parts.coolDown.inherit(carryover.coolDown());
         parts.rejoins.delay().inherit(carryover);
+        parts.laggards.inherit(carryover.epochsWithLaggard());
         parts.stateTransfer.inherit(carryover);
     }
 

@@ -84,6 +84,11 @@ final class RequestHandler {
         }
     }
 
+    /** Answers the clients that have waited for this laggard. The epoch might end before they ask again. */
+    void onInstalled() {
+        parts.laggards.unanswered().forEach(id -> answerAgain(id, false));
+    }
+
     /** Returns whether the request has a result. */
     private boolean answerAgain(RequestId id, boolean isForwarded) {
         if (parts.replies.hasAnsweredAgain(id, isForwarded)) {

@@ -176,7 +176,8 @@ public final class Retransmission {
     }
 
     /** A peer's status says that it has executed up to {@code executed}. */
-    public void onPeerExecuted(SequenceNumber executed) {
+    public void onPeerExecuted(ReplicaId peer, SequenceNumber executed) {
+        parts.laggards.onPeerExecuted(peer, executed);
         parts.respite.onPeerExecuted(executed);
         // Ignore claims beyond the window. A lie then costs only an occasional STATUS.
         if (!executed.isAfter(parts.window.high()) && executed.isAfter(highestSeenElsewhere)) {

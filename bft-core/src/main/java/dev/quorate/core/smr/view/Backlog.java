@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * The age of all {@link Work} that this replica waits for. Only doing the work ends its wait: no view, message or installed state
  * resets it. Clients send their requests anew in each epoch, so the ages of the last epoch lie dormant for a while.
  *
- * <p>Bound: an entry for each session in the pool and each replica, a few more, and {@value #CARRIED} from earlier epochs.
+ * <p>Bound: an entry for each session in the pool and each member, a few more, and {@value #CARRIED} from earlier epochs.
  */
 public final class Backlog {
     private static final int CARRIED = 1 << 14;
@@ -89,7 +89,9 @@ public final class Backlog {
 
     /** Whether the work has outlived a correct primary. A request has to outlive them all, because a faulty client can make some refuse it. */
     private boolean isStuck(Map.Entry<Work, Age> work) {
-        return work.getValue().tenures() >= (work.getKey().kind() == Work.Kind.REQUEST ? quorums.n() : quorums.weak());
+        Work.Kind kind = work.getKey().kind();
+        return work.getValue().tenures()
+                >= (kind == Work.Kind.REQUEST || kind == Work.Kind.REPLY ? quorums.n() : quorums.weak());
     }
 
     List<Map.Entry<Work, Age>> carryover() {

@@ -53,6 +53,7 @@ class CoolDownTest extends TestParts {
                 new Carryover.Judging(3, List.of(7L)),
                 new Carryover.CoolDown(6, 20),
                 Carryover.Ends.NONE,
+                0,
                 new TreeMap<>());
         bare.inherit(last);
         assertThat(parts.coolDown.carryover()).isEqualTo(last.coolDown());

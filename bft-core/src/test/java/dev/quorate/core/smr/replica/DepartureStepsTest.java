@@ -89,6 +89,7 @@ class DepartureStepsTest extends TestParts {
                                 learned.judging(),
                                 learned.coolDown(),
                                 new Carryover.Ends(List.of(List.of(2)), false),
+                                0,
                                 learned.chunks())));
         assertThat(memory.at()).isEqualTo(seq(0));
         assertThat(departure.isDone()).isTrue();
