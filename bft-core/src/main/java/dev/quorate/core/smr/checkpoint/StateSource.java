@@ -47,7 +47,7 @@ public final class StateSource {
     /** How many parts the engine is reading for each peer. */
     private final Map<ReplicaId, Integer> reading = new TreeMap<>();
 
-    /** The last offer that got the lease. */
+    /** The last checkpoint whose state was leased while it was the stable one. */
     private StableCertificate offered = StableCertificate.INITIAL;
 
     public StateSource(ReplicaId self, Sealer sealer, Checkpoints checkpoints, Effects effects) {
@@ -72,10 +72,7 @@ public final class StateSource {
             effects.reject(RejectionReason.QUOTA_EXCEEDED, received);
             return;
         }
-        Optional<StateImage> state = states.lease(fetch.sequenceNumber(), peer);
-        if (state.isEmpty() && checkpoints.hasPassed(fetch.sequenceNumber())) {
-            offerStateAfter(fetch.sequenceNumber(), peer);
-        }
+        Optional<StateImage> state = lease(fetch.sequenceNumber(), peer);
         if (fetch.nodes().isEmpty()) {
             Bytes content = state.map(image -> image.part(fetch.part())).orElse(Bytes.EMPTY);
             given.merge(peer, cost(content.length()), Long::sum);
@@ -88,15 +85,23 @@ public final class StateSource {
         }
     }
 
-    /** Leases a later state to the peer, and names it: see {@link Offers}. Further requests for the discarded one renew that lease. */
+    private Optional<StateImage> lease(SequenceNumber at, ReplicaId peer) {
+        Optional<StateImage> state = states.lease(at, peer);
+        if (states.isLeased(checkpoints.certificate().sequenceNumber())) {
+            offered = checkpoints.certificate();
+        }
+        return state;
+    }
+
+    /**
+     * Leases a later state to the peer, and names it: see {@link Offers}. Further requests for the discarded one renew that lease.
+     * A peer that has to queue gets a STABLE too, or it might skip the state that it is about to lease, and lose its turn.
+     */
     private void offerStateAfter(SequenceNumber discarded, ReplicaId peer) {
         boolean stands = states.isLeased(offered.sequenceNumber())
                 && offered.sequenceNumber().isAfter(discarded);
         StableCertificate offer = stands ? offered : checkpoints.certificate();
-        states.lease(offer.sequenceNumber(), peer);
-        if (states.isLeased(offer.sequenceNumber())) {
-            offered = offer;
-        }
+        lease(offer.sequenceNumber(), peer);
         effects.add(new Effect.Send(peer, sealer.seal(new Stable(self, offer))));
     }
 
@@ -122,7 +127,11 @@ public final class StateSource {
     }
 
     private void answer(FetchState fetch, Bytes content) {
-        StatePart part = new StatePart(self, fetch.sequenceNumber(), fetch.part(), content, fetch.nodes());
+        SequenceNumber at = fetch.sequenceNumber();
+        if (content.isEmpty() && !states.has(at) && checkpoints.hasPassed(at)) {
+            offerStateAfter(at, fetch.replica());
+        }
+        StatePart part = new StatePart(self, at, fetch.part(), content, fetch.nodes());
         effects.add(new Effect.Send(fetch.replica(), sealer.seal(part)));
     }
 }
