@@ -25,7 +25,8 @@ class AcrossEpochsTest extends FourReplicas {
     private void endEpoch() {
         long before = cluster.epoch(0).renewals();
         if (before > 0) {
-            cluster.tick(50); // A replica that has rejoined before has to wait.
+            // A replica that has rejoined before has to wait, and longer after four epochs with a laggard.
+            cluster.tick(50 << Math.max(0, before - 3));
         }
         Bytes nonce = Digest.sha256(Steps.bytes("nonce " + before)).toBytes();
         Rejoin rejoin = new Rejoin(new ReplicaId(2), 1, 0, nonce, Bytes.EMPTY);

@@ -101,7 +101,7 @@ public final class RenewalDelay {
         return hasLasted(idleTicks << doublings, coolDown.ticks());
     }
 
-    /** Whether every correct primary would. */
+    /** Whether every correct primary would, unless it has counted more epochs with a laggard. */
     boolean isOverEverywhere() {
         return hasLasted(idleTicks << doublings, coolDown.mostTicks());
     }

@@ -10,7 +10,7 @@ import dev.quorate.core.smr.Work;
 import dev.quorate.core.smr.execution.Execution;
 import dev.quorate.core.smr.execution.RenewalDelay;
 import dev.quorate.core.smr.fetch.Sources;
-import java.util.Comparator;
+import dev.quorate.core.smr.view.Synchronizer;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,13 +25,14 @@ import java.util.TreeSet;
  * single Byzantine replica cannot play both parts. Once {@code n} epochs in a row have ended with a laggard, and while there is one,
  * the {@link RenewalDelay} doubles with each epoch, and a retransmitted request is {@link Work} even if it has a result here.
  *
- * <p>Bound: one request for each client.
+ * <p>An epoch that has lasted for the longest view timeout has outrun nobody, so it has no laggard. Otherwise a silent replica would turn
+ * its peers' occasional rejoins against them.
+ *
+ * <p>Bound: one request for each of {@code S_c} sessions of a client.
  */
 final class Laggards {
-    private static final int MAX_DOUBLINGS = 6;
-
-    private static final Comparator<RequestId> OLDEST_FIRST =
-            Comparator.comparingLong(RequestId::session).thenComparingLong(RequestId::number);
+    /** Only prevents an overflow. */
+    private static final int MAX_DOUBLINGS = 20;
 
     private record Repetition(RequestId request, long expiresAt) {}
 
@@ -41,7 +42,7 @@ final class Laggards {
     private final RenewalDelay delay;
 
     private final Set<ReplicaId> caughtUp = new TreeSet<>();
-    private final Map<ClientId, Repetition> repetitions = new TreeMap<>();
+    private final Map<ClientId, Map<Long, Repetition>> repetitions = new TreeMap<>();
 
     /** How many epochs in a row have ended with a laggard. */
     private int epochs;
@@ -72,28 +73,56 @@ final class Laggards {
 
     /** A client has sent a request to all replicas. It does so again within its timeout if it still waits. */
     void onRepeated(RequestId request) {
-        Repetition known = repetitions.get(request.client());
-        if (epochs >= config.n() && (known == null || OLDEST_FIRST.compare(request, known.request()) <= 0)) {
-            repetitions.put(
-                    request.client(),
+        if (!keepsRepetitions()) {
+            return;
+        }
+        Map<Long, Repetition> sessions = repetitions.computeIfAbsent(request.client(), client -> new TreeMap<>());
+        Repetition known = sessions.get(request.session());
+        if (known == null
+                ? sessions.size() < config.limits().get(Limit.SESSIONS_PER_CLIENT)
+                : request.number() <= known.request().number()) {
+            sessions.put(
+                    request.session(),
                     new Repetition(request, tick + config.limits().ticks(Limit.CLIENT_TIMEOUT)));
         }
+    }
+
+    /** The laggard itself cannot wait for the count: Byzantine replicas can reset it by ending each epoch right after the transfer. */
+    private boolean keepsRepetitions() {
+        return execution.lacksFirstState() || doublings() > 0;
+    }
+
+    private int doublings() {
+        return epochs >= config.n() && exist() ? epochs - config.n() + 1 : 0;
     }
 
     /** A status interval has passed. */
     void onTick() {
         tick++;
-        int doublings = epochs >= config.n() && exist() ? epochs - config.n() + 1 : 0;
-        delay.stretch(doublings);
-        repetitions.values().removeIf(last -> doublings == 0 || tick > last.expiresAt());
+        delay.stretch(doublings());
+        if (!keepsRepetitions()) {
+            repetitions.clear();
+        }
+        repetitions.values().forEach(sessions -> sessions.values().removeIf(last -> tick > last.expiresAt()));
     }
 
     /** The requests that may lack a laggard's reply. */
     List<RequestId> unanswered() {
-        return repetitions.values().stream().map(Repetition::request).toList();
+        return repetitions.values().stream()
+                .flatMap(sessions -> sessions.values().stream())
+                .map(Repetition::request)
+                .toList();
+    }
+
+    /** Those of them that count as work. */
+    List<RequestId> awaited() {
+        return doublings() > 0 ? unanswered() : List.of();
     }
 
     private boolean exist() {
+        if (tick >= Synchronizer.longestTimeoutTicks(config.limits())) {
+            return false;
+        }
         return execution.lacksFirstState()
                 || peers.all().stream()
                         .filter(peers.isConnected())

@@ -16,7 +16,7 @@ import java.util.Optional;
  * one that they have begun, and then make that for its batch. The rest allows for batches before it, and for slower devices.
  */
 final class ViewTimeout {
-    private static final int MAX_DOUBLINGS = 6;
+    static final int MAX_DOUBLINGS = 6;
     private static final int BATCHES = 32;
     private static final int UIS = 8;
 

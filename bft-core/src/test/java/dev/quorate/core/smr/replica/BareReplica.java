@@ -63,7 +63,7 @@ public final class BareReplica extends BaseReplica {
 
     @Override
     protected Proposer proposer() {
-        throw new UnsupportedOperationException();
+        return new Proposer(parts, false, new ProposedBytes(parts.limits), (at, batch) -> {});
     }
 
     @Override
