@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * The age of all {@link Work} that this replica waits for. Only doing the work ends its wait: no view, message or installed state
  * resets it. Clients send their requests anew in each epoch, so the ages of the last epoch lie dormant for a while.
  *
- * <p>Bound: an entry for each session in the pool and each member, a few more, and {@value #CARRIED} from earlier epochs.
+ * <p>Bound: two entries for each session, one for each replica, a few more, and {@value #CARRIED} from earlier epochs.
  */
 public final class Backlog {
     private static final int CARRIED = 1 << 14;
