@@ -6,6 +6,7 @@ import dev.quorate.simulator.check.ClusterView;
 import dev.quorate.simulator.check.Exemption;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.FaultInjector;
+import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.node.client.SimClient;
@@ -15,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Decides whether a run is still within the faults that its cluster tolerates. */
-record FaultModel(World world, SimCluster cluster, FaultInjector injector, Set<Capability> capabilities)
+record FaultModel(World world, RunPlan plan, SimCluster cluster, FaultInjector injector, Set<Capability> capabilities)
         implements ClusterView {
     @Override
     public ClusterConfig config() {
@@ -29,7 +30,8 @@ record FaultModel(World world, SimCluster cluster, FaultInjector injector, Set<C
 
     @Override
     public long calmSinceNanos() {
-        return injector.calmSinceNanos();
+        // In a run with operators, the faults end before the links heal.
+        return Math.max(injector.calmSinceNanos(), world.network().firstSetNanos(plan.healed()));
     }
 
     @Override

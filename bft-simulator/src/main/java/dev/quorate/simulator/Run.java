@@ -67,7 +67,7 @@ final class Run {
         this.plan = plan;
         this.cluster = cluster;
         this.injector = new FaultInjector(world, cluster.everybody(), cluster::replica, cluster::setClock);
-        this.model = new FaultModel(world, cluster, injector, capabilities);
+        this.model = new FaultModel(world, plan, cluster, injector, capabilities);
         this.convergence = new Convergence(model, this::runUntil);
         this.backups = cluster.backupClient().map(client -> new Backups(world, cluster, client, this::runUntil));
         this.tenures = new TenureChecker(world, plan, model);

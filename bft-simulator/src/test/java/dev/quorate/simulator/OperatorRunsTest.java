@@ -2,9 +2,12 @@ package dev.quorate.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.byzantine.ByzantineKind;
+import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.Feature;
+import dev.quorate.simulator.network.LinkConditions;
 import dev.quorate.simulator.situation.Situation;
 import java.util.EnumSet;
 import org.junit.jupiter.api.Tag;
@@ -15,6 +18,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs in which a call halts or splits the replicas. */
 final class OperatorRunsTest {
+    private static final long SECOND = 1_000_000_000;
+
     @ParameterizedTest
     @CsvSource({"MINBFT, KEYED_CALL_REFUSED", "PBFT, RESULTS_GIVEN_UP"})
     void aClusterRecovers(Protocol protocol, Situation situation) {
@@ -45,5 +50,20 @@ final class OperatorRunsTest {
                     .as("seed %s", seed)
                     .isEqualTo(simulation.run(seed).digest());
         }
+    }
+
+    /** The partition ends when the operators step in, so its replica fetches a state over links that still duplicate frames. */
+    @Test
+    @Tag("long")
+    void theNetworksDuplicatesDoNotCountAsRepeats() {
+        Seeds.of(Seeds.only(Protocol.MINBFT, Feature.MAP, Feature.OPERATORS))
+                .where(plan -> plan.limits().get(Limit.HISTORY_BYTES) == 0
+                        && plan.limits().get(Limit.CHECKPOINT_INTERVAL) <= 2)
+                .timely(SECOND)
+                .edited(draft -> draft.conditions = new LinkConditions(100_000, 400_000, 0, 1, 0, 1, 0))
+                .withFaults(new Fault(0, Fault.Kind.PARTITION, SECOND / 10, 10 * SECOND, Seeds.replicas(2), 0))
+                .maxRuns(8)
+                .runs()
+                .forEach(SimulationResult::requireHolds);
     }
 }

@@ -131,7 +131,7 @@ public final class FaultInjector {
         waiting.clear();
     }
 
-    /** Since when the network has been timely, and only faults that last for ever have been active; now if that is not so. */
+    /** Since when the faults have healed, and only those that last for ever have been active; now if that is not so. */
     public long calmSinceNanos() {
         return healed && active.stream().noneMatch(Fault::heals) ? lastEndNanos : world.now();
     }

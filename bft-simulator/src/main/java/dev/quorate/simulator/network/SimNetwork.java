@@ -7,7 +7,9 @@ import dev.quorate.simulator.journal.SimEvent;
 import dev.quorate.simulator.kernel.Scheduler;
 import dev.quorate.simulator.kernel.Seed;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
@@ -28,6 +30,9 @@ public final class SimNetwork {
     private long lastArrivalNanos;
 
     private long settledNanos;
+    /** Looked up only, never iterated over. */
+    private final Map<LinkConditions, Long> firstSetNanos = new HashMap<>();
+
     private LinkConditions conditions = LinkConditions.timely();
     private BiPredicate<Packet, Peer> interceptor = (packet, to) -> false;
 
@@ -99,6 +104,11 @@ public final class SimNetwork {
         });
     }
 
+    /** When these conditions were first set; now if they never were. */
+    public long firstSetNanos(LinkConditions conditions) {
+        return firstSetNanos.getOrDefault(conditions, scheduler.now());
+    }
+
     /** Until this time, frames may wait behind one that a link has delayed before it healed. */
     public long settledNanos() {
         return settledNanos;
@@ -131,6 +141,7 @@ public final class SimNetwork {
     public void setConditions(LinkConditions conditions) {
         settledNanos = conditions.equals(this.conditions) ? settledNanos : lastArrivalNanos;
         this.conditions = conditions;
+        firstSetNanos.putIfAbsent(conditions, scheduler.now());
         links.forEach(link -> link.connection().forgetWaits());
     }
 
