@@ -208,9 +208,9 @@ public final class FaultInjector {
         });
     }
 
-    /** The end of another fault may have brought it back. */
+    /** The end of another fault may have brought it back. Twins never go down, so no restart would reconnect them. */
     private boolean isDown(Peer member) {
-        return replicaOf.apply(member).filter(SimReplica::isUp).isEmpty();
+        return replicaOf.apply(member).filter(replica -> !replica.isUp()).isPresent();
     }
 
     private void end(Fault fault) {

@@ -110,6 +110,14 @@ final class FaultInjectorTest {
     }
 
     @Test
+    void aMemberThatCannotBeCrashedKeepsItsConnections() {
+        begin(Fault.Kind.CRASH, SECOND, 0, 2);
+        runFor(2 * SECOND);
+
+        assertThat(seen).isEmpty();
+    }
+
+    @Test
     void aOneWayLinkLosesWhatGoesInOneDirection() {
         begin(Fault.Kind.ONE_WAY_LINK, 10 * SECOND, 0, 1, 2);
         runFor(SECOND);
