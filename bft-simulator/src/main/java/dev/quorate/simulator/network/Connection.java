@@ -6,7 +6,7 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Carries frames through the uplink of one {@link Site} and the downlink of another. It has only one slice waiting at each, so the
+ * Carries frames through the uplink of one {@link Site} and the downlink of another. It has at most a full slice's bytes waiting at each, so the
  * connections of a site take turns.
  */
 final class Connection {
@@ -37,6 +37,7 @@ final class Connection {
     private long queuedBytes;
     private long unreadBytes;
     private boolean isSending;
+    private int slicesInTurn;
     private long longestWaitNanos;
     private long measuredSince;
 
@@ -94,9 +95,7 @@ final class Connection {
         source.send(slice.bytes(), () -> {
             isSending = false;
             arrived.add(slice);
-            if (arrived.size() == 1) {
-                read();
-            }
+            takeTurn();
             send();
         });
     }
@@ -114,18 +113,28 @@ final class Connection {
         return new Slice(bytes, ending);
     }
 
-    private void read() {
-        Slice slice = arrived.element();
+    /** Short slices share a turn on a narrow downlink. Otherwise a connection's share would shrink with the size of its frames. */
+    private void takeTurn() {
+        if (slicesInTurn > 0) {
+            return;
+        }
+        int room = target.isNarrow() ? target.sliceBytes() : 0;
+        while (!arrived.isEmpty() && (slicesInTurn == 0 || arrived.element().bytes() <= room)) {
+            room -= arrived.element().bytes();
+            slicesInTurn++;
+            read(arrived.remove());
+        }
+    }
+
+    private void read(Slice slice) {
         target.receive(source, slice.bytes(), slice.ending().size(), () -> {
-            arrived.remove();
+            slicesInTurn--;
             unreadBytes -= slice.bytes();
             slice.ending().forEach(frame -> {
                 longestWaitNanos = Math.max(longestWaitNanos, waitNanos(frame));
                 frame.deliver.run();
             });
-            if (!arrived.isEmpty()) {
-                read();
-            }
+            takeTurn();
             send();
         });
     }

@@ -48,8 +48,12 @@ final class Site {
         return scheduler.now();
     }
 
+    boolean isNarrow() {
+        return !widths.isEmpty();
+    }
+
     boolean isLimited() {
-        return !widths.isEmpty() || frameNanos > 0;
+        return isNarrow() || frameNanos > 0;
     }
 
     /** When the work that it has begun is done. */

@@ -71,6 +71,15 @@ final class FiniteResourcesTest {
     }
 
     @Test
+    void shortFramesGetTheirShareOfTheDownlink() {
+        send(1, 0, 10 * FRAME_BYTES);
+        for (int millis = 0; millis < 200; millis++) {
+            scheduler.at(millis * 1_000_000L, () -> send(2, 0, 40));
+        }
+        assertThat(arrivalMillis().get(199)).isEqualTo(200L);
+    }
+
+    @Test
     void aFramePassesTwoThinLinksAtOnce() {
         network.narrow(members.get(1), WIDTH);
         send(0, 1, FRAME_BYTES);
