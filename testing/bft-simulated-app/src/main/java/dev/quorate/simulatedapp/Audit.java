@@ -259,6 +259,12 @@ final class Audit {
 
     /** The only argument of a booking or a timer. It follows the call's marker and description. */
     private static long order(JournalEntry entry) {
+        if (entry.isTimer()
+                && entry.outcome() == CallKey.Outcome.Kind.REFUSED
+                && entry.operation().isEmpty()) {
+            // A recovery records only the timer's key in the map, which ends with the order, its sign bit flipped.
+            return entry.unread().last(Long.BYTES).unsafeBuffer().getLong() ^ Long.MIN_VALUE;
+        }
         try {
             CodedInputStream call =
                     CodedInputStream.newInstance(entry.operation().toArray());

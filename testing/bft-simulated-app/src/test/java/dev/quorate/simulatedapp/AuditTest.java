@@ -14,12 +14,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class AuditTest {
-    /** Each entry is a number, a method and a time. The timer of order 1 is due 700 ms after its booking. */
+    /** Each entry is a number, a method, a time and perhaps a refusal. The timer of order 1 is due 700 ms after its booking. */
     @ParameterizedTest
     @CsvSource({
         "0 book 0; 1 reminders 700; 1 reminders 700; 2 visit 900,",
         "0 book 0; 1 reminders 699, a timer",
         "0 book 0; 1 reminders 700; 2 reminders 701, a timer",
+        "0 book 0; 1 reminders 700 refused; 2 visit 900,",
+        "0 book 0; 1 reminders 699 refused, a timer",
+        "0 book 0; 1 reminders 700 refused; 2 reminders 701, a timer",
         "0 book 0; 1 visit 701, a batch",
         "0 book 0; 1 book 1, an order",
         "0 book 0; 2 visit 1, a gap",
@@ -35,6 +38,8 @@ class AuditTest {
 
     private static JournalEntry entry(String[] words) {
         long number = Long.parseLong(words[0]);
+        boolean isTimer = words[1].equals("reminders");
+        boolean isRefused = words.length > 3;
         return new JournalEntry(
                 number,
                 new SequenceNumber(number),
@@ -42,11 +47,11 @@ class AuditTest {
                 new ClientId(0),
                 Optional.empty(),
                 0,
-                words[1].equals("reminders"),
+                isTimer,
                 "Ledger." + words[1],
-                Bytes.fromHex("00".repeat(words[1].equals("reminders") ? 10 : 9) + "02"),
-                Bytes.EMPTY,
-                CallKey.Outcome.Kind.RETURNED,
+                isRefused ? Bytes.EMPTY : Bytes.fromHex("00".repeat(isTimer ? 10 : 9) + "02"),
+                isRefused ? Bytes.fromHex("02" + "00".repeat(9) + "8000000000000001") : Bytes.EMPTY,
+                isRefused ? CallKey.Outcome.Kind.REFUSED : CallKey.Outcome.Kind.RETURNED,
                 Bytes.fromHex("00"));
     }
 }
