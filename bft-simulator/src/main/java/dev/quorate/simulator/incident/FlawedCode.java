@@ -15,6 +15,7 @@ import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.timer.Timer;
 import dev.quorate.core.timer.TimerSource;
 import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.crypto.Bytes;
@@ -24,8 +25,10 @@ import dev.quorate.simulator.node.service.Alarms;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 /**
  * The program that all parties of a run with operators deploy: {@link SimService} on a map, with keys. A <em>booking</em> adds to a
@@ -77,6 +80,11 @@ public final class FlawedCode {
                     strike(operation.sequenceNumber());
                 }
                 return super.execute(operation);
+            }
+
+            @Override
+            public Optional<TimerSource> timerSource() {
+                return super.timerSource().map(timers -> new RefusingTimers(timers, refused));
             }
         };
     }
@@ -155,6 +163,49 @@ public final class FlawedCode {
 
     private static final class Flaw extends StackOverflowError {
         private static final long serialVersionUID = 1;
+    }
+
+    /** A decision refuses a client's timers along with its calls. */
+    private record RefusingTimers(TimerSource timers, BiPredicate<ClientId, SequenceNumber> refused)
+            implements TimerSource {
+        @Override
+        public void fire(Operation timer) throws Exception {
+            if (refused.test(timer.client(), timer.sequenceNumber())) {
+                onRefused(timer, refusal(timer));
+            } else {
+                timers.fire(timer);
+            }
+        }
+
+        @Override
+        public Optional<Timer> earliest() {
+            return timers.earliest();
+        }
+
+        @Override
+        public Optional<Timer> earliestDue(Instant now, Predicate<ClientId> clients) {
+            return timers.earliestDue(now, clients);
+        }
+
+        @Override
+        public ClientId ownerOf(Timer timer) {
+            return timers.ownerOf(timer);
+        }
+
+        @Override
+        public void remove(Operation timer) throws Exception {
+            timers.remove(timer);
+        }
+
+        @Override
+        public void onRefused(Operation timer, OperationRefusedException refusal) throws Exception {
+            timers.onRefused(timer, refusal);
+        }
+
+        @Override
+        public String nameOf(Bytes key) {
+            return timers.nameOf(key);
+        }
     }
 
     private final class Service extends MapService {
