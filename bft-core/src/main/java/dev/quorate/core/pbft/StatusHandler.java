@@ -126,7 +126,8 @@ final class StatusHandler implements Retransmission.Progress {
                 continue;
             }
             boolean needsProposal = slot.decided == null
-                    || slot.sequenceNumber.equals(status.executed().next());
+                    ? !isTooLate(slot)
+                    : slot.sequenceNumber.equals(status.executed().next());
             if (needsProposal && mayLackProposal(peer, slot) && sendsBatchesTo(peer) && !sendProposal(peer, slot)) {
                 return;
             }
@@ -170,6 +171,17 @@ final class StatusHandler implements Retransmission.Progress {
                 && (slot.prepared || slot.prepares.voteOf(peer) == null)
                 && slot.commits.voteOf(peer) == null
                 && !peer.equals(state.parts.primary());
+    }
+
+    /** Backups withhold their PREPAREs for a proposal whose time is long past, and would refuse every further copy, too. */
+    private boolean isTooLate(Slot slot) {
+        return !slot.prepared
+                && slot.proposalFrame != null
+                && slot.proposalFrame
+                        .message()
+                        .batch()
+                        .filter(batch -> batch.hasTime() && state.parts.readings.isLongPast(batch.values()))
+                        .isPresent();
     }
 
     /** Returns false if the peer's budget is used up. */

@@ -107,6 +107,15 @@ class StatusTest {
     }
 
     @Test
+    void aProposalThatBackupsRefuseAsTooLateIsNotRepeated() {
+        Steps backup = backup(1);
+        backup.on(new Event.ClockRead(2L * Limit.MAX_CLOCK_SKEW.defaultValue())).whatever();
+        backup.on(prePrepare(0, 1, batch(backup.request(0, 1, "a")))).whatever();
+        backup.on(TICK).whatever();
+        backup.on(status(3, 0, 0)).nothingElse();
+    }
+
+    @Test
     void thePrimaryAnswersWithItsProposalAndVotes() {
         Steps primary = primary();
         Batch batch = batch(primary.request(0, 1, "a"));

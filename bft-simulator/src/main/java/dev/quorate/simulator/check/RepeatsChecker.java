@@ -1,5 +1,6 @@
 package dev.quorate.simulator.check;
 
+import dev.quorate.core.RejectionReason;
 import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
@@ -58,6 +59,9 @@ public final class RepeatsChecker {
     private long largestBytes;
     private boolean isStopped;
 
+    /** Whether a backup has refused the values in a proposal of this view, as after a wrong clock. That fault lasts until the view ends. */
+    private boolean hasRefusedProposal;
+
     public RepeatsChecker(World world, RunPlan plan, ClusterView cluster) {
         this.world = world;
         this.plan = plan;
@@ -78,6 +82,11 @@ public final class RepeatsChecker {
             sinceNanos = world.now();
             copies.clear();
             striped.clear();
+            hasRefusedProposal &= observation instanceof Observation.Began;
+        } else if (observation instanceof Observation.Applied applied
+                && applied.effect() instanceof Effect.Report report
+                && report.notice() instanceof Notice.Rejected rejected) {
+            hasRefusedProposal |= rejected.reason() == RejectionReason.UNACCEPTABLE_VALUES;
         } else if (observation instanceof Observation.Applied applied
                 && applied.effect() instanceof Effect.Broadcast all
                 && world.now() > cluster.calmSinceNanos()
@@ -129,7 +138,10 @@ public final class RepeatsChecker {
                 : frame.frame().length();
         boolean isNeeded = earlier.isEmpty() && !striped.contains(body(message));
         neededBytes += isNeeded ? length : 0;
-        repeatedBytes += isNeeded ? 0 : length;
+        // Backups cannot tell why nothing is ordered, and the primary may have refused the request.
+        boolean isInsisting =
+                hasRefusedProposal && message instanceof Request && frame.from() instanceof Peer.OfReplica;
+        repeatedBytes += isNeeded || isInsisting ? 0 : length;
         largestBytes = Math.max(largestBytes, length);
         if (inTransit >= COPIES_IN_TRANSIT) {
             fail("A copy was sent while " + inTransit + " others were in transit on its link", frame, earlier);
