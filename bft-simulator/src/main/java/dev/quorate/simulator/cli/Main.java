@@ -141,7 +141,7 @@ public final class Main implements Callable<Integer> {
             names = "--events",
             paramLabel = "N",
             defaultValue = "40",
-            description = "How many of a failing run's last events to show (default: ${DEFAULT-VALUE}).")
+            description = "How many of a failing run's last events to show, up to 400 (default: ${DEFAULT-VALUE}).")
     private int events;
 
     @Option(names = "--json", description = "Print the result as JSON.")
