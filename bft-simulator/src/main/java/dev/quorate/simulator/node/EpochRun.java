@@ -4,6 +4,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Trouble;
 import dev.quorate.core.driver.Inbox;
 import dev.quorate.core.driver.Network;
 import dev.quorate.core.driver.Rounds;
@@ -99,6 +100,14 @@ final class EpochRun implements Network {
 
     ProtocolStatus status() {
         return core.protocol().status();
+    }
+
+    /** The position at which a decision ends this epoch; empty unless the replica is bound to one. */
+    Optional<SequenceNumber> decidedEnd() {
+        return core.protocol()
+                .trouble()
+                .filter(trouble -> trouble.kind() == Trouble.Kind.AWAITS_QUORUM)
+                .map(trouble -> status().executed());
     }
 
     ClusterConfig config() {

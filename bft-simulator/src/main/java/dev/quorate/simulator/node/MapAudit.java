@@ -178,7 +178,11 @@ final class MapAudit implements Checker {
             return Optional.empty();
         }
         SequenceNumber stable = replica.status().orElseThrow().stable();
-        SequenceNumber needed = stable.isAfter(states.lastKey()) && !isReinstalling ? states.lastKey() : stable;
+        // A replica that is bound to a decision reports the epoch's beginning as stable, but needs only the decided
+        // state.
+        SequenceNumber needed = replica.epoch()
+                .flatMap(EpochRun::decidedEnd)
+                .orElse(stable.isAfter(states.lastKey()) && !isReinstalling ? states.lastKey() : stable);
         return states.tailMap(needed, true).keySet().stream()
                 .flatMap(at -> flawOf(at).stream())
                 .map(flaw -> "holds " + flaw)
