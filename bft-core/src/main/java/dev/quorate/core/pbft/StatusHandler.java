@@ -7,6 +7,7 @@ import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Status;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.InTransit;
+import dev.quorate.core.smr.Work;
 import dev.quorate.core.smr.replica.Retransmission;
 import dev.quorate.core.wire.Verified;
 import java.util.List;
@@ -126,7 +127,7 @@ final class StatusHandler implements Retransmission.Progress {
                 continue;
             }
             boolean needsProposal = slot.decided == null
-                    ? !isTooLate(slot)
+                    ? !isTooLate(slot) || waitsOnlyForProposal()
                     : slot.sequenceNumber.equals(status.executed().next());
             if (needsProposal && mayLackProposal(peer, slot) && sendsBatchesTo(peer) && !sendProposal(peer, slot)) {
                 return;
@@ -182,6 +183,12 @@ final class StatusHandler implements Retransmission.Progress {
                         .batch()
                         .filter(batch -> batch.hasTime() && state.parts.readings.isLongPast(batch.values()))
                         .isPresent();
+    }
+
+    /** Then no request ends the view, and peers have to hold the proposal to ask for the next one with this replica. */
+    private boolean waitsOnlyForProposal() {
+        return state.synchronizer.backlog().ticksInView(Work.Kind.PROPOSAL) > 0
+                && state.parts.pool.oldestWaiting().isEmpty();
     }
 
     /** Returns false if the peer's budget is used up. */

@@ -189,4 +189,17 @@ class TimerStepsTest {
                     .isEqualTo(level == 4);
         }
     }
+
+    /** Otherwise this backup would ask for the next view alone, and wait for as long as no client calls. */
+    @Test
+    void aLateProposalIsRepeatedUnlessARequestWillEndTheView() {
+        Steps backup = started(1, true);
+        Batch batch = batch(backup.request(0, 1, "a"));
+        backup.on(prePrepare(0, 1, batch)).whatever().clock(2 * SKEW);
+        assertThat(suspectsWithin(backup, 2 * TIMEOUT_TICKS)).isTrue();
+        assertThat(proposals(backup.on(Steps.status(3, 0, 0)))).containsExactly(batch);
+
+        backup.on(backup.request(0, 1, "a")).whatever().on(TICK).whatever();
+        assertThat(proposals(backup.on(Steps.status(3, 0, 0)))).isEmpty();
+    }
 }

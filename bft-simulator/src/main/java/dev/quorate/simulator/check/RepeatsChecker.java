@@ -59,8 +59,8 @@ public final class RepeatsChecker {
     private long largestBytes;
     private boolean isStopped;
 
-    /** Whether a backup has refused the values in a proposal of this view, as after a wrong clock. That fault lasts until the view ends. */
-    private boolean hasRefusedProposal;
+    /** Proposals whose values a backup has refused, as after a wrong clock, until their position commits or their view ends. */
+    private final List<PrePrepare> refused = new ArrayList<>();
 
     public RepeatsChecker(World world, RunPlan plan, ClusterView cluster) {
         this.world = world;
@@ -75,6 +75,9 @@ public final class RepeatsChecker {
 
     /** A new life, epoch or view may need everything once more. */
     public void observe(Observation observation) {
+        if (observation instanceof Observation.Applied applied && applied.effect() instanceof Effect.Report report) {
+            trackRefusals(report.notice());
+        }
         if (observation instanceof Observation.Began
                 || (observation instanceof Observation.Applied applied
                         && applied.effect() instanceof Effect.Report report
@@ -82,17 +85,24 @@ public final class RepeatsChecker {
             sinceNanos = world.now();
             copies.clear();
             striped.clear();
-            hasRefusedProposal &= observation instanceof Observation.Began;
-        } else if (observation instanceof Observation.Applied applied
-                && applied.effect() instanceof Effect.Report report
-                && report.notice() instanceof Notice.Rejected rejected) {
-            hasRefusedProposal |= rejected.reason() == RejectionReason.UNACCEPTABLE_VALUES;
         } else if (observation instanceof Observation.Applied applied
                 && applied.effect() instanceof Effect.Broadcast all
                 && world.now() > cluster.calmSinceNanos()
                 && Stripe.isUsedFor(all.message().frame().length(), cluster.config())
                 && body(all.message().message()) instanceof Digest batch) {
             striped.add(batch);
+        }
+    }
+
+    private void trackRefusals(Notice notice) {
+        if (notice instanceof Notice.Rejected rejected
+                && rejected.reason() == RejectionReason.UNACCEPTABLE_VALUES
+                && rejected.message().message() instanceof PrePrepare proposal) {
+            refused.add(proposal);
+        } else if (notice instanceof Notice.Committed committed) {
+            refused.removeIf(proposal -> proposal.sequenceNumber().equals(committed.sequenceNumber()));
+        } else if (notice instanceof Notice.ViewEntered entered) {
+            refused.removeIf(proposal -> proposal.view().compareTo(entered.view()) < 0);
         }
     }
 
@@ -140,7 +150,7 @@ public final class RepeatsChecker {
         neededBytes += isNeeded ? length : 0;
         // Backups cannot tell why nothing is ordered, and the primary may have refused the request.
         boolean isInsisting =
-                hasRefusedProposal && message instanceof Request && frame.from() instanceof Peer.OfReplica;
+                !refused.isEmpty() && message instanceof Request && frame.from() instanceof Peer.OfReplica;
         repeatedBytes += isNeeded || isInsisting ? 0 : length;
         largestBytes = Math.max(largestBytes, length);
         if (inTransit >= COPIES_IN_TRANSIT) {
