@@ -178,8 +178,7 @@ final class MapAudit implements Checker {
             return Optional.empty();
         }
         SequenceNumber stable = replica.status().orElseThrow().stable();
-        // A replica that is bound to a decision reports the epoch's beginning as stable, but needs only the decided
-        // state.
+        // While bound to a decision, a replica reports the epoch's beginning as stable without holding it.
         SequenceNumber needed = replica.epoch()
                 .flatMap(EpochRun::decidedEnd)
                 .orElse(stable.isAfter(states.lastKey()) && !isReinstalling ? states.lastKey() : stable);
