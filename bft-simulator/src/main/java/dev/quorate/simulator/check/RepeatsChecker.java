@@ -1,6 +1,5 @@
 package dev.quorate.simulator.check;
 
-import dev.quorate.core.RejectionReason;
 import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
@@ -59,8 +58,7 @@ public final class RepeatsChecker {
     private long largestBytes;
     private boolean isStopped;
 
-    /** Proposals whose values a backup has refused, as after a wrong clock, until their position commits or their view ends. */
-    private final List<PrePrepare> refused = new ArrayList<>();
+    private final RefusedProposals refused = new RefusedProposals();
 
     public RepeatsChecker(World world, RunPlan plan, ClusterView cluster) {
         this.world = world;
@@ -75,9 +73,7 @@ public final class RepeatsChecker {
 
     /** A new life, epoch or view may need everything once more. */
     public void observe(Observation observation) {
-        if (observation instanceof Observation.Applied applied && applied.effect() instanceof Effect.Report report) {
-            trackRefusals(report.notice());
-        }
+        refused.observe(observation);
         if (observation instanceof Observation.Began
                 || (observation instanceof Observation.Applied applied
                         && applied.effect() instanceof Effect.Report report
@@ -91,18 +87,6 @@ public final class RepeatsChecker {
                 && Stripe.isUsedFor(all.message().frame().length(), cluster.config())
                 && body(all.message().message()) instanceof Digest batch) {
             striped.add(batch);
-        }
-    }
-
-    private void trackRefusals(Notice notice) {
-        if (notice instanceof Notice.Rejected rejected
-                && rejected.reason() == RejectionReason.UNACCEPTABLE_VALUES
-                && rejected.message().message() instanceof PrePrepare proposal) {
-            refused.add(proposal);
-        } else if (notice instanceof Notice.Committed committed) {
-            refused.removeIf(proposal -> proposal.sequenceNumber().equals(committed.sequenceNumber()));
-        } else if (notice instanceof Notice.ViewEntered entered) {
-            refused.removeIf(proposal -> proposal.view().compareTo(entered.view()) < 0);
         }
     }
 
@@ -149,8 +133,7 @@ public final class RepeatsChecker {
         boolean isNeeded = earlier.isEmpty() && !striped.contains(body(message));
         neededBytes += isNeeded ? length : 0;
         // Backups cannot tell why nothing is ordered, and the primary may have refused the request.
-        boolean isInsisting =
-                !refused.isEmpty() && message instanceof Request && frame.from() instanceof Peer.OfReplica;
+        boolean isInsisting = refused.exist() && message instanceof Request && frame.from() instanceof Peer.OfReplica;
         repeatedBytes += isNeeded || isInsisting ? 0 : length;
         largestBytes = Math.max(largestBytes, length);
         if (inTransit >= COPIES_IN_TRANSIT) {
