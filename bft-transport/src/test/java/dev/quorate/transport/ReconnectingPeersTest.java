@@ -2,7 +2,6 @@ package dev.quorate.transport;
 
 import static dev.quorate.testing.Patience.eventually;
 import static dev.quorate.transport.ReplicaRig.rejections;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Identity;
@@ -89,8 +88,8 @@ class ReconnectingPeersTest {
         assertRefused(cluster.replica(0), 0);
         gate.countDown();
         eventually().until(() -> protocol.messages().size() == 3);
-        try (TestPeer peer = TestPeer.admitted(cluster, cluster.port(SELF), cluster.replica(0), 0)) {
-            assertThat(peer).isNotNull();
+        TestPeer peer = TestPeer.admitted(cluster, cluster.port(SELF), cluster.replica(0), 0);
+        try (peer) {
             eventually().until(() -> replica.status().connectedReplicas().contains(new ReplicaId(0)));
         }
     }

@@ -185,7 +185,7 @@ final class StatusHandler implements Retransmission.Progress {
                         .isPresent();
     }
 
-    /** Then no request ends the view, and peers have to hold the proposal to ask for the next one with this replica. */
+    /** With no request waiting, only the proposal can time out. Peers need it too, or this replica would suspect the primary alone. */
     private boolean waitsOnlyForProposal() {
         return state.synchronizer.backlog().ticksInView(Work.Kind.PROPOSAL) > 0
                 && state.parts.pool.oldestWaiting().isEmpty();

@@ -63,9 +63,9 @@ final class Site {
 
     /** How much a connection may send in one turn: about two milliseconds' worth. */
     int sliceBytes() {
-        return widths.isEmpty()
-                ? MAX_SLICE_BYTES
-                : Math.min(MAX_SLICE_BYTES, Math.max(SEGMENT_BYTES, 2 * Collections.min(widths)));
+        return isNarrow()
+                ? Math.min(MAX_SLICE_BYTES, Math.max(SEGMENT_BYTES, 2 * Collections.min(widths)))
+                : MAX_SLICE_BYTES;
     }
 
     void send(int bytes, Runnable then) {
@@ -100,6 +100,6 @@ final class Site {
 
     private long nanosOnWire(long bytes) {
         long segments = (bytes + SEGMENT_BYTES - 1) / SEGMENT_BYTES;
-        return widths.isEmpty() ? 0 : (bytes + segments * HEADER_BYTES) * 1_000_000 / Collections.min(widths);
+        return isNarrow() ? (bytes + segments * HEADER_BYTES) * 1_000_000 / Collections.min(widths) : 0;
     }
 }

@@ -6,6 +6,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.smr.Readings;
 import dev.quorate.core.smr.Work;
 import dev.quorate.core.smr.execution.Execution;
 import dev.quorate.core.smr.execution.RenewalDelay;
@@ -22,8 +23,9 @@ import java.util.TreeSet;
  * then withhold their own replies. In MinBFT, or with fast reads, clients need that replica's reply.
  *
  * <p>A <i>laggard</i> is a connected replica that has not shown the epoch's first state. The one that has just rejoined is none, so a
- * single Byzantine replica cannot play both parts. Once {@code n} epochs in a row have ended with a laggard, and while there is one,
- * the {@link RenewalDelay} doubles with each epoch, and a retransmitted request is {@link Work} even if it has a result here.
+ * single Byzantine replica cannot both end the epochs and pose as their laggard. Once {@code n} epochs in a row have ended with a
+ * laggard, and while there is one, the {@link RenewalDelay} doubles with each epoch, and a retransmitted request is {@link Work} even if
+ * it has a result here.
  *
  * <p>An epoch that has lasted for the longest view timeout has outrun nobody, so it has no laggard. Otherwise a silent replica would turn
  * its peers' occasional rejoins against them.
@@ -40,6 +42,7 @@ final class Laggards {
     private final Sources peers;
     private final Execution execution;
     private final RenewalDelay delay;
+    private final Readings readings;
 
     private final Set<ReplicaId> caughtUp = new TreeSet<>();
     private final Map<ClientId, Map<Long, Repetition>> repetitions = new TreeMap<>();
@@ -47,13 +50,12 @@ final class Laggards {
     /** How many epochs in a row have ended with a laggard. */
     private int epochs;
 
-    private long tick;
-
-    Laggards(ClusterConfig config, Sources peers, Execution execution, RenewalDelay delay) {
+    Laggards(ClusterConfig config, Sources peers, Execution execution, RenewalDelay delay, Readings readings) {
         this.config = config;
         this.peers = peers;
         this.execution = execution;
         this.delay = delay;
+        this.readings = readings;
     }
 
     int carryover() {
@@ -83,11 +85,14 @@ final class Laggards {
                 : request.number() <= known.request().number()) {
             sessions.put(
                     request.session(),
-                    new Repetition(request, tick + config.limits().ticks(Limit.CLIENT_TIMEOUT)));
+                    new Repetition(request, readings.ticks() + config.limits().ticks(Limit.CLIENT_TIMEOUT)));
         }
     }
 
-    /** The laggard itself cannot wait for the count: Byzantine replicas can reset it by ending each epoch right after the transfer. */
+    /**
+     * A replica that lacks the first state always keeps retransmitted requests, to answer them after its transfer. Byzantine replicas
+     * could hold its own {@link #epochs} at zero by ending each epoch right after that transfer.
+     */
     private boolean keepsRepetitions() {
         return execution.lacksFirstState() || doublings() > 0;
     }
@@ -98,12 +103,14 @@ final class Laggards {
 
     /** A status interval has passed. */
     void onTick() {
-        tick++;
+
         delay.stretch(doublings());
         if (!keepsRepetitions()) {
             repetitions.clear();
         }
-        repetitions.values().forEach(sessions -> sessions.values().removeIf(last -> tick > last.expiresAt()));
+        repetitions
+                .values()
+                .forEach(sessions -> sessions.values().removeIf(last -> readings.ticks() > last.expiresAt()));
     }
 
     /** The requests that may lack a laggard's reply. */
@@ -120,7 +127,7 @@ final class Laggards {
     }
 
     private boolean exist() {
-        if (tick >= Synchronizer.longestTimeoutTicks(config.limits())) {
+        if (readings.ticks() >= Synchronizer.longestTimeoutTicks(config.limits())) {
             return false;
         }
         return execution.lacksFirstState()

@@ -16,7 +16,7 @@ import java.util.Optional;
  * one that they have begun, and then make that for its batch. The rest allows for batches before it, and for slower devices.
  */
 final class ViewTimeout {
-    static final int MAX_DOUBLINGS = 6;
+    private static final int MAX_DOUBLINGS = 6;
     private static final int BATCHES = 32;
     private static final int UIS = 8;
 
@@ -78,6 +78,10 @@ final class ViewTimeout {
     /** The timeout in status intervals: at least two, since the first may end as soon as a request arrives. */
     long ticks() {
         return Math.max(2, (millis() + intervalMillis - 1) / intervalMillis);
+    }
+
+    static long longestTicks(Limits limits) {
+        return Math.max(2L, limits.ticks(Limit.VIEW_TIMEOUT)) << MAX_DOUBLINGS;
     }
 
     /** A status interval has passed. */
