@@ -3,6 +3,8 @@ package dev.quorate.simulator.check;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.View;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Notice;
@@ -21,6 +23,11 @@ final class RefusedProposals {
     private final Map<Epoch, Set<ReplicaId>> begun = new HashMap<>();
 
     private Set<ReplicaId> inLatestEpoch = Set.of();
+
+    /** In the latest epoch. A slow backup may refuse a proposal that its peers have left behind. */
+    private final Set<SequenceNumber> committed = new HashSet<>();
+
+    private View view = View.ZERO;
 
     boolean exist() {
         return !refused.isEmpty();
@@ -41,6 +48,8 @@ final class RefusedProposals {
             inLatestEpoch = new HashSet<>();
             begun.put(epoch, inLatestEpoch);
             refused.clear();
+            committed.clear();
+            view = View.ZERO;
         }
         begun.get(epoch).add(replica);
     }
@@ -50,10 +59,13 @@ final class RefusedProposals {
                 && rejected.reason() == RejectionReason.UNACCEPTABLE_VALUES
                 && rejected.message().message() instanceof PrePrepare proposal) {
             refused.add(proposal);
-        } else if (notice instanceof Notice.Committed committed) {
-            refused.removeIf(proposal -> proposal.sequenceNumber().equals(committed.sequenceNumber()));
-        } else if (notice instanceof Notice.ViewEntered entered) {
-            refused.removeIf(proposal -> proposal.view().compareTo(entered.view()) < 0);
+        } else if (notice instanceof Notice.Committed commit) {
+            committed.add(commit.sequenceNumber());
+        } else if (notice instanceof Notice.ViewEntered entered
+                && entered.view().compareTo(view) > 0) {
+            view = entered.view();
         }
+        refused.removeIf(proposal ->
+                committed.contains(proposal.sequenceNumber()) || proposal.view().compareTo(view) < 0);
     }
 }

@@ -62,6 +62,7 @@ class RefusedProposalsTest {
         assertThat(existAfter(1, REFUSAL)).isTrue();
         assertThat(existAfter(2, new Notice.Committed(VIEW, AT.next(), DIGEST))).isTrue();
         assertThat(existAfter(2, new Notice.Committed(VIEW, AT, DIGEST))).isFalse();
+        assertThat(existAfter(3, REFUSAL)).isFalse();
     }
 
     @Test
@@ -69,6 +70,8 @@ class RefusedProposalsTest {
         assertThat(existAfter(1, REFUSAL)).isTrue();
         assertThat(existAfter(2, new Notice.ViewEntered(VIEW, PRIMARY))).isTrue();
         assertThat(existAfter(2, new Notice.ViewEntered(new View(8), PRIMARY))).isFalse();
+        assertThat(existAfter(3, new Notice.ViewEntered(VIEW, PRIMARY))).isFalse();
+        assertThat(existAfter(3, REFUSAL)).isFalse();
     }
 
     @Test
@@ -78,5 +81,13 @@ class RefusedProposalsTest {
         assertThat(existAfter(3, REFUSAL)).isFalse();
         assertThat(existAfter(2, REFUSAL)).isTrue();
         assertThat(existAfterRenewalAt(3)).isTrue();
+    }
+
+    @Test
+    void viewsAndPositionsStartOverInANewEpoch() {
+        assertThat(existAfter(2, new Notice.Committed(VIEW, AT, DIGEST))).isFalse();
+        assertThat(existAfter(2, new Notice.ViewEntered(new View(8), PRIMARY))).isFalse();
+        assertThat(existAfterRenewalAt(2)).isFalse();
+        assertThat(existAfter(2, REFUSAL)).isTrue();
     }
 }

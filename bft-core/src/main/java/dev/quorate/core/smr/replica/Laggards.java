@@ -103,7 +103,6 @@ final class Laggards {
 
     /** A status interval has passed. */
     void onTick() {
-
         delay.stretch(doublings());
         if (!keepsRepetitions()) {
             repetitions.clear();
