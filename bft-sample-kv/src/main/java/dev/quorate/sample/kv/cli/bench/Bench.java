@@ -138,6 +138,8 @@ record Bench(
             BenchMeter meter,
             Progress progress)
             throws InterruptedException {
+        // A replica's first scrape takes seconds under load, which would distort the first run.
+        meter.traffic().join();
         BenchMeter.Views firstView = meter.view().join();
         try (BenchClock clock = new BenchClock()) {
             BenchLoop loop = new BenchLoop(load, senders(clients), clock, before, measured, runs);

@@ -52,7 +52,7 @@ final class BenchMeter {
             long refused,
             CompletableFuture<Double> position,
             List<Double> cpuMicros,
-            Optional<ReplicaTraffic> traffic) {
+            CompletableFuture<Optional<ReplicaTraffic>> traffic) {
         /** What happened between two readings. */
         static BenchRun between(Reading first, Reading last, Histogram latencies) {
             long requests = last.answered - first.answered;
@@ -70,7 +70,7 @@ final class BenchMeter {
                     requests / positions,
                     cpu.get(0),
                     cpu.subList(1, cpu.size()),
-                    last.traffic.flatMap(until -> first.traffic.map(until::minus)));
+                    last.traffic.join().flatMap(until -> first.traffic.join().map(until::minus)));
         }
     }
 
@@ -132,7 +132,12 @@ final class BenchMeter {
                         .toList());
     }
 
-    private Optional<ReplicaTraffic> traffic() {
+    /** Scrapes the replicas in the background: the caller counts each second's requests, and must not miss a second. */
+    CompletableFuture<Optional<ReplicaTraffic>> traffic() {
+        return CompletableFuture.supplyAsync(this::scrape);
+    }
+
+    private Optional<ReplicaTraffic> scrape() {
         ReplicaTraffic sum = ReplicaTraffic.NONE;
         for (ReplicaProcess replica : replicas) {
             Optional<ReplicaTraffic> one = replica.traffic();
