@@ -422,6 +422,7 @@
         <!-- With Java's own limits for inlining, most test JVMs end before the optimising compiler is done. -->
         <test.compiler>-XX:MaxInlineLevel=4 -XX:InlineSmallCode=500 -XX:FreqInlineSize=80</test.compiler>
         <test.collector>-XX:+UseParallelGC -XX:ParallelGCThreads=2</test.collector>
+        <test.seconds>7200</test.seconds>
       </properties>
       <build>
         <plugins>
@@ -430,6 +431,8 @@
             <configuration>
               <systemPropertyVariables>
                 <quorate.test.long>true</quorate.test.long>
+                <!-- Must stay below the ten minutes with which some tests switch retransmission off. -->
+                <junit.jupiter.execution.timeout.default>9 m</junit.jupiter.execution.timeout.default>
                 <quorate.test.lock>${maven.multiModuleProjectDirectory}/target/long-tests.lock</quorate.test.lock>
               </systemPropertyVariables>
             </configuration>

@@ -10,8 +10,10 @@ import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.network.LinkConditions;
 import dev.quorate.simulator.situation.Situation;
 import java.util.EnumSet;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -38,6 +40,7 @@ final class OperatorRunsTest {
     @ParameterizedTest
     @EnumSource(Protocol.class)
     @Tag("long")
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void allRemediesHoldAndRepeatExactly(Protocol protocol) {
         Simulation simulation =
                 Simulation.ofRegisters().protocol(protocol).withOperators().atNewestLevel();
