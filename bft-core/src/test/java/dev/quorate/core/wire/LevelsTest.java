@@ -33,6 +33,7 @@ import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.SessionTable;
+import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.smr.stripe.Striper;
 import dev.quorate.core.timer.MapTimers;
 import dev.quorate.core.timer.Timer;
@@ -191,8 +192,8 @@ class LevelsTest {
 
     /** These travel inside older messages, whose receivers need not understand them. */
     private static List<String> hints() {
-
         return List.of(
+                "part that keeps a state: " + StateImage.NO_PART,
                 "reservation: "
                         + new Reservation(WireFixture.REQUEST_ID, 9, true)
                                 .encode()
