@@ -61,9 +61,9 @@ import java.util.function.BooleanSupplier;
  * assertThat(scenario.executed(1)).containsExactly(request.message().id());
  * }</pre>
  *
- * <p>Links take a tenth of a millisecond, and keep the order. Every invariant is checked all the time: whatever a
- * scenario does, {@link #runFor} and {@link #runUntil} throw an {@link AssertionError} when one is broken. Not
- * thread-safe.
+ * <p>Links take a tenth of a millisecond, and keep the order. {@link #runFor} and {@link #runUntil} throw an
+ * {@link AssertionError} as soon as a safety invariant such as agreement is broken. Linearizability, call order and
+ * progress are for the test to assert. Not thread-safe.
  */
 public final class Scenario {
     private static final int KEPT_EVENTS = 1_000;
