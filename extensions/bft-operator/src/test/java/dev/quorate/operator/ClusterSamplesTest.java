@@ -57,10 +57,10 @@ import picocli.CommandLine;
  * "state" came before the checkpoint of {@code sample.backup}, and the session "log" is in the log only. Then the journal was exported,
  * and the process was killed. {@code stores.backup} and {@code sample.decision} were made from a copy of the folder.
  *
- * <p>A sample of level 5 also has {@link Parcels}, and sets that level's limits. It began with {@code first.yaml} in service version 1,
+ * <p>A sample of level 5 also has {@link Parcels}, and sets limits of that level. It began with {@code first.yaml} in service version 1,
  * stored the parcel "early", raised the version, began the export, and rotated the keys of all clients and replicas. Each session then
  * replaced a parcel of client 0, caught a subclass of a declared exception, and sent a long unreadable call. The log also holds refusals
- * of mismatched types and of an oversized exception, and in PBFT a short NEW-VIEW.
+ * of mismatched types and of an oversized exception, and in {@code level-5-pbft} a short NEW-VIEW.
  */
 @Tag("long")
 class ClusterSamplesTest {
@@ -72,7 +72,7 @@ class ClusterSamplesTest {
     private Supplier<ObjectService> service;
 
     static List<String> level5() {
-        return List.of("level-5-pbft", "level-5-minbft");
+        return List.of("level-5-pbft", "level-5-minbft", "52317ae7-pbft", "52317ae7-minbft");
     }
 
     static Stream<String> samples() {

@@ -56,7 +56,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>The clusters of {@code 4b9e4098} and {@code dcca7163} are at level 3, with a budget for calls, a quota and a revoked client.
  * Their first and last writes had a key. They were killed five writes after {@code sample.backup} was taken. The clusters of
- * {@code 84570080} are at level 4, in RocksDB. They were killed in the first epoch, with the last six writes in the log only.
+ * {@code 84570080} are at level 4, in RocksDB. They were killed in the first epoch, with the last six writes in the log only. Those of
+ * {@code 52317ae7} are at level 5. They rotated the key of replica 1 instead of restarting, and were killed four batches after a checkpoint.
  */
 class EarlierReleasesTest {
     /** Entries that take two steps of a migration. */
@@ -101,7 +102,9 @@ class EarlierReleasesTest {
                 "dcca7163-pbft",
                 "dcca7163-minbft",
                 "84570080-pbft",
-                "84570080-minbft"
+                "84570080-minbft",
+                "52317ae7-pbft",
+                "52317ae7-minbft"
             })
     @FirstCasesInGate(3)
     void allIsThereAndTheClusterGoesOn(String release) throws Exception {
