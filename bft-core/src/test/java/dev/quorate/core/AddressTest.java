@@ -28,7 +28,8 @@ class AddressTest {
     @Test
     void noReplicaGetsAnotherSpellingOfATakenAddress(@TempDir Path path) throws IOException {
         List<String> addresses = List.of("[fd23::10]:1", "[fd23::11]:1", "[fd23::12]:1", "[fd23::13]:1");
-        ClusterConfig config = ClusterFolder.create(path, ClusterFolder.Choices.of(Protocol.PBFT), addresses, 1)
+        ClusterConfig config = ClusterFolder.create(
+                        path, ClusterFolder.Choices.of(Protocol.PBFT), addresses, 1, Versions.newest())
                 .config();
         ReplicaId moving = new ReplicaId(1);
 

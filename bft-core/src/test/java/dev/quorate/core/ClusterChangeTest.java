@@ -18,13 +18,7 @@ class ClusterChangeTest {
     /** The first {@code n} of the replicas that there are keys for. */
     private ClusterConfig first(int n) {
         ClusterConfig all = keys.config();
-        return new ClusterConfig(
-                all.clusterId(),
-                all.protocol(),
-                all.signatureScheme(),
-                all.replicas().subList(0, n),
-                all.clients(),
-                all.limits());
+        return all.toBuilder().replicas(all.replicas().subList(0, n)).build();
     }
 
     private PublicKey keyOf(int replica) {
@@ -164,13 +158,10 @@ class ClusterChangeTest {
 
         assertThatThrownBy(() -> new SignedChange(signed.configuration(), moved).verify(four))
                 .hasMessageContaining("not that of administrator 3");
-        ClusterConfig other = new ClusterConfig(
-                Bytes.wrap(Digest.sha256(Bytes.EMPTY).toBytes().last(16).toArray()),
-                four.protocol(),
-                four.signatureScheme(),
-                four.replicas(),
-                four.clients(),
-                four.limits());
+        ClusterConfig other = four.toBuilder()
+                .clusterId(
+                        Bytes.wrap(Digest.sha256(Bytes.EMPTY).toBytes().last(16).toArray()))
+                .build();
         assertThatThrownBy(() -> signed.verify(other)).hasMessageContaining("not that of administrator 0");
         ClusterConfig later = begun(four, ClusterChange.of(four));
         assertThatThrownBy(() -> signed.verify(later)).hasMessageContaining("not one of epoch 1");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
-import dev.quorate.crypto.SignatureScheme;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,8 +19,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A mistake in a configuration ends with a message that names the file, the key and what is wrong. */
 class ClusterConfigYamlTest {
+    /** Sets no limits, not even the budget of a new cluster, so that tests can insert their own. */
     private static final ClusterConfig CONFIG =
-            TestCluster.of(Protocol.PBFT, 4, 2, Limits.defaults()).config();
+            TestCluster.of(Protocol.PBFT, 4, 2, Limits.defaults()).config().withLimits(Limits.defaults());
+
     private static final String GOOD = CONFIG.toYaml().replace("\nlimits:\n", "\nlimits: {}\n");
 
     @TempDir
@@ -30,6 +31,10 @@ class ClusterConfigYamlTest {
     @Test
     void whatIsWrittenReadsAsTheSame() {
         assertThat(parse(GOOD)).isEqualTo(CONFIG);
+        for (int level = 1; level <= Versions.newestLevel(); level++) {
+            ClusterConfig created = TestCluster.pbft(4).atLevel(level).config();
+            assertThat(parse(created.toYaml())).isEqualTo(created);
+        }
     }
 
     /** Python writes booleans so, and the protocols' names are abbreviations. */
@@ -54,10 +59,8 @@ class ClusterConfigYamlTest {
             int value = limit.defaultValue() == limit.max() ? limit.min() : Math.max(1, limit.defaultValue() * 2);
             limits = limits.with(limit, value);
         }
-        ClusterConfig config = TestCluster.of(Protocol.PBFT, 3, 0, Limits.defaults())
-                .config()
-                .withVersions(Versions.newest())
-                .withLimits(limits);
+        ClusterConfig config =
+                TestCluster.of(Protocol.PBFT, 3, 0, Limits.defaults()).config().withLimits(limits);
 
         assertThat(config.limits().changed()).hasSize(Limit.values().length);
         assertThat(parse(config.toYaml())).isEqualTo(config);
@@ -242,8 +245,7 @@ class ClusterConfigYamlTest {
     }
 
     private static ClusterConfig with(List<ReplicaInfo> replicas, List<ClientInfo> clients) {
-        return new ClusterConfig(
-                CONFIG.clusterId(), CONFIG.protocol(), SignatureScheme.DEFAULT, replicas, clients, CONFIG.limits());
+        return CONFIG.toBuilder().replicas(replicas).clients(clients).build();
     }
 
     private static String unescape(String text) {
@@ -256,9 +258,11 @@ class ClusterConfigYamlTest {
 
     @Test
     void aFileThatHasLostItsEndIsRefused() {
-        ClusterConfig newest = CONFIG.withVersions(Versions.newest());
-        for (ClusterConfig config :
-                List.of(CONFIG, newest, ClusterChange.of(newest).fastReads(true).next())) {
+
+        for (ClusterConfig config : List.of(
+                CONFIG.withVersions(Versions.FIRST),
+                CONFIG,
+                ClusterChange.of(CONFIG).fastReads(true).next())) {
             String whole = config.toYaml().strip();
             for (int end = whole.indexOf("\nclients:"); end > 0; end = whole.indexOf('\n', end + 1)) {
                 assertMessage(whole.substring(0, end), "lost its end");

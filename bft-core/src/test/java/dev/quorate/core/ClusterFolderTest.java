@@ -22,7 +22,7 @@ class ClusterFolderTest {
     private Path temporary;
 
     private ClusterFolder create(String... addresses) throws IOException {
-        return ClusterFolder.create(temporary.resolve("cluster"), PBFT, List.of(addresses), 2);
+        return ClusterFolder.create(temporary.resolve("cluster"), PBFT, List.of(addresses), 2, Versions.newest());
     }
 
     @Test

@@ -33,7 +33,7 @@ class ConfigurationSizeTest {
     }
 
     private static ClusterConfig withClients(int count) {
-        return TestCluster.pbft(4).config().withVersions(Versions.newest()).toBuilder()
+        return TestCluster.pbft(4).config().toBuilder()
                 .clients(CLIENTS.subList(0, count))
                 .build();
     }
@@ -63,7 +63,11 @@ class ConfigurationSizeTest {
     @Test
     void anOversizedClusterIsNotCreated() {
         assertThatThrownBy(() -> ClusterFolder.create(
-                        directory, ClusterFolder.Choices.of(Protocol.PBFT), List.of("localhost:1"), 4300))
+                        directory,
+                        ClusterFolder.Choices.of(Protocol.PBFT),
+                        List.of("localhost:1"),
+                        4300,
+                        Versions.newest()))
                 .hasMessageContainingAll("4300 clients", "a new cluster");
         assertThat(directory).isEmptyDirectory();
     }

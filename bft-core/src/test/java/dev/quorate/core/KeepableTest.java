@@ -80,7 +80,7 @@ class KeepableTest {
     @DisplayName("An operation may be as large as an operation may be")
     void anOperationOfTheLargestSizeFits() {
         Limits limits = Limits.defaults().with(Limit.MAX_OPERATION_BYTES, Limit.MAX_OPERATION_BYTES.max());
-        assertThat(config(4, limits).limits()).isEqualTo(limits);
+        assertThat(config(4, limits).limits()).isEqualTo(limits.forNewCluster(Versions.newest()));
         assertThat(limits.maxProposalBytes()).isBetween(64 << 20, ReplicaStore.MAX_RECORD_BYTES);
     }
 
@@ -89,8 +89,11 @@ class KeepableTest {
     @DisplayName("The largest NEW-VIEW is not longer than it is taken to be, and not much shorter")
     void theLargestNewView(int n, int window) {
         TestCluster keys = TestCluster.of(Protocol.PBFT, n, 0, limits(window));
-        int length = keys.replicaSealer(1).seal(largest(n, window)).frame().length();
+        NewView largest = largest(n, window);
+        int length = keys.replicaSealer(1).seal(largest).frame().length();
         assertThat(length)
+                .isEqualTo(
+                        keys.atLevel(4).replicaSealer(1).seal(largest).frame().length())
                 .isBetween(
                         keys.config().maxNewViewBytes() * 2 / 3, keys.config().maxNewViewBytes());
     }
@@ -308,24 +311,36 @@ class KeepableTest {
     private static NewView largest(int n, int window) {
         int quorum = QuorumSystem.of(Protocol.PBFT, n).certificate();
         SequenceNumber stable = new SequenceNumber(FAR);
-        View prepared = new View(FAR);
         View view = new View(FAR + 1);
         StableCertificate certificate =
                 new StableCertificate(signed(1, quorum, i -> new Checkpoint(new ReplicaId(i % n), stable, DIGEST)));
-        List<PreparedCertificate> certificates = new ArrayList<>();
         List<Signed<PrePrepare>> proposals = new ArrayList<>();
         for (int i = 1; i <= window; i++) {
             SequenceNumber at = stable.plus(i);
-            certificates.add(new PreparedCertificate(
-                    signed(new PrePrepare(new ReplicaId(0), prepared, at, DIGEST, Optional.empty())),
-                    signed(1, quorum - 1, r -> new Prepare(new ReplicaId(r % n), prepared, at, DIGEST))));
             proposals.add(signed(new PrePrepare(new ReplicaId(1), view, at, DIGEST, Optional.empty())));
         }
+        // Each replica has prepared in another view, so that the short form can omit no signature.
         return new NewView(
                 new ReplicaId(1),
                 view,
-                signed(0, quorum, i -> new ViewChange(new ReplicaId(i), view, certificate, certificates)),
+                signed(
+                        0,
+                        quorum,
+                        i -> new ViewChange(
+                                new ReplicaId(i), view, certificate, preparedIn(new View(FAR - i), n, window))),
                 proposals);
+    }
+
+    private static List<PreparedCertificate> preparedIn(View view, int n, int window) {
+        int quorum = QuorumSystem.of(Protocol.PBFT, n).certificate();
+        List<PreparedCertificate> certificates = new ArrayList<>();
+        for (int i = 1; i <= window; i++) {
+            SequenceNumber at = new SequenceNumber(FAR).plus(i);
+            certificates.add(new PreparedCertificate(
+                    signed(new PrePrepare(new ReplicaId(0), view, at, DIGEST, Optional.empty())),
+                    signed(1, quorum - 1, r -> new Prepare(new ReplicaId(r % n), view, at, DIGEST))));
+        }
+        return certificates;
     }
 
     private static <M extends ReplicaMessage> List<Signed<M>> signed(int first, int count, IntFunction<M> message) {

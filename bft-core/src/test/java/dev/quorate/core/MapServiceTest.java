@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class MapServiceTest {
-    private static final Operation ANY = new Operation(new ClientId(0), new SequenceNumber(1), Bytes.EMPTY);
+    private static final Operation ANY = TestOperations.of(new ClientId(0), new SequenceNumber(1), Bytes.EMPTY);
     private static final Bytes A = Bytes.fromHex("0a");
     private static final Bytes B = Bytes.fromHex("0b");
 

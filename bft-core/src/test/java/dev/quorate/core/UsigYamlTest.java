@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.usig.UsigIdentity;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,15 +116,11 @@ class UsigYamlTest {
     }
 
     private static ClusterConfig with(ClusterConfig base, Protocol protocol, UsigConfig usig) {
-        return new ClusterConfig(
-                base.clusterId(),
-                protocol,
-                SignatureScheme.DEFAULT,
-                base.replicas(),
-                base.clients(),
-                base.limits(),
-                true,
-                Optional.of(usig));
+        return base.toBuilder()
+                .protocol(protocol)
+                .fastReads(true)
+                .usig(Optional.of(usig))
+                .build();
     }
 
     private static UsigIdentity identity(String provider, long epoch, int key) {

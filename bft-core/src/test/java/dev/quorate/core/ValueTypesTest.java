@@ -68,8 +68,9 @@ class ValueTypesTest {
 
     @Test
     void anOperationIsReadInSeveralWays() {
-        Operation text = new Operation(new ClientId(1), new SequenceNumber(2), Bytes.copyOf("größe".getBytes(UTF_8)));
-        Operation number = new Operation(
+        Operation text =
+                TestOperations.of(new ClientId(1), new SequenceNumber(2), Bytes.copyOf("größe".getBytes(UTF_8)));
+        Operation number = TestOperations.of(
                 new ClientId(1),
                 new SequenceNumber(2),
                 Bytes.wrap(ByteBuffer.allocate(8).putLong(-3).array()));

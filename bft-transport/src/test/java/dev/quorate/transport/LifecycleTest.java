@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.BftClient;
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Operation;
@@ -220,17 +221,24 @@ class LifecycleTest {
         Effect start = new Effect.StartTimer(TIMER, Duration.ofMillis(1));
         FakeProtocol protocol = new FakeProtocol(event -> event instanceof Event.Started ? List.of(start) : List.of());
         try (NettyReplica replica = ReplicaRig.start(cluster, 1, protocol, observer)) {
-            eventually().until(() -> heard.stream().anyMatch(Event.Drained.class::isInstance));
+            eventually()
+                    .until(() -> heard.stream()
+                            .dropWhile(one -> !(one instanceof Event.TimerFired))
+                            .anyMatch(Event.Drained.class::isInstance));
             assertThat(replica.isRunning()).isTrue();
         }
         assertThat(heard)
+                .<Class<?>>map(Object::getClass)
+                .containsSubsequence(
+                        Effect.StartTimer.class, Event.ClockRead.class, Event.TimerFired.class, Event.Drained.class);
+        // A periodic cross-check may add a round, which consists of these two events.
+        assertThat(heard)
+                .filteredOn(one -> !(one instanceof Event.ClockRead || one instanceof Event.Drained))
                 .satisfiesExactly(
                         first -> assertThat(first).isInstanceOf(Event.Recovered.class),
                         first -> assertThat(first).isInstanceOf(Event.Started.class),
                         second -> assertThat(second).isEqualTo(start),
-                        third -> assertThat(third).isInstanceOf(Event.ClockRead.class),
-                        fourth -> assertThat(fourth).isEqualTo(new Event.TimerFired(TIMER)),
-                        fifth -> assertThat(fifth).isInstanceOf(Event.Drained.class),
+                        third -> assertThat(third).isEqualTo(new Event.TimerFired(TIMER)),
                         last -> assertThat(last).isEqualTo(new ReplicaId(1)));
     }
 
@@ -281,7 +289,8 @@ class LifecycleTest {
         FakeProtocol protocol = new FakeProtocol(event -> event instanceof Event.Started
                 ? List.of(new Effect.Execute(
                         new SequenceNumber(1),
-                        List.of(new Operation(new ClientId(0), new SequenceNumber(1), Bytes.EMPTY))))
+                        List.of(new Operation(new ClientId(0), new SequenceNumber(1), Bytes.EMPTY)
+                                .withRules(CallRules.newest()))))
                 : List.of());
         ReplicatedService service = new ReplicatedService() {
             @Override

@@ -61,7 +61,7 @@ public final class ReplicaRig {
                         new ReplicaId(id),
                         new MessageValidator(config, new PbftRules(config)),
                         protocol,
-                        new ServiceRunner(given, config.limits()),
+                        new ServiceRunner(given, config),
                         cluster.replicaSealer(id));
             }
         };

@@ -4,6 +4,7 @@ import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.BftClient;
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
@@ -50,7 +51,8 @@ class WhyItStoppedTest {
     void aReplicaRunsUntilItSaysThatItWasRemoved() throws IOException {
         CompletableFuture<Void> executes = new CompletableFuture<>();
         CompletableFuture<Void> mayReturn = new CompletableFuture<>();
-        Effect execute = new Effect.Execute(ONE, List.of(new Operation(new ClientId(0), ONE, Bytes.EMPTY)));
+        Effect execute = new Effect.Execute(
+                ONE, List.of(new Operation(new ClientId(0), ONE, Bytes.EMPTY).withRules(CallRules.newest())));
         FakeProtocol protocol = new FakeProtocol(event -> event instanceof Event.Started
                 ? List.of(execute)
                 : event instanceof Event.Received ? List.of(removalOf(new ReplicaId(4))) : List.of());

@@ -16,7 +16,8 @@ public final class WithFee implements ReplicatedService {
     public byte[] execute(Operation operation) {
         counter.execute(operation);
         return counter.execute(
-                new Operation(operation.client(), operation.sequenceNumber(), Bytes.wrap(Counter.add(-1))));
+                new Operation(operation.client(), operation.sequenceNumber(), Bytes.wrap(Counter.add(-1)))
+                        .withRules(operation.rules()));
     }
 
     @Override

@@ -5,7 +5,6 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.KeyedCalls;
 import dev.quorate.core.Limit;
-import dev.quorate.core.Limits;
 import dev.quorate.core.MapChanges.Change;
 import dev.quorate.core.MapService;
 import dev.quorate.core.NamedCall;
@@ -108,23 +107,14 @@ public final class ServiceRunner {
     private boolean tellsOfRefusals;
     private Consumer<Operation> onTimer = timer -> {};
 
-    /** For a service in version 0. */
-    public ServiceRunner(ReplicatedService service, Limits limits) {
-        this(service, limits, 0);
-    }
-
-    /** For a service at the first level. */
-    public ServiceRunner(ReplicatedService service, Limits limits, int version) {
-        this(service, new CallRules(Versions.FIRST.level(), limits), version);
-    }
-
     /** For a service that is in its initial state under this configuration. */
     public ServiceRunner(ReplicatedService service, ClusterConfig config) {
         this(service, CallRules.of(config), config.versions().service());
         use(config);
     }
 
-    private ServiceRunner(ReplicatedService service, CallRules rules, int version) {
+    /** For a service outside a cluster, whose state is in the given service version. */
+    public ServiceRunner(ReplicatedService service, CallRules rules, int version) {
         this.service = service;
         this.rules = rules;
         this.version = version;

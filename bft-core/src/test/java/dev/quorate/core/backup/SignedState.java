@@ -7,7 +7,6 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestCluster;
-import dev.quorate.core.Versions;
 import dev.quorate.core.map.NodeId;
 import dev.quorate.core.map.SealedMap;
 import dev.quorate.core.message.StableCertificate;
@@ -26,14 +25,13 @@ import java.util.TreeMap;
 record SignedState(Prover cluster, StateImage image, SealedMap map) {
     static final SortedMap<String, Bytes> FILES = new TreeMap<>(Map.of("store.properties", text("quota=1\n")));
 
-    /** A cluster at level 2. */
     static Prover cluster(Protocol protocol, int n) {
         return cluster(protocol, n, Limits.defaults());
     }
 
     static Prover cluster(Protocol protocol, int n, Limits limits) {
         TestCluster keys = TestCluster.of(protocol, n, 1, limits);
-        return new Prover(keys.at(new Versions(2, 0)), Prover.numbered(1));
+        return new Prover(keys, Prover.numbered(1));
     }
 
     static SignedState of(Prover cluster, Bytes fields, Map<Bytes, Bytes> entries) {

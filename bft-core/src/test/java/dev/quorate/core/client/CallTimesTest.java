@@ -49,7 +49,7 @@ class CallTimesTest {
 
     @Test
     void aReadThatSpannedAnOutageWaitsForTheLastReplicaNoLongerThanTheBackOff() {
-        ClientSteps client = ClientSteps.withRepeatedReads();
+        ClientSteps client = ClientSteps.withFastReads();
         client.reads(11, "a").whatever();
         for (int i = 0; i < 40; i++) {
             client.waits(100).readTimerFires(1).sendsReadToAll(1, "a").whatever();

@@ -18,6 +18,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ComplaintsTest {
     private ClientSteps client = ClientSteps.withManyOutstanding();
     private final List<Complaint> complaints = new ArrayList<>();
+    /** The complaints, and the comparisons of primaries that travel in the same message type. */
+    private final List<Complaint> reports = new ArrayList<>();
+
     private final List<Request> probes = new ArrayList<>();
 
     /** How long three replicas take to answer a probe, and the view that they name. */
@@ -32,7 +35,9 @@ class ComplaintsTest {
     private void note(ClientSteps step) {
         List<ClientEffect> taken = step.take();
         effects.addAll(taken);
-        complaints.addAll(ClientSteps.messagesIn(taken, Complaint.class));
+        List<Complaint> sent = ClientSteps.messagesIn(taken, Complaint.class);
+        reports.addAll(sent);
+        sent.stream().filter(report -> !report.isComparison()).forEach(complaints::add);
         for (Request request : ClientSteps.messagesIn(taken, Request.class)) {
             if (request.id().isQuestion() && !request.equals(unanswered)) {
                 probes.add(request);
@@ -76,11 +81,18 @@ class ComplaintsTest {
     }
 
     @Test
-    void quickCallsCostNoMessage() {
+    void quickCallsCostNoMessageBelowLevel4() {
+        client = ClientSteps.atLevel(3);
         calls(20, 50);
 
         assertThat(probes).isEmpty();
-        assertThat(complaints).isEmpty();
+        assertThat(reports).isEmpty();
+    }
+
+    @Test
+    void quickCallsAreComparedButCauseNoComplaint() {
+        calls(20, 50);
+        assertThat(reports).isNotEmpty().allMatch(Complaint::isComparison);
     }
 
     @Test
@@ -95,6 +107,13 @@ class ComplaintsTest {
         complaints.clear();
         calls(20, 40);
         assertThat(complaints).isEmpty();
+    }
+
+    @Test
+    void slowCallsCauseComplaintsButNoComparisonsBelowLevel4() {
+        client = ClientSteps.atLevel(3);
+        calls(20, 80);
+        assertThat(reports).isNotEmpty().noneMatch(Complaint::isComparison);
     }
 
     @Test
@@ -276,75 +295,69 @@ class ComplaintsTest {
 
     @Test
     void callsThatTheLinksExplainAreNotCompared() {
-        client = ClientSteps.thatCompares();
         calls(200, 4);
         call(1, "a", 45);
         calls(200, 4);
 
-        assertThat(complaints).isEmpty();
+        assertThat(reports).isEmpty();
     }
 
     @Test
     void aSessionComparesEachPrimaryWithTheLastOne() {
-        client = ClientSteps.thatCompares();
         calls(39, 10);
-        assertThat(complaints).isEmpty();
+        assertThat(reports).isEmpty();
         calls(20, 10);
-        assertThat(complaints)
+        assertThat(reports)
                 .isNotEmpty()
                 .allMatch(one -> one.lateMillis() == 6 && one.callMillis() == 10 && one.earlierMillis() == 0);
 
         view = 1;
         calls(20, 10);
-        complaints.clear();
+        reports.clear();
         calls(50, 20);
-        assertThat(complaints).isEmpty();
+        assertThat(reports).isEmpty();
 
         calls(20, 45);
-        assertThat(complaints.get(complaints.size() - 1))
+        assertThat(reports.get(reports.size() - 1))
                 .extracting(Complaint::lateMillis, Complaint::callMillis, Complaint::earlierMillis)
                 .containsExactly(25L, 45L, 10L);
     }
 
     @Test
     void aComplaintDoesNotTakeThePlaceOfAComparison() {
-        client = ClientSteps.thatCompares();
         calls(10, 150);
-        complaints.clear();
+        reports.clear();
         calls(2, 150);
 
-        assertThat(complaints).extracting(Complaint::isComparison).contains(true, false);
+        assertThat(reports).extracting(Complaint::isComparison).contains(true, false);
     }
 
     /** Each stall spans two reviews, of which the first sees only quick calls. */
     @Test
     void aPrimaryThatStallsBetweenBurstsIsCompared() {
-        client = ClientSteps.thatCompares();
         calls(97, 1);
         for (int burst = 0; burst < 20; burst++) {
             calls(6, 1);
             call(1, "a", 194);
         }
 
-        assertThat(complaints).as("7 calls in the time of 200").isNotEmpty();
+        assertThat(reports).as("7 calls in the time of 200").isNotEmpty();
     }
 
     @Test
     void disksThatSlowDownForGoodCostOnePrimaryAtMost() {
-        client = ClientSteps.thatCompares();
         calls(1000, 5);
         calls(20, 40);
         view = 1;
         calls(10, 40);
-        complaints.clear();
+        reports.clear();
         calls(30, 40);
 
-        assertThat(complaints).isEmpty();
+        assertThat(reports).isEmpty();
     }
 
     @Test
     void aShortInterruptionDoesNotEraseThePredecessor() {
-        client = ClientSteps.thatCompares();
         calls(100, 6);
         view = 1;
         calls(30, 45);
@@ -352,10 +365,10 @@ class ComplaintsTest {
         calls(5, 45);
         view = 5;
         call(1, "a", 160); // Its probe reveals the view.
-        complaints.clear();
+        reports.clear();
         calls(30, 45);
 
-        assertThat(complaints.get(complaints.size() - 1).earlierMillis()).isPositive();
+        assertThat(reports.get(reports.size() - 1).earlierMillis()).isPositive();
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Read;
 import dev.quorate.core.message.ReadReply;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads that are not ordered, at the client: n = 4, f = 1, r = w = 3. */
 class FastReadTest {
@@ -128,8 +130,7 @@ class FastReadTest {
     @DisplayName("L6 a read on which the replicas do not agree in time is ordered")
     void l6AReadWithoutAgreementIsOrdered() {
         client.reads(11, "get").whatever();
-        client.repliesToRead(0, 1, 20, "new").nothingElse();
-        client.repliesToRead(1, 1, 10, "old").nothingElse();
+        disagreeOn(1).nothingElse();
         client.readTimerFires(1).stopsReadTimer(1).sends(0, 1, "get").nothingElse();
         client.repliesToRead(2, 1, 20, "new").nothingElse();
         for (int replica = 0; replica < 2; replica++) {
@@ -139,8 +140,23 @@ class FastReadTest {
     }
 
     @Test
-    void fromLevel3OnAReadThatTooFewHaveAnsweredIsRepeatedUntilItsDeadline() {
-        ClientSteps repeating = ClientSteps.withRepeatedReads();
+    void belowLevel3AReadThatTooFewHaveAnsweredIsOrdered() {
+        ClientSteps old = ClientSteps.withFastReadsAtLevel(2);
+        old.reads(11, "get").whatever().repliesToRead(0, 1, 20, "new").repliesToRead(1, 1, 10, "old");
+        old.readTimerFires(1).stopsReadTimer(1).sends(0, 1, "get").nothingElse();
+    }
+
+    /** Three replicas answer and only two agree, so the read is ordered when its timer fires. */
+    private ClientSteps disagreeOn(long read) {
+        return client.repliesToRead(0, read, 20, "new")
+                .repliesToRead(1, read, 10, "old")
+                .repliesToRead(3, read, 20, "new");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void fromLevel3OnAReadThatTooFewHaveAnsweredIsRepeatedUntilItsDeadline(boolean isNewest) {
+        ClientSteps repeating = ClientSteps.withFastReadsAtLevel(isNewest ? Versions.newestLevel() : 3);
         repeating.reads(11, "get").whatever().repliesToRead(0, 1, 20, "new").repliesToRead(1, 1, 20, "new");
 
         repeating
@@ -163,7 +179,7 @@ class FastReadTest {
 
     @Test
     void aReadThatEnoughHaveAnsweredIsNotRepeated() {
-        ClientSteps repeating = ClientSteps.withRepeatedReads();
+        ClientSteps repeating = ClientSteps.withFastReads();
         repeating.reads(11, "get").whatever().repliesToRead(0, 1, 20, "new").repliesToRead(1, 1, 20, "new");
 
         repeating
@@ -176,10 +192,12 @@ class FastReadTest {
 
     @Test
     void oneReadAtATimeTriesTheFastWayAfterTwoFailuresButNotAfterOne() {
-        client.reads(11, "get").whatever().readTimerFires(1).whatever();
+        client.reads(11, "get").whatever();
+        disagreeOn(1).readTimerFires(1).whatever();
         client.reads(12, "get").sendsReadToAll(2, "get").whatever();
         client.reads(13, "get").sendsReadToAll(3, "get").whatever();
-        client.readTimerFires(2).whatever().reads(14, "skipped").whatever();
+        // Replica 2 was silent, so this read fails without its timer.
+        disagreeOn(2).stopsReadTimer(2).whatever().reads(14, "skipped").whatever();
 
         assertThat(ClientSteps.messagesIn(client.reads(15, "get").take(), Read.class))
                 .isEmpty();
@@ -265,7 +283,10 @@ class FastReadTest {
     @Test
     void aReadEndsAtItsDeadlineAndIsNotOrderedAfterIt() {
         client.reads(11, "get").whatever();
-        client.timerFires(-1).fails(11, InvocationException.Reason.TIMEOUT).nothingElse();
+        client.waits(10_000)
+                .timerFires(-1)
+                .fails(11, InvocationException.Reason.TIMEOUT)
+                .nothingElse();
         client.readTimerFires(1).stopsReadTimer(1).nothingElse();
         client.repliesToRead(0, 1, 5, "v").nothingElse();
     }
@@ -273,7 +294,7 @@ class FastReadTest {
     @Test
     void theDeadlineOfAReadThatIsOrderedIsThatOfTheCall() {
         client.reads(11, "get").whatever();
-        client.readTimerFires(1).whatever();
+        disagreeOn(1).readTimerFires(1).stopsReadTimer(1).sends(0, 1, "get").nothingElse();
         client.timerFires(-1).fails(11, InvocationException.Reason.TIMEOUT).nothingElse();
     }
 
@@ -400,7 +421,8 @@ class FastReadTest {
             client.invokes(100 + i, "a").whatever();
         }
 
-        client.readTimerFires(1)
+        disagreeOn(1)
+                .readTimerFires(1)
                 .stopsReadTimer(1)
                 .fails(11, InvocationException.Reason.OVERLOADED)
                 .stopsTimer(-1)
@@ -422,7 +444,7 @@ class FastReadTest {
 
     @Test
     void aLargeReadIsRepeatedOnlyToAReplicaThatHasAnsweredAProbe() {
-        ClientSteps repeating = ClientSteps.withRepeatedReads();
+        ClientSteps repeating = ClientSteps.withFastReads();
         repeating.reads(11, "r".repeat(20_000)).whatever().repliesToRead(0, 1, 5, "v");
         repeating.readTimerFires(1).startsReadTimer(1, 100).nothingElse();
         assertThat(repeating.probed()).containsExactly(1, 2, 3);

@@ -86,22 +86,24 @@ class LargeResultTest {
     void aReplicaThatWasSilentIsNotWaitedForUntilItRepliesAgain() {
         client.waits(5).repliesByDigest(1, 1, "large").repliesByDigest(2, 1, "large");
         client.hedgeEndsAfter(5).whatever().replies(1, 1, "large").whatever();
-        for (int number = 2; number <= 4; number++) {
+        long second = nextTurnOfReplica0(1);
+        client.invokes(10 + second, "c").whatever().repliesByDigest(1, second, "large");
+        client.repliesByDigest(2, second, "large").sends(1, second, "c").nothingElse();
+        client.replies(0, second, "large").whatever();
+
+        long third = nextTurnOfReplica0(second);
+        client.invokes(10 + third, "d").whatever().repliesByDigest(1, third, "large");
+        client.repliesByDigest(2, third, "large").nothingElse();
+    }
+
+    /** Completes small calls after request {@code last}, and returns the next request whose result replica 0 sends in full. */
+    private long nextTurnOfReplica0(long last) {
+        long number = last + 1;
+        for (; client.chosenFor(number) != 0; number++) {
             client.invokes(10 + number, "b").whatever();
             client.replies(1, number, "small").replies(2, number, "small").whatever();
         }
-
-        client.invokes(15, "c").whatever().repliesByDigest(1, 5, "large");
-
-        client.repliesByDigest(2, 5, "large").sends(1, 5, "c").nothingElse();
-
-        client.replies(0, 5, "large").whatever();
-        for (int number = 6; number <= 8; number++) {
-            client.invokes(10 + number, "b").whatever();
-            client.replies(1, number, "small").replies(2, number, "small").whatever();
-        }
-        client.invokes(19, "d").whatever().repliesByDigest(1, 9, "large");
-        client.repliesByDigest(2, 9, "large").nothingElse();
+        return number;
     }
 
     /** Otherwise all replicas would send each large result over a slow link. But one replica alone must not set that time. */

@@ -96,7 +96,7 @@ class OverloadTest {
         client.waits(99).nothingElse();
     }
 
-    /** Replica 3 is connected, but silent. It is the one to send every fourth result in full. */
+    /** Replica 3 is connected, but silent. It is the one to send one result in four in full. */
     @Test
     void aReplicaThatWithholdsLargeResultsDoesNotCloseTheWindow() {
         invokesLarge(64);
@@ -104,7 +104,7 @@ class OverloadTest {
         List<Long> withheld = new ArrayList<>();
         while (!inCluster.isEmpty()) {
             long number = inCluster.remove();
-            if (number % 4 == 0) {
+            if (client.chosenFor(number) == 3) {
                 withheld.add(number);
                 client.repliesByDigest(1, number, "A").repliesByDigest(2, number, "A");
             } else {

@@ -3,9 +3,9 @@ package dev.quorate.core.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.InvalidProofException;
-import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.TestOperations;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.FetchProof;
@@ -29,13 +29,13 @@ class PendingReceiptsTest {
     private static final RequestId ID = new RequestId(ClientSteps.SELF, ClientSteps.SESSION, 1);
     private static final ClientEvent INVOKE = new ClientEvent.Invoke(1, CALL, Request.Kind.RECEIPT);
     private static final Result STATED = new Statement(
-                    Origin.of(new Operation(ID.client(), new SequenceNumber(5), CALL)),
+                    Origin.of(TestOperations.of(ID.client(), new SequenceNumber(5), CALL)),
                     ID.client(),
                     Digest.sha256(CALL),
                     Result.ok(CALL))
             .toResult();
 
-    private final ClientSteps steps = ClientSteps.atLevel(4).on(INVOKE).whatever();
+    private final ClientSteps steps = ClientSteps.ofFourReplicas().on(INVOKE).whatever();
 
     private Sealer replica(int id) {
         return steps.cluster().in(steps.client().config()).replicaSealer(id);

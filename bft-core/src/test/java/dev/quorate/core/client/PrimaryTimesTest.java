@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** Which calls make a primary's figure, and how long that counts. */
 class PrimaryTimesTest {
-    private final ClusterConfig config = ClientSteps.atLevel(4).cluster().config();
+    private final ClusterConfig config = ClientSteps.ofFourReplicas().cluster().config();
     private final PrimaryTimes times = new PrimaryTimes();
 
     PrimaryTimesTest() {

@@ -21,7 +21,7 @@ class RepetitionsTest {
     private static final Result FORGOTTEN = Result.error(Result.Outcome.NUMBER_TOO_OLD);
     private static final Bytes KEYED = Bytes.fromHex("e7a41c90d35b6f28b1c4097e5ad2f386" + "01" + "00".repeat(33));
 
-    private final ClientSteps client = ClientSteps.atLevel(4);
+    private final ClientSteps client = ClientSteps.ofFourReplicas();
 
     @Test
     void anOrderedReadDoesNotSeeALaterWrite() {

@@ -46,7 +46,7 @@ class ResultWindowTest {
 
     @Test
     void aReadThatHadToWaitIsStillFast() {
-        ClientSteps reader = ClientSteps.withRepeatedReads();
+        ClientSteps reader = ClientSteps.withFastReads();
         reader.reads(1, BULK).whatever().reads(2, "b").startsTimer(-2, 10_000).nothingElse();
         reader.repliesToRead(0, 1, 5, "v").repliesToRead(1, 1, 5, "v").repliesToRead(2, 1, 5, "v");
         reader.stopsReadTimer(1).stopsTimer(-1).completes(1, "v").sendsReadToAll(2, "b");
@@ -54,7 +54,7 @@ class ResultWindowTest {
 
     @Test
     void fastReadsGoOnOneAtATimeWhileNothingIsOrdered() {
-        ClientSteps reader = ClientSteps.withRepeatedReads();
+        ClientSteps reader = ClientSteps.withFastReads();
         reader.reads(1, "a").whatever();
         reader.repliesToRead(0, 1, 5, BULK).repliesToRead(1, 1, 5, BULK).repliesToRead(2, 1, 5, BULK);
         reader.whatever().invokesAll(2, "put", "put", "put").whatever();

@@ -18,7 +18,6 @@ import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.Trouble;
-import dev.quorate.core.Versions;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.message.CrossCheck;
@@ -35,6 +34,8 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Four replicas whose services differ, on the transport in memory. */
 class CrossChecksTest {
@@ -43,7 +44,7 @@ class CrossChecksTest {
             4,
             1,
             Limits.defaults().with(Limit.CHECKPOINT_INTERVAL, 4).with(Limit.WINDOW, 8));
-    private final ClusterConfig config = keys.config().withVersions(Versions.newest());
+    private ClusterConfig config = keys.config();
     private final MemoryCluster cluster = new MemoryCluster();
     private final List<ReplicaDriver> replicas = new ArrayList<>();
     private final List<ClientEffect> outcomes = new ArrayList<>();
@@ -135,6 +136,17 @@ class CrossChecksTest {
         assertThat(compare())
                 .allSatisfy(
                         trouble -> assertThat(trouble).endsWith("first in a call of entry by client 0 at position 2"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, false", "3, true"})
+    void callsAreComparedFromLevel3On(int level, boolean isNoticed) throws IOException {
+        config = keys.atLevel(level).config();
+        start(id -> new Flawed(id / 2, Map.of()));
+        call("entry");
+
+        assertThat(outcomes).hasSize(1);
+        assertThat(compare()).map(trouble -> !trouble.isEmpty()).containsOnly(isNoticed);
     }
 
     @Test

@@ -268,7 +268,7 @@ class HealthJudgeTest {
 
     @Test
     void aCrossCheckOfLevel3SaysNothingOfLinks() {
-        judge.enter(CONFIG.toBuilder().versions(new Versions(3, 0)).build());
+        judge.enter(CONFIG.withVersions(new Versions(3, 0)));
         List<Integer> none = List.of();
         for (int peer = 1; peer < 4; peer++) {
             judge.linksReported(
@@ -285,7 +285,7 @@ class HealthJudgeTest {
                     0,
                     now);
         }
-        ClusterConfig raised = CONFIG.toBuilder().versions(new Versions(4, 0)).build();
+        ClusterConfig raised = CONFIG.withVersions(new Versions(4, 0));
         judge.enter(raised);
         assertThat(verdictAt(0).linksIn(raised).isMissing(id(1), id(2))).isTrue();
     }

@@ -33,6 +33,7 @@ class EarlierStartsTest {
                     3,
                     1,
                     Limits.defaults().with(Limit.CHECKPOINT_INTERVAL, 4).with(Limit.WINDOW, 8))
+            .atLevel(1)
             .config();
     private final ProtocolState starts = new CompatibleMinBft().protocolState(config);
 

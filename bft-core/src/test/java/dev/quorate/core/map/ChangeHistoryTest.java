@@ -7,11 +7,11 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.MapChanges.Change;
-import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.StateMap;
+import dev.quorate.core.TestOperations;
 import dev.quorate.crypto.Bytes;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -132,7 +132,7 @@ class ChangeHistoryTest {
     }
 
     private void write(long at, Consumer<StateMap> writes) throws Exception {
-        map.transact(new Operation(new ClientId(0), at(at), Bytes.EMPTY), state -> {
+        map.transact(TestOperations.of(new ClientId(0), at(at), Bytes.EMPTY), state -> {
             writes.accept(state);
             return new byte[0];
         });

@@ -14,6 +14,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
+import dev.quorate.core.TestOperations;
 import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.service.ServiceRunner;
@@ -40,7 +41,7 @@ class DamagedServiceTest {
 
     private final OpenEngine engine = new OpenEngine();
     private final Service service = new Service();
-    private final ServiceRunner runner = new ServiceRunner(service, Limits.defaults());
+    private final ServiceRunner runner = new ServiceRunner(service, CallRules.newest(), 0);
     private final StateImage image;
 
     /** Reads its map in every method that may do so. */
@@ -98,7 +99,7 @@ class DamagedServiceTest {
 
     DamagedServiceTest() throws IOException {
         service.serviceMap().attach(MapStore.open(engine, new MapStore.Memory(0, 1 << 20)));
-        runner.execute(new Effect.Execute(AT, List.of(new Operation(new ClientId(0), AT, KEY))), portion -> {});
+        runner.execute(new Effect.Execute(AT, List.of(TestOperations.of(new ClientId(0), AT, KEY))), portion -> {});
         image = snapshot();
         engine.damage(image.map().orElseThrow().node());
     }
@@ -190,7 +191,7 @@ class DamagedServiceTest {
     @ValueSource(booleans = {false, true})
     void damageThatTheFieldsMeetAtARestartIsRepairedAndDoesNotStopTheReplica(boolean catches) {
         service.catches = catches;
-        ServiceRunner restarted = new ServiceRunner(service, Limits.defaults());
+        ServiceRunner restarted = new ServiceRunner(service, CallRules.newest(), 0);
 
         assertThatThrownBy(() -> restarted.install(new Effect.InstallState(AT, image)))
                 .isInstanceOf(MapDamagedException.class);

@@ -134,12 +134,11 @@ final class BudgetStepsTest extends History {
     @Test
     void aChangeThatCouldFailAndBeReplayedWaitsForTheBudget() {
         begin(3);
-        tellAll(change(1, signed(ClusterChange.of(cluster.first).raiseLevel())));
-        cluster.tick(5);
+
         left(0, 0, 0);
         int proposed = said(machine(0), MinPrepare.class).size();
 
-        tellAll(change(2, signed(ClusterChange.of(machine(0).config()).raiseServiceVersion())));
+        tellAll(change(1, signed(ClusterChange.of(machine(0).config()).raiseServiceVersion())));
 
         assertThat(machine(0).status().pendingRequests()).isEqualTo(1);
         assertThat(said(machine(0), MinPrepare.class)).hasSize(proposed);

@@ -4,8 +4,11 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.TestCluster;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.smr.Event;
@@ -71,16 +74,12 @@ final class Cluster {
     private final Map<SequenceNumber, List<String>> executed = new HashMap<>();
 
     Cluster(MinBftParts rules, int replicas, Collection<Integer> correct) {
-        this(rules, Limits.defaults(), replicas, correct);
+        this(rules, keys(Limits.defaults(), replicas, Versions.newestLevel()), correct);
     }
 
-    Cluster(MinBftParts rules, Limits limits, int replicas, Collection<Integer> correct) {
-        this(
-                rules,
-                new Keys(
-                        replicas,
-                        limits.with(Limit.CHECKPOINT_INTERVAL, INTERVAL).with(Limit.WINDOW, WINDOW)),
-                correct);
+    static Keys keys(Limits limits, int replicas, int level) {
+        Limits small = limits.with(Limit.CHECKPOINT_INTERVAL, INTERVAL).with(Limit.WINDOW, WINDOW);
+        return new Keys(TestCluster.of(Protocol.MINBFT, replicas, 1, small).atLevel(level));
     }
 
     Cluster(MinBftParts rules, Keys keys, Collection<Integer> correct) {
@@ -239,11 +238,13 @@ final class Cluster {
         run();
     }
 
-    /** The same, but a primary proposes the first before it gets the second. */
+    /** The same, but a primary proposes the first before it gets the second, and the second before any vote arrives. */
     void tellInTwoRounds(int to, Verified<? extends Message> first, Verified<? extends Message> second) {
         hand(to, first);
         drain();
-        tell(to, List.of(second));
+        hand(to, second);
+        drain();
+        run();
     }
 
     private void hand(int to, Verified<? extends Message> message) {

@@ -3,8 +3,6 @@ package dev.quorate.core.minbft;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
-import dev.quorate.core.Limits;
-import dev.quorate.core.Protocol;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Request;
@@ -17,10 +15,6 @@ import dev.quorate.usig.Usig;
 /** The keys and trusted counters of a cluster of MinBFT with one client. */
 final class Keys {
     private final TestCluster cluster;
-
-    Keys(int replicas, Limits limits) {
-        this(TestCluster.of(Protocol.MINBFT, replicas, 1, limits));
-    }
 
     Keys(TestCluster cluster) {
         this.cluster = cluster;

@@ -9,7 +9,6 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.TestCluster;
-import dev.quorate.core.Versions;
 import dev.quorate.core.driver.TestStore;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.smr.Event;
@@ -53,7 +52,7 @@ final class OwnGapTest extends History {
     @Test
     void theProbesOfItsPeersAllowNoStop() {
         TestCluster keys = TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults());
-        cluster = new Cluster(rules, new Keys(keys.at(new Versions(4, 0))), List.of(0, 1, 2));
+        cluster = new Cluster(rules, new Keys(keys.atLevel(4)), List.of(0, 1, 2));
         assertThatReplica2Becomes(READY);
         assertThatProbesAllowAStop(true, true, true);
 

@@ -12,6 +12,7 @@ import dev.quorate.core.wire.Verified;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A new primary passes over the positions that it has seen committed: rule 8 of docs/internals/minbft.md. */
@@ -81,8 +82,10 @@ final class PassingOverTest extends History {
         assertThat(cluster.machines()).allMatch(machine -> machine.executed.size() == 1);
     }
 
-    @Test
-    void theEpochEndsIfItsRejoinWasPassedOver() {
+    @ParameterizedTest
+    @MethodSource("dev.quorate.core.TestCluster#oldestAndNewestLevel")
+    void theEpochEndsIfItsRejoinWasPassedOver(int atLevel) {
+        level = atLevel;
         begin(3);
         cluster.lose((from, to, type) -> type == MessageType.MIN_COMMIT && to == 0);
         machine(2).forget();
@@ -93,14 +96,19 @@ final class PassingOverTest extends History {
         changeTo(1);
         cluster.tick(5);
 
-        assertThat(positionsProposedBy(1)).containsExactly(2L, 3L, 4L);
+        // Null batches or one marker. Later positions belong to the next epoch.
+        assertThat(positionsProposedBy(1))
+                .filteredOn(at -> at <= Cluster.INTERVAL)
+                .isEqualTo(level < 3 ? List.of(2L, 3L, 4L) : List.of(2L));
         assertThat(cluster.machines())
                 .noneMatch(machine -> machine.config().epoch().isFirst());
     }
 
-    /** With a slow USIG, the null batches up to the next checkpoint take longer than a request may wait. */
-    @Test
-    void aRequestDoesNotWaitForTheNullBatchesOfAThirdView() {
+    /** With a slow USIG, the null batches up to the next checkpoint take longer than a request may wait. A marker replaces them all. */
+    @ParameterizedTest
+    @MethodSource("dev.quorate.core.TestCluster#oldestAndNewestLevel")
+    void aRequestDoesNotWaitForTheNullBatchesOfAThirdView(int atLevel) {
+        level = atLevel;
         begin(3);
         changeTo(1);
         changeTo(2);
@@ -116,7 +124,7 @@ final class PassingOverTest extends History {
 
         assertThat(said(machine(0), MinPrepare.class))
                 .extracting(prepare -> prepare.batch().orElseThrow().requests().size())
-                .containsExactly(0, 1, 0, 0);
+                .isEqualTo(level < 3 ? List.of(0, 1, 0, 0) : List.of(0, 1));
     }
 
     /** Each correct replica hears that all others ask for this view. */

@@ -6,7 +6,6 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestCluster;
-import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Batches;
@@ -21,8 +20,7 @@ final class StaleProposalTest extends History {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aLateProposalOfAnEarlierViewCostsNoPrimaryItsOffice(boolean hasTimers) {
-        Keys keys = new Keys(
-                TestCluster.of(Protocol.MINBFT, 5, 1, Limits.defaults()).at(Versions.newest()));
+        Keys keys = new Keys(TestCluster.of(Protocol.MINBFT, 5, 1, Limits.defaults()));
         cluster = new Cluster(rules, keys, List.of(1, 2, 3, 4));
         cluster.machines().forEach(machine -> machine.handle(new Event.Started(Bytes.EMPTY, hasTimers)));
         var late = List.of(
@@ -65,8 +63,7 @@ final class StaleProposalTest extends History {
     }
 
     private void takeOverAProposal(boolean hasTimers) {
-        Keys keys = new Keys(
-                TestCluster.of(Protocol.MINBFT, 5, 1, Limits.defaults()).at(Versions.newest()));
+        Keys keys = new Keys(TestCluster.of(Protocol.MINBFT, 5, 1, Limits.defaults()));
         cluster = new Cluster(rules, keys, List.of(2));
         self().handle(new Event.Started(Bytes.EMPTY, hasTimers));
         tell(prepare(0, 1, batch(1)));
@@ -77,11 +74,7 @@ final class StaleProposalTest extends History {
 
     @Test
     void aBackupInsistsOnAProposalThatItKnowsOnlyFromAVote() {
-        cluster = new Cluster(
-                rules,
-                new Keys(
-                        TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults()).at(Versions.newest())),
-                List.of(2));
+        cluster = new Cluster(rules, new Keys(TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults())), List.of(2));
         self().handle(new Event.Started(Bytes.EMPTY, true));
         prepare(0, 1, batch(1)); // A gap in the primary's stream.
         tell(commit(1, prepare(0, 2, batch(2))));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.Unsigned;
 import dev.quorate.core.View;
+import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Beginning;
 import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.FetchCommitted;
@@ -40,6 +41,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** What a replica sends and stores on its way to the next view. Replica 1 is the primary of view 1. */
 final class ViewChangeStepsTest extends Solo {
@@ -319,8 +321,10 @@ final class ViewChangeStepsTest extends Solo {
         assertThat(entered(on(stableAt(4)))).hasSize(1);
     }
 
-    @Test
-    void ifViewsKeepChangingWithoutACheckpointTheThirdPrimaryOrdersOne() {
+    @ParameterizedTest
+    @MethodSource("dev.quorate.core.TestCluster#oldestAndNewestLevel")
+    void ifViewsKeepChangingWithoutACheckpointTheThirdPrimaryOrdersOne(int atLevel) {
+        level = atLevel;
         start(1, 3);
         on(begun(beginning(2, 0), 0, 2));
         assertThat(on(begun(beginning(4, 0), 0, 2)).sent(MinPrepare.class)).isEmpty();
@@ -333,7 +337,10 @@ final class ViewChangeStepsTest extends Solo {
 
         assertThat(proposed)
                 .extracting(MinPrepare::digest)
-                .isEqualTo(Collections.nCopies(4, Batches.nullBatch().digest()));
+                .isEqualTo(
+                        level < 3
+                                ? Collections.nCopies(4, Batches.nullBatch().digest())
+                                : List.of(Batch.MARKER.digest()));
     }
 
     @Test

@@ -55,12 +55,12 @@ final class CheckpointOnDemandTest {
     private int[] all;
 
     private void begin(Protocol protocol) {
-        begin(protocol, 3);
+        begin(protocol, Versions.newestLevel());
     }
 
     private void begin(Protocol protocol, int level) {
         int n = protocol == Protocol.PBFT ? 4 : 3;
-        keys = TestCluster.of(protocol, n, 2, limits).at(new Versions(level, 0));
+        keys = TestCluster.of(protocol, n, 2, limits).atLevel(level);
         cluster = new LoopbackCluster(keys);
         all = IntStream.range(0, n).toArray();
         cluster.listen((from, message) -> {

@@ -18,6 +18,7 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.TestCluster;
+import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Checkpoint;
@@ -29,23 +30,43 @@ import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.proof.Excerpt;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A change of the configuration at position 1 of a cluster with checkpoints after every K = 2 batches. */
 class EpochEndTest {
     private static final Limits LIMITS =
             Limits.defaults().with(Limit.CHECKPOINT_INTERVAL, 2).with(Limit.WINDOW, 4);
 
-    private final TestCluster keys = TestCluster.of(Protocol.PBFT, 4, 4, LIMITS, true);
-    private final ClusterConfig next =
-            ClusterChange.of(keys.config()).limit(Limit.PIPELINE_DEPTH, 3).next();
-    private final Steps backup = Steps.withFastReads(1, LIMITS);
+    private TestCluster keys;
+    private ClusterConfig next;
+    private Steps backup;
+
+    EpochEndTest() {
+        useLevel(Versions.newestLevel());
+    }
+
+    private void useLevel(int level) {
+        keys = TestCluster.of(Protocol.PBFT, 4, 4, LIMITS, true).atLevel(level);
+        next = ClusterChange.of(keys.config()).limit(Limit.PIPELINE_DEPTH, 3).next();
+        backup = Steps.of(1, keys);
+    }
+
+    private Steps primaryWith(Limits limits) {
+        return Steps.of(
+                0,
+                TestCluster.of(Protocol.PBFT, 4, 4, limits, true)
+                        .at(keys.config().versions()));
+    }
 
     private Verified<Request> change(long number) {
         SignedChange signed =
@@ -88,8 +109,9 @@ class EpochEndTest {
 
     /** Here K = 64. The primary is so busy that it would keep only one proposal with requests open. */
     @Test
-    void requestsDoNotWaitForTheNullBatchesThatLeadToTheEnd() {
-        Steps primary = Steps.withFastReads(0, Limits.defaults());
+    void requestsDoNotWaitForTheNullBatchesThatLeadToTheEndBelowLevel3() {
+        useLevel(2);
+        Steps primary = primaryWith(Limits.defaults());
         Batch quick = proposals(primary.on(primary.request(1, 1, "quick"))).get(0);
         commitAtPrimary(primary, 1, quick).whatever();
         Batch slow = proposals(primary.on(change(1))).get(0);
@@ -144,8 +166,10 @@ class EpochEndTest {
         backup.snapshotTaken(2, "state").whatever();
     }
 
-    @Test
-    void theEpochEndsWithACertificateThatNamesTheNextConfiguration() {
+    @ParameterizedTest
+    @MethodSource("dev.quorate.core.TestCluster#oldestAndNewestLevel")
+    void theEpochEndsWithACertificateThatNamesTheNextConfiguration(int level) {
+        useLevel(level);
         order(1, batch(change(1))).whatever();
         backup.executed(1).whatever();
         order(2, batch(backup.request(2, 1, "last"))).whatever();
@@ -156,7 +180,8 @@ class EpochEndTest {
                         (Checkpoint) ((Effect.Broadcast) effect).message().message())
                 .findFirst()
                 .orElseThrow();
-        Digest configuration = Digest.sha256(bytes(next.toYaml()));
+        Bytes text = level < 5 ? bytes(next.toYaml()) : Excerpt.quotable(keys.config(), next);
+        Digest configuration = Digest.sha256(text);
         assertThat(own.next()).contains(configuration);
 
         // One that does not say how the epoch ends is of no use to anybody who was not there.
@@ -166,7 +191,7 @@ class EpochEndTest {
                 .effects();
 
         assertThat(effects.get(effects.size() - 1)).isInstanceOfSatisfying(Effect.EndEpoch.class, end -> {
-            assertThat(end.handover().message().configuration()).isEqualTo(bytes(next.toYaml()));
+            assertThat(end.handover().message().configuration()).isEqualTo(text);
             assertThat(end.memory().at()).isEqualTo(seq(2));
         });
         // Until the next epoch has begun, events arrive that would lead to something.
@@ -176,10 +201,11 @@ class EpochEndTest {
     }
 
     /** With one at a time, a busy cluster took longer than its clients waited. */
-    @Test
-    void thePrimaryFillsUpTheEpochAtOnceHoweverLongProposalsTake() {
-        Steps primary =
-                Steps.withFastReads(0, LIMITS.with(Limit.CHECKPOINT_INTERVAL, 8).with(Limit.WINDOW, 16));
+    @ParameterizedTest
+    @MethodSource("dev.quorate.core.TestCluster#oldestAndNewestLevel")
+    void thePrimaryFillsUpTheEpochAtOnceHoweverLongProposalsTake(int level) {
+        useLevel(level);
+        Steps primary = primaryWith(LIMITS.with(Limit.CHECKPOINT_INTERVAL, 8).with(Limit.WINDOW, 16));
         order(primary, primary.request(1, 1, "fast"), 1, 1);
         order(primary, primary.request(1, 2, "slow"), 2, 1000);
 
@@ -188,7 +214,8 @@ class EpochEndTest {
         assertThat(effects.stream()
                         .filter(effect -> effect instanceof Effect.Broadcast said
                                 && said.message().message() instanceof PrePrepare))
-                .hasSize(5);
+                .hasSize(level < 3 ? 5 : 1);
+        assertThat(primary.status().ordered()).isEqualTo(seq(level < 3 ? 8 : 4));
     }
 
     /** The primary proposes a request, and the others vote for it at that time. Returns what the last vote leads to. */

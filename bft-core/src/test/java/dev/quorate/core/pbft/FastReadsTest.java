@@ -97,15 +97,31 @@ class FastReadsTest {
                         .frame()
                         .length()
                 - 1000;
-        Read quarter = new Read(
-                id(0, 1), Bytes.wrap(new byte[(int) limits.readBytes() / 4 - Limits.REQUEST_OVERHEAD - around]));
-        for (int round = 0; round < 2; round++) {
-            assertThat(small.on(quarter).step().of(Effect.Read.class)).hasSize(1);
-            assertThat(small.on(quarter).step().of(Effect.Read.class)).hasSize(1);
-            small.on(quarter).rejects(RejectionReason.QUOTA_EXCEEDED).nothingElse();
+        Bytes quarter = Bytes.wrap(new byte[(int) limits.readBytes() / 4 - Limits.REQUEST_OVERHEAD - around]);
+        for (int first : new int[] {1, 4}) {
+            assertThat(small.on(new Read(id(0, first), quarter)).step().of(Effect.Read.class))
+                    .hasSize(1);
+            assertThat(small.on(new Read(id(0, first + 1), quarter)).step().of(Effect.Read.class))
+                    .hasSize(1);
+            small.on(new Read(id(0, first + 2), quarter))
+                    .rejects(RejectionReason.QUOTA_EXCEEDED)
+                    .nothingElse();
+            for (int number = first; number <= first + 1; number++) {
+                small.on(new Event.ReadDone(id(0, number), seq(0), Result.ok(bytes("v"))))
+                        .whatever();
+            }
+        }
+    }
 
-            Event done = new Event.ReadDone(id(0, 1), seq(0), Result.ok(bytes("v")));
-            small.on(done).whatever().on(done).whatever();
+    @Test
+    void belowLevel3ARepeatedReadRunsAgain() {
+        Steps old =
+                Steps.of(1, TestCluster.of(Protocol.PBFT, 4, 4, LIMITS, true).atLevel(2));
+        Event done = new Event.ReadDone(id(0, 1), seq(0), Result.ok(bytes("v")));
+        for (int round = 0; round < 2; round++) {
+            old.on(read(0, 1)).reads(id(0, 1), "get").nothingElse();
+            old.on(read(0, 1)).reads(id(0, 1), "get").nothingElse();
+            old.on(done).whatever().on(done).whatever();
         }
     }
 
@@ -115,7 +131,7 @@ class FastReadsTest {
 
     @Test
     void fromLevel3OnAReadThatIsUnderWayIsADuplicate() {
-        Steps newest = Steps.atNewestLevel(1, LIMITS);
+        Steps newest = Steps.withFastReads(1, LIMITS);
         newest.on(read(0, 1)).reads(id(0, 1), "get").nothingElse();
 
         newest.on(read(0, 1)).rejects(RejectionReason.DUPLICATE).nothingElse();
@@ -123,7 +139,7 @@ class FastReadsTest {
 
     @Test
     void fromLevel3OnTheLatest1024ReadsDoNotRunAgain() {
-        Steps newest = Steps.atNewestLevel(1, LIMITS);
+        Steps newest = Steps.withFastReads(1, LIMITS);
         for (long number = 1; number <= 1025; number++) {
             newest.on(read(0, number)).whatever();
             newest.on(new Event.ReadDone(id(0, number), seq(0), Result.ok(bytes("v"))))

@@ -13,7 +13,7 @@ abstract class FourReplicas {
             4,
             Limits.defaults().with(Limit.CHECKPOINT_INTERVAL, 4).with(Limit.WINDOW, 8),
             true);
-    final LoopbackCluster cluster = new LoopbackCluster(keys);
+    LoopbackCluster cluster = new LoopbackCluster(keys);
     private int requests;
 
     void execute(int times) {

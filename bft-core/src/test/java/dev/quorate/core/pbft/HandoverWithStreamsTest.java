@@ -9,6 +9,7 @@ import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
+import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.client.ClientRules;
 import dev.quorate.core.message.Checkpoint;
@@ -32,15 +33,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The last replica is a faulty backup. It ends the epoch, and sends a HANDOVER in which its own CHECKPOINT names a stream. Replica
  * 1 gets that while its service is still busy, and is killed before it has written the last state.
  */
 final class HandoverWithStreamsTest {
+    private int level = Versions.newestLevel();
     private TestCluster keys;
     private LoopbackCluster cluster;
     private List<StreamPosition> streams = List.of(StreamPosition.FIRST);
@@ -99,9 +101,18 @@ final class HandoverWithStreamsTest {
         aReplicaGoesOnFromAStoreInWhichAnEarlierReleaseHasKeptItsCertificate(protocol, n, hasLeftItsView);
     }
 
+    @ParameterizedTest
+    @CsvSource({"PBFT, 4, false", "PBFT, 4, true", "MINBFT, 3, false"})
+    void itGoesOnAtLevel1(Protocol protocol, int n, boolean hasLeftItsView) {
+        level = 1;
+        aReplicaGoesOnFromAStoreInWhichAnEarlierReleaseHasKeptItsCertificate(protocol, n, hasLeftItsView);
+    }
+
     /** Replica 2 is late, too, and replica 1 begins a view with it and the faulty one. */
-    @Test
-    void aPrimaryGoesOnFromAStoreInWhichItsNewViewQuotesTheCertificate() {
+    @ParameterizedTest
+    @MethodSource("dev.quorate.core.TestCluster#oldestAndNewestLevel")
+    void aPrimaryGoesOnFromAStoreInWhichItsNewViewQuotesTheCertificate(int atLevel) {
+        level = atLevel;
         Verified<Stable> kept = stableOf(endEpoch(Protocol.PBFT, 4));
         cluster.deliverUnchecked(1, kept);
         cluster.lose((from, to, message) -> from == 1
@@ -126,7 +137,11 @@ final class HandoverWithStreamsTest {
 
         assertThat(cluster.epoch(1).renewals()).isOne();
         assertThat(cluster.epoch(0)).isEqualTo(cluster.epoch(1));
-        assertThat(cluster.status(1).executed()).isEqualTo(cluster.epoch(1).begin());
+        // MinBFT opens a rejoin epoch with a marker, which takes K = 4 positions, and then orders a STARTS.
+        boolean hasMarker = keys.config().protocol() == Protocol.MINBFT && level >= 3;
+        assertThat(cluster.status(1).executed())
+                .isEqualTo(cluster.epoch(1).begin().plus(hasMarker ? 5 : 0))
+                .isEqualTo(cluster.status(0).executed());
     }
 
     private Verified<Stable> stableOf(Verified<Handover> handover) {
@@ -137,10 +152,11 @@ final class HandoverWithStreamsTest {
 
     private Verified<Handover> endEpoch(Protocol protocol, int n) {
         keys = TestCluster.of(
-                protocol,
-                n,
-                1,
-                Limits.defaults().with(Limit.CHECKPOINT_INTERVAL, 4).with(Limit.WINDOW, 8));
+                        protocol,
+                        n,
+                        1,
+                        Limits.defaults().with(Limit.CHECKPOINT_INTERVAL, 4).with(Limit.WINDOW, 8))
+                .atLevel(level);
         cluster = new LoopbackCluster(keys);
         ReplicaId faulty = new ReplicaId(n - 1);
         Sealer itsKey = keys.replicaSealer(n - 1);

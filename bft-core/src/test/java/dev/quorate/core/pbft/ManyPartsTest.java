@@ -2,7 +2,7 @@ package dev.quorate.core.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.Limits;
+import dev.quorate.core.CallRules;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
@@ -54,7 +54,7 @@ class ManyPartsTest {
     @Test
     @Tag("long")
     void aStateOfManyPartsIsFetched() throws IOException {
-        StateImage image = new ServiceRunner(new ManyParts(), Limits.defaults())
+        StateImage image = new ServiceRunner(new ManyParts(), CallRules.newest(), 0)
                 .takeSnapshot(new Effect.TakeSnapshot(Steps.seq(64), Bookkeeping.of(Bytes.wrap(new byte[20]))))
                 .write()
                 .image();

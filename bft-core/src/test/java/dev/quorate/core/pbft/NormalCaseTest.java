@@ -389,7 +389,7 @@ class NormalCaseTest {
     @Test
     void p9AMarkerNeedsNoRoom() {
         Limits limits = fewLargeBatches();
-        Steps backup = Steps.atNewestLevel(1, limits);
+        Steps backup = Steps.withFastReads(1, limits);
         int around = batch(backup.request(0, 1, "a".repeat(30_000))).encoded().length() - 30_000;
         int room = (int) (limits.sectionBytes() + Footprint.of(limits.maxProposalBytes()));
         int count = room / 30_000 + 1;

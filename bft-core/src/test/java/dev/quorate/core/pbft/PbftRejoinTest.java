@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica of PBFT that has forgotten what it said takes part again in the next epoch. K = 4, L = 8. */
@@ -149,16 +150,19 @@ class PbftRejoinTest extends FourReplicas {
      * Replica 1 rejoins. The epoch ends at 4, and 0 does not get that far. The others have a state from there, and have
      * forgotten in a restart what was committed. The next view is that of replica 1, which cannot begin it.
      */
-    @Test
+    @ParameterizedTest
+    @MethodSource("dev.quorate.core.TestCluster#oldestAndNewestLevel")
     @DisplayName("C5 the epoch ends although the last batch is missing somewhere, and the next primary is the one that"
             + " rejoins")
-    void c5TheLastBatchOfTheEpochIsMissing() {
+    void c5TheLastBatchOfTheEpochIsMissing(int level) {
+        cluster = new LoopbackCluster(keys.atLevel(level));
+        long last = level < 3 ? 4 : 2; // The last null batch, or the marker.
         cluster.lose((from, to, message) -> to == 0
                 && message instanceof Commit commit
-                && commit.sequenceNumber().equals(new SequenceNumber(4)));
+                && commit.sequenceNumber().equals(new SequenceNumber(last)));
         cluster.restartAmnesic(1);
         cluster.tick(1);
-        assertThat(cluster.status(0).executed()).isEqualTo(new SequenceNumber(3));
+        assertThat(cluster.status(0).executed()).isEqualTo(new SequenceNumber(last - 1));
         assertThat(cluster.status(2).executed()).isEqualTo(new SequenceNumber(4));
         for (int replica = 2; replica < 4; replica++) {
             cluster.restart(replica);

@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.TestCluster;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.Test;
 class ProposerTest {
     private static final Limits LIMITS = SMALL.with(Limit.PIPELINE_DEPTH, 2).with(Limit.MAX_BATCH_REQUESTS, 1);
 
-    private final Steps primary = Steps.replica(0, LIMITS);
+    private Steps primary = Steps.replica(0, LIMITS);
     private final Verified<Rejoin> rejoin =
             TestCluster.pbft(4).replicaSealer(3).seal(new Rejoin(new ReplicaId(3), 1, 0, ROOT.toBytes(), Bytes.EMPTY));
 
@@ -113,7 +114,8 @@ class ProposerTest {
     }
 
     @Test
-    void c6ARejoinIsProposedOnceAndNullBatchesFollowUpToTheEnd() {
+    void c6ARejoinIsProposedOnceAndNullBatchesFollowUpToTheEndBelowLevel3() {
+        primary = Steps.of(0, TestCluster.of(Protocol.PBFT, 4, 4, LIMITS).atLevel(2));
         Batch batch = Batches.of(rejoin);
         assertThat(primary.on(rejoin).sent(PrePrepare.class)).containsExactly(prePrepare(0, 1, batch));
         primary.drained().nothingElse();
@@ -126,7 +128,18 @@ class ProposerTest {
     }
 
     @Test
-    void aReplicaThatStopsGetsNullBatchesUpToTheNextCheckpoint() {
+    void c6ARejoinIsProposedOnceAndAMarkerEndsTheEpoch() {
+        Batch batch = Batches.of(rejoin);
+        assertThat(primary.on(rejoin).sent(PrePrepare.class)).containsExactly(prePrepare(0, 1, batch));
+        primary.drained().nothingElse();
+        assertThat(primary.commits(1, batch).sent(PrePrepare.class)).containsExactly(prePrepare(0, 2, Batch.MARKER));
+        assertThat(proposed(primary.commits(2, Batch.MARKER))).isEmpty();
+        primary.on(primary.request(0, 1, "a")).drained().nothingElse();
+    }
+
+    @Test
+    void aReplicaThatStopsGetsNullBatchesUpToTheNextCheckpointBelowLevel3() {
+        primary = Steps.of(0, TestCluster.of(Protocol.PBFT, 4, 4, LIMITS).atLevel(2));
         primary.on(stopsAt(3)).nothingElse();
         primary.on(stopsAt(0)).nothingElse();
 
@@ -138,6 +151,18 @@ class ProposerTest {
         primary.afterTicks(9).on(stopsAt(5)).nothingElse();
         primary.afterTicks(1).on(stopsAt(4)).nothingElse();
         assertThat(proposed(primary.on(stopsAt(5)))).containsExactly(5L, 6L);
+    }
+
+    @Test
+    void aReplicaThatStopsGetsAMarker() {
+        primary.on(stopsAt(3)).nothingElse();
+        primary.on(stopsAt(0)).nothingElse();
+        assertThat(primary.on(stopsAt(2)).sent(PrePrepare.class)).containsExactly(prePrepare(0, 1, Batch.MARKER));
+        primary.commits(1, Batch.MARKER).whatever();
+        primary.on(stable(1, 4, ROOT)).whatever();
+        assertThat(proposed(primary.afterTicks(9).on(stopsAt(5)))).isEmpty();
+        assertThat(proposed(primary.afterTicks(1).on(stopsAt(4)))).isEmpty();
+        assertThat(proposed(primary.on(stopsAt(5)))).containsExactly(5L);
     }
 
     @Test

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** The votes that a replica need not verify, and the replies that a primary need not send. */
 class SparedWorkTest {
-    private Steps primary = Steps.withOrderedReads(0);
+    private Steps primary = Steps.replica(0, Limits.defaults());
     private long number;
 
     private boolean repliesWith(String result) {
@@ -73,7 +73,7 @@ class SparedWorkTest {
 
     @Test
     void thePrimaryAlwaysRepliesWithFastReads() {
-        primary = Steps.atNewestLevel(0, Limits.defaults());
+        primary = Steps.withFastReads(0, Limits.defaults());
         repliesWith("first");
 
         assertThat(repliesWith("small")).isTrue();

@@ -10,7 +10,6 @@ import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestCluster;
-import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Batch;
@@ -107,24 +106,8 @@ final class Steps {
         return new Steps(id, TestCluster.of(Protocol.PBFT, 4, 4, limits, true), false);
     }
 
-    /** The same at the newest level. */
-    static Steps atNewestLevel(int id, Limits limits) {
-        return new Steps(id, TestCluster.of(Protocol.PBFT, 4, 4, limits, true).at(Versions.newest()), false);
-    }
-
-    /** A replica at the newest level, without fast reads. */
-    static Steps withOrderedReads(int id) {
-        return new Steps(
-                id, TestCluster.of(Protocol.PBFT, 4, 4, Limits.defaults()).at(Versions.newest()), false);
-    }
-
-    static Steps withLimitOfNewestLevel(int id, Limit limit, int value) {
-        return new Steps(
-                id,
-                TestCluster.of(Protocol.PBFT, 4, 4, Limits.defaults())
-                        .at(Versions.newest())
-                        .with(limit, value),
-                false);
+    static Steps of(int id, TestCluster cluster) {
+        return new Steps(id, cluster, false);
     }
 
     static Steps primary() {

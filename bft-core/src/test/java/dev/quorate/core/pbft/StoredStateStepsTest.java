@@ -6,7 +6,6 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Unsigned;
-import dev.quorate.core.Versions;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.FetchState;
@@ -41,7 +40,7 @@ class StoredStateStepsTest extends TestParts {
     private PbftReplica replica;
 
     StoredStateStepsTest() {
-        use(keys.at(Versions.newest()), new CommonParts());
+        use(keys, new CommonParts());
     }
 
     private Step on(Event event) {

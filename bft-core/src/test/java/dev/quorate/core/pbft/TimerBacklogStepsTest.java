@@ -4,6 +4,7 @@ import static dev.quorate.core.pbft.Steps.seq;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
 import dev.quorate.core.map.ChangedKeys;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Result;
@@ -19,7 +20,7 @@ class TimerBacklogStepsTest {
     private static final int TICK_MILLIS = Limit.STATUS_INTERVAL.defaultValue();
     private static final int TIMEOUT_TICKS = Limit.VIEW_TIMEOUT.defaultValue() / TICK_MILLIS;
 
-    private final Steps backup = Steps.withOrderedReads(1);
+    private final Steps backup = Steps.replica(1, Limits.defaults());
     private long now = DEADLINE;
 
     TimerBacklogStepsTest() {

@@ -10,9 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.TestCluster;
-import dev.quorate.core.Versions;
 import dev.quorate.core.map.ChangedKeys;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.PrePrepare;
@@ -42,7 +42,7 @@ class TimerStepsTest {
     private static final int TIMEOUT_TICKS = Limit.VIEW_TIMEOUT.defaultValue() / Limit.STATUS_INTERVAL.defaultValue();
 
     private static Steps started(int id, boolean hasTimers) {
-        return Steps.withOrderedReads(id)
+        return Steps.replica(id, Limits.defaults())
                 .on(new Event.Started(Bytes.EMPTY, hasTimers))
                 .whatever();
     }
@@ -87,7 +87,7 @@ class TimerStepsTest {
     }
 
     private static Steps overdue(int id, int timersPerBatch) {
-        Steps replica = Steps.withLimitOfNewestLevel(id, Limit.TIMERS_PER_BATCH, timersPerBatch);
+        Steps replica = Steps.replica(id, Limits.defaults().with(Limit.TIMERS_PER_BATCH, timersPerBatch));
         return withTimer(replica.on(new Event.Started(Bytes.EMPTY, true)).whatever())
                 .clock(DEADLINE + SKEW);
     }
@@ -177,7 +177,7 @@ class TimerStepsTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 4})
     void pulsesAndRequestsForReceiptsAreValidFromLevel4On(int level) {
-        TestCluster keys = TestCluster.pbft(4).at(new Versions(level, 0));
+        TestCluster keys = TestCluster.pbft(4).atLevel(level);
         MessageValidator validator = new MessageValidator(keys.config(), message -> Optional.empty());
         Request request = new Request(new RequestId(new ClientId(0), 1, 1), bytes("call"), Request.Kind.RECEIPT);
         for (Batch batch : List.of(pulse(1, 5), batch(keys.clientSealer(0).seal(request)))) {

@@ -39,7 +39,11 @@ class ViewChangeTest {
             assertThat(cluster.stable(replica).value()).isEqualTo(20);
             assertThat(cluster.status(replica).logEntries()).isZero();
         }
-        assertThat(cluster.replies()).hasSize(80);
+        // The primary answers only a session's first request.
+        assertThat(cluster.replies())
+                .hasSize(3 * 20 + 1)
+                .filteredOn(reply -> reply.startsWith("0:"))
+                .containsExactly("0:r1");
     }
 
     @Test

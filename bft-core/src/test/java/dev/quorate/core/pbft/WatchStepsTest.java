@@ -4,9 +4,9 @@ import static dev.quorate.core.pbft.Steps.bytes;
 import static dev.quorate.core.pbft.Steps.seq;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
-import dev.quorate.core.Limits;
 import dev.quorate.core.MapChanges.Change;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
@@ -51,7 +51,7 @@ class WatchStepsTest {
 
     private final Steps replica = Steps.backup(1);
     private final Keys service = new Keys();
-    private final ServiceRunner runner = new ServiceRunner(service, Limits.defaults());
+    private final ServiceRunner runner = new ServiceRunner(service, CallRules.newest(), 0);
     private long position;
 
     @Test

@@ -110,13 +110,7 @@ class ForgedProofTest {
     void aProofOfAnotherClusterIsRefusedEvenWithTheSameKeys() {
         byte[] id = new byte[ClusterConfig.CLUSTER_ID_BYTES];
         id[0] = 1;
-        ClusterConfig other = new ClusterConfig(
-                Bytes.wrap(id),
-                founding.protocol(),
-                founding.signatureScheme(),
-                founding.replicas(),
-                founding.clients(),
-                founding.limits());
+        ClusterConfig other = founding.toBuilder().clusterId(Bytes.wrap(id)).build();
 
         assertThat(refusal(prover.prove(KEY), other).reason()).isEqualTo(FOREIGN_CLUSTER);
     }

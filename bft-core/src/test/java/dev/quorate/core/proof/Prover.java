@@ -86,9 +86,9 @@ public final class Prover {
         return endWith(text(change().toYaml()));
     }
 
-    /** Raises the level, and then the service's version. */
+    /** Raises the service's version. */
     Prover migrate() {
-        endWith(text(ClusterChange.of(config()).raiseLevel().next().toYaml()));
+
         return endWith(
                 text(ClusterChange.of(config()).raiseServiceVersion().next().toYaml()));
     }

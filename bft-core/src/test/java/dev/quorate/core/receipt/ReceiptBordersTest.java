@@ -11,12 +11,12 @@ import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.Limits;
-import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.TestCluster;
+import dev.quorate.core.TestOperations;
 import dev.quorate.core.Versions;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Checkpoint;
@@ -54,13 +54,13 @@ class ReceiptBordersTest {
     private static final Bytes CALL = Bytes.wrap("pay".getBytes(UTF_8));
     private static final ClientId CLIENT = new ClientId(0);
     private static final Result STATED = new Statement(
-                    Origin.of(new Operation(CLIENT, new SequenceNumber(5), CALL)),
+                    Origin.of(TestOperations.of(CLIENT, new SequenceNumber(5), CALL)),
                     CLIENT,
                     Digest.sha256(CALL),
                     Result.ok(CALL))
             .toResult();
 
-    private final TestCluster keys = TestCluster.pbft(4).at(Versions.newest());
+    private final TestCluster keys = TestCluster.pbft(4);
     private final ClusterConfig first = keys.config();
 
     @TempDir

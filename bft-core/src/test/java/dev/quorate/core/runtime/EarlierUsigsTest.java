@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Versions;
 import dev.quorate.core.storage.LogEntry;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.usig.UsigIdentity;
@@ -34,13 +35,19 @@ class EarlierUsigsTest {
     @TempDir
     private Path directory;
 
+    private RealUsigs atLevel1(String counter) throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, counter);
+        cluster.config = cluster.config.withVersions(Versions.FIRST);
+        return cluster;
+    }
+
     private static UsigIdentity usig(ReplicaLifecycle replica, ReplicaId of) {
         return replica.membership().config().usig().orElseThrow().identity(of);
     }
 
     @Test
     void thatOneCountsAndTheOneBeforeCanBeRead() throws IOException {
-        RealUsigs cluster = new RealUsigs(directory, "synced");
+        RealUsigs cluster = atLevel1("synced");
         cluster.append(new LogEntry.Cell("usigs-of-2", CELL));
 
         try (ReplicaLifecycle replica = cluster.open()) {
@@ -52,7 +59,7 @@ class EarlierUsigsTest {
 
     @Test
     void soItIsForOneThatHasForgottenEverythingElse() throws IOException {
-        RealUsigs cluster = new RealUsigs(directory, "volatile");
+        RealUsigs cluster = atLevel1("volatile");
         cluster.append(new LogEntry.Cell("usigs-of-2", CELL));
 
         for (boolean hasLostStore : new boolean[] {false, true, true}) {
@@ -66,7 +73,7 @@ class EarlierUsigsTest {
     /** Otherwise a replica would have two counters there. */
     @Test
     void inALaterEpochOnlyTheUsigOfItsConfigurationCounts() throws IOException {
-        RealUsigs cluster = new RealUsigs(directory, "synced");
+        RealUsigs cluster = atLevel1("synced");
         Bytes older = cluster.renew(2, 1).encode();
         cluster.append(new LogEntry.Cell(
                 "usigs-of-2",
@@ -84,7 +91,7 @@ class EarlierUsigsTest {
     /** It may have begun one and never used it: then nobody else knows it. */
     @Test
     void itsOwnCountsIfItHasUsedIt() throws IOException {
-        RealUsigs cluster = new RealUsigs(directory, "synced");
+        RealUsigs cluster = atLevel1("synced");
         cluster.append(new LogEntry.Cell("begun", Bytes.EMPTY));
         UsigIdentity own = cluster.renew(0, 1);
         assertThatThrownBy(cluster::open).isInstanceOf(ConfigException.class).hasMessageContaining("generation 1");

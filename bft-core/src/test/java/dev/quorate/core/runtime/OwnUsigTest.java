@@ -13,6 +13,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.UsigConfig;
+import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.MinPast;
 import dev.quorate.core.message.MinViewChange;
@@ -39,6 +40,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Store and USIG fit together after every start: no counter is used twice, and none is left without its message. */
@@ -193,9 +195,11 @@ class OwnUsigTest {
         }
     }
 
-    @Test
-    void theCounterOutlivesTheRecordsThatShowedItButOnlyThose() throws IOException {
+    @ParameterizedTest
+    @MethodSource("dev.quorate.core.TestCluster#oldestAndNewestLevel")
+    void theCounterOutlivesTheRecordsThatShowedItButOnlyThose(int level) throws IOException {
         RealUsigs cluster = new RealUsigs(directory, "log");
+        cluster.config = cluster.config.withVersions(new Versions(level, 0));
         try (ReplicaLifecycle replica = cluster.open()) {
             persist(replica, 1, certify(replica, 1, 3));
             certify(replica, 4, 4);

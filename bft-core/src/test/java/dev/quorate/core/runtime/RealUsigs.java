@@ -184,10 +184,14 @@ final class RealUsigs {
                 .toList();
     }
 
+    /** Makes binding records durable, as {@link EffectQueue} does. */
     static void persist(ReplicaLifecycle replica, long at, List<Bytes> records) throws IOException {
         replica.persist(records.stream()
                 .map(record -> new Effect.Persist(new SequenceNumber(at), record))
                 .toList());
+        if (replica.defersSyncs()) {
+            replica.sync();
+        }
     }
 
     static List<Bytes> recovered(ReplicaLifecycle replica) {

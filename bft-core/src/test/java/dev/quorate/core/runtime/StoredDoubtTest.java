@@ -7,7 +7,6 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
-import dev.quorate.core.Versions;
 import dev.quorate.core.driver.TestStore;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.execution.ReplayCheck;
@@ -37,7 +36,7 @@ class StoredDoubtTest {
 
     /** Starts, writes a record, and ends. Returns the cells at the start. */
     private Map<String, Bytes> live(int level, StoreProvider store, boolean crashes) throws IOException {
-        ClusterConfig config = keys.at(new Versions(level, 0)).config();
+        ClusterConfig config = keys.atLevel(level).config();
         try (ReplicaLifecycle replica = new TestPlatform(TestUsigs.of(1)).open(config, keys.replica(1), store, true)) {
             SequenceNumber at = new SequenceNumber(1);
             Bytes record = keys.replicaSealer(1)

@@ -57,7 +57,8 @@ class StoredStatesTest {
     @ParameterizedTest
     @CsvSource({"PBFT, 200, 00066357c06e087c, 176", "MINBFT, 176, 00066357bf00e1cf, 145"})
     void theStateIsRestored(Protocol protocol, long at, String session, long number) throws IOException {
-        TestCluster cluster = TestCluster.of(protocol, protocol == Protocol.PBFT ? 4 : 3, 1, LIMITS);
+        TestCluster cluster = TestCluster.of(protocol, protocol == Protocol.PBFT ? 4 : 3, 1, LIMITS)
+                .atLevel(1);
         TestUsigs.Counter usig = TestUsigs.of(0);
         ReplicaCore replica = ReplicaCore.create(
                 cluster.config(),

@@ -31,7 +31,8 @@ class UnsignedViewTest {
     private static final ReplicaId SELF = new ReplicaId(1);
     private static final View VIEW = new View(4);
 
-    private final EndedEpochs epochs = new EndedEpochs(TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults()));
+    private final EndedEpochs epochs = new EndedEpochs(
+            TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults()).atLevel(1));
 
     @TempDir
     private Path directory;

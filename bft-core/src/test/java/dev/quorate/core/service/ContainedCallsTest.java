@@ -20,6 +20,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
+import dev.quorate.core.TestOperations;
 import dev.quorate.core.map.MapStore;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
@@ -51,7 +52,7 @@ class ContainedCallsTest {
     private static final CallRules RULES = new CallRules(3, LIMITS);
 
     private final Scripted service = new Scripted();
-    private final ServiceRunner runner = new ServiceRunner(service, LIMITS);
+    private final ServiceRunner runner = new ServiceRunner(service, RULES, 0);
 
     private static final class Scripted extends MapService {
         private Function<StateMap, byte[]> script;
@@ -152,7 +153,6 @@ class ContainedCallsTest {
 
     @Test
     void aFastReadHasTheSameBudget() {
-        runner.use(RULES);
         service.script = reading(101);
 
         assertThat(runner.read(new Effect.Read(new RequestId(new ClientId(0), 1, 1), Bytes.EMPTY))
@@ -236,7 +236,6 @@ class ContainedCallsTest {
     @Test
     void aFailedMigrationLeavesTheStateOfAReplicaThatNeverTriedIt() throws IOException {
         service.serviceMap().attach(MapStore.open(new MemoryEngine(), new MapStore.Memory(0, 1000)));
-        runner.use(RULES);
         fill(500, 100);
         Digest before = root();
         service.script = doing(state -> {
@@ -264,7 +263,7 @@ class ContainedCallsTest {
     @Test
     void fromLevelFourOnTheNodesOfAWrappedMapAreNotCounted() throws Exception {
         CallRules fourth = new CallRules(4, LIMITS);
-        Operation operation = new Operation(new ClientId(0), FIRST, Bytes.EMPTY);
+        Operation operation = TestOperations.of(new ClientId(0), FIRST, Bytes.EMPTY);
         Scripted wrapped = new Scripted();
         fill(500, 1000);
         wrapped.script = service.script;

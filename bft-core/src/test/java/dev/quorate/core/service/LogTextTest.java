@@ -6,8 +6,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.read.ListAppender;
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
-import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReadResult;
 import dev.quorate.core.ReplicatedService;
@@ -33,7 +33,7 @@ class LogTextTest {
         Logger logger = (Logger) LoggerFactory.getLogger(ServiceRunner.class);
         logger.addAppender(log);
         try {
-            new ServiceRunner(new Quoting(), Limits.defaults())
+            new ServiceRunner(new Quoting(), CallRules.newest(), 0)
                     .read(new Effect.Read(new RequestId(new ClientId(0), 1, 1), Bytes.EMPTY));
         } finally {
             logger.detachAppender(log);

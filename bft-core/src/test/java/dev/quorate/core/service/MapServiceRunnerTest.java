@@ -3,8 +3,8 @@ package dev.quorate.core.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
-import dev.quorate.core.Limits;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReadResult;
@@ -13,6 +13,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateMap;
+import dev.quorate.core.TestOperations;
 import dev.quorate.core.map.MapDamagedException;
 import dev.quorate.core.map.MapStore;
 import dev.quorate.core.message.RequestId;
@@ -59,14 +60,14 @@ class MapServiceRunnerTest {
 
     private final MemoryEngine engine = new MemoryEngine();
     private final Careless service = new Careless();
-    private final ServiceRunner runner = new ServiceRunner(service, Limits.defaults());
+    private final ServiceRunner runner = new ServiceRunner(service, CallRules.newest(), 0);
 
     MapServiceRunnerTest() throws IOException {
         service.serviceMap().attach(MapStore.open(engine, new MapStore.Memory(0, 1000)));
     }
 
     private Event execute(Bytes value) throws IOException {
-        Operation operation = new Operation(new ClientId(0), AT, value);
+        Operation operation = TestOperations.of(new ClientId(0), AT, value);
         return runner.call(new Effect.Execute(AT, List.of(operation)), early -> {});
     }
 
@@ -93,7 +94,7 @@ class MapServiceRunnerTest {
 
         Careless restarted = new Careless();
         restarted.serviceMap().attach(MapStore.open(engine, new MapStore.Memory(0, 0)));
-        new ServiceRunner(restarted, Limits.defaults()).install(new Effect.InstallState(AT, image));
+        new ServiceRunner(restarted, CallRules.newest(), 0).install(new Effect.InstallState(AT, image));
 
         assertThat(restarted.state().get(KEY)).contains(Bytes.fromHex("0a"));
     }
@@ -146,7 +147,7 @@ class MapServiceRunnerTest {
     void aServiceWithoutAMapRefusesAStateWithOne() throws IOException {
         execute(KEY);
         StateImage image = write(freeze());
-        ServiceRunner other = new ServiceRunner(new Wrapper(new Careless()), Limits.defaults());
+        ServiceRunner other = new ServiceRunner(new Wrapper(new Careless()), CallRules.newest(), 0);
 
         assertThatThrownBy(() -> other.install(new Effect.InstallState(AT, image)))
                 .hasMessageContaining("this replica's service is not a MapService");

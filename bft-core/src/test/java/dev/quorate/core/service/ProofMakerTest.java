@@ -3,14 +3,15 @@ package dev.quorate.core.service;
 import static dev.quorate.core.proof.Prover.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
-import dev.quorate.core.Limits;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateMap;
+import dev.quorate.core.TestOperations;
 import dev.quorate.core.map.MapRoot;
 import dev.quorate.core.map.SealedMap;
 import dev.quorate.core.map.ServiceMap;
@@ -55,16 +56,16 @@ class ProofMakerTest {
     private static MapRoot checkpoint(MapService service) throws Exception {
         SequenceNumber at = new SequenceNumber(64);
         ServiceMap map = service.serviceMap();
-        service.execute(new Operation(new ClientId(0), at, text("1")));
+        service.execute(TestOperations.of(new ClientId(0), at, text("1")));
         MapRoot root = map.store().writeCheckpoint(at, map.freezeTree()).orElseThrow();
-        service.execute(new Operation(new ClientId(0), at.next(), text("2")));
+        service.execute(TestOperations.of(new ClientId(0), at.next(), text("2")));
         return root;
     }
 
     private static Result make(MapService service, MapRoot root, int client) throws IOException {
         ProofDraft draft = new ProofDraft(ProofQuery.key(OWNER), List.of(), Bytes.EMPTY, Digest.sha256(), root);
         Effect.MakeProof effect = new Effect.MakeProof(new RequestId(new ClientId(client), 1, 1), draft);
-        return ((Event.ProofMade) new ServiceRunner(service, Limits.defaults())
+        return ((Event.ProofMade) new ServiceRunner(service, CallRules.newest(), 0)
                         .maps()
                         .run(effect)
                         .orElseThrow())

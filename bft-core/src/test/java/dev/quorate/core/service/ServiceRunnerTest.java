@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
@@ -18,7 +19,9 @@ import dev.quorate.core.ReadResult;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.TestOperations;
 import dev.quorate.core.Trouble;
+import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
@@ -41,8 +44,9 @@ import org.slf4j.LoggerFactory;
 /** Whatever a service does, its replica and the others get along with it. */
 class ServiceRunnerTest {
     private static final RequestId READ = new RequestId(new ClientId(0), 1, 1);
-    private static final Limits LIMITS =
-            Limits.defaults().with(Limit.MAX_PREDICTION_BYTES, 3).with(Limit.MAX_RESULT_BYTES, 3);
+    private static final CallRules RULES = new CallRules(
+            Versions.newestLevel(),
+            Limits.defaults().with(Limit.MAX_PREDICTION_BYTES, 3).with(Limit.MAX_RESULT_BYTES, 3));
 
     /** Does as a test says. */
     private static class Obedient implements PredictingService {
@@ -91,7 +95,7 @@ class ServiceRunnerTest {
         assertFailed(reading(operation -> null));
         // From the future.
         assertFailed(reading(operation -> ReadResult.of(new byte[0], seq(1))));
-        assertFailed(new ServiceRunner(new Obedient(), LIMITS));
+        assertFailed(new ServiceRunner(new Obedient(), RULES, 0));
         assertThat(read(reading(operation -> ReadResult.of(new byte[4])))
                         .result()
                         .outcome())
@@ -128,8 +132,9 @@ class ServiceRunnerTest {
                         return half;
                     }
                 },
-                Limits.defaults().with(Limit.MAX_RESULT_BYTES, half.length));
-        Operation operation = new Operation(new ClientId(0), seq(1), Bytes.EMPTY);
+                new CallRules(Versions.newestLevel(), Limits.defaults().with(Limit.MAX_RESULT_BYTES, half.length)),
+                0);
+        Operation operation = TestOperations.of(new ClientId(0), seq(1), Bytes.EMPTY);
         List<Integer> parts = new ArrayList<>();
         Event.Executed last = runner.execute(
                 new Effect.Execute(seq(1), Collections.nCopies(5, operation)),
@@ -151,8 +156,9 @@ class ServiceRunnerTest {
                         throw refusal;
                     }
                 },
-                LIMITS);
-        Operation operation = new Operation(new ClientId(0), seq(1), Bytes.EMPTY);
+                RULES,
+                0);
+        Operation operation = TestOperations.of(new ClientId(0), seq(1), Bytes.EMPTY);
         return runner.execute(new Effect.Execute(seq(1), List.of(operation)), first -> {})
                 .results()
                 .get(0);
@@ -187,7 +193,7 @@ class ServiceRunnerTest {
     @Test
     void aJudgementThatFailsIsARefusal() {
         Effect.Judge judge = new Effect.Judge(seq(1), Digest.sha256(Bytes.EMPTY), List.of(), Bytes.EMPTY);
-        assertThat(new ServiceRunner(new Obedient(), LIMITS).judge(judge).accepted())
+        assertThat(new ServiceRunner(new Obedient(), RULES, 0).judge(judge).accepted())
                 .isTrue();
         assertThat(new ServiceRunner(
                                 new Obedient() {
@@ -196,7 +202,8 @@ class ServiceRunnerTest {
                                         throw new IllegalStateException("a test says so");
                                     }
                                 },
-                                LIMITS)
+                                RULES,
+                                0)
                         .judge(judge)
                         .accepted())
                 .isFalse();
@@ -205,8 +212,8 @@ class ServiceRunnerTest {
     /** Any client can cause them. */
     @Test
     void exceptionsOfOneTypeAreLoggedEverMoreRarely() {
-        ServiceRunner runner = new ServiceRunner(new Clumsy(), LIMITS);
-        Operation operation = new Operation(new ClientId(0), seq(1), Bytes.EMPTY);
+        ServiceRunner runner = new ServiceRunner(new Clumsy(), RULES, 0);
+        Operation operation = TestOperations.of(new ClientId(0), seq(1), Bytes.EMPTY);
         assertFewLines(() -> runner.execute(new Effect.Execute(seq(1), List.of(operation)), first -> {}));
         assertFewLines(() -> runner.predict(new Effect.Predict(seq(1), View.ZERO, List.of(operation))));
         assertFewLines(() ->
@@ -230,9 +237,10 @@ class ServiceRunnerTest {
                         return Optional.of("pay\nERROR");
                     }
                 },
-                LIMITS);
+                RULES,
+                0);
         List<Operation> batch = Stream.of(1, 7, 2)
-                .map(client -> new Operation(new ClientId(client), seq(41), Bytes.EMPTY))
+                .map(client -> TestOperations.of(new ClientId(client), seq(41), Bytes.EMPTY))
                 .toList();
 
         List<ILoggingEvent> lines =
@@ -315,7 +323,8 @@ class ServiceRunnerTest {
                         return reader.read(operation);
                     }
                 },
-                LIMITS);
+                RULES,
+                0);
     }
 
     private static Event.ReadDone read(ServiceRunner runner) {
@@ -331,7 +340,7 @@ class ServiceRunnerTest {
     }
 
     private static Bytes predict(PredictingService service) {
-        return new ServiceRunner(service, LIMITS)
+        return new ServiceRunner(service, RULES, 0)
                 .predict(new Effect.Predict(seq(1), View.ZERO, List.of()))
                 .prediction();
     }

@@ -2,7 +2,7 @@ package dev.quorate.core.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.Limits;
+import dev.quorate.core.CallRules;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
@@ -61,7 +61,8 @@ class ServiceStatesTest {
                     calls.add("restore");
                 }
             },
-            Limits.defaults());
+            CallRules.newest(),
+            0);
 
     private StateImage write() throws IOException {
         ServiceRunner.PendingSnapshot pending =

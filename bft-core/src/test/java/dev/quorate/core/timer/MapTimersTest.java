@@ -43,7 +43,7 @@ class MapTimersTest {
 
     private final List<String> fired = new ArrayList<>();
     private final Reminders service = new Reminders();
-    private final ServiceRunner runner = new ServiceRunner(service, RULES.limits());
+    private final ServiceRunner runner = new ServiceRunner(service, RULES, 0);
     private SequenceNumber position = SequenceNumber.ZERO;
     private CallRules rules = RULES;
     private ClientId caller = SETTER;

@@ -1,7 +1,6 @@
 package dev.quorate.core.wire;
 
 import static dev.quorate.core.wire.WireFixture.messages;
-import static dev.quorate.core.wire.WireFixture.seal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.message.MessageType;
@@ -21,15 +20,16 @@ class GoldenBytesTest {
     void theWireFormatIsWhatItWas() throws IOException {
         NavigableMap<String, String> actual = new TreeMap<>();
         messages()
-                .forEach(message ->
-                        actual.put(message.type().name(), seal(message).frame().toHex()));
+                .forEach(message -> actual.put(
+                        message.type().name(),
+                        WireLevel.FIRST.seal(message).frame().toHex()));
 
         assertThat(actual).isEqualTo(golden()).hasSameSizeAs(MessageType.values());
     }
 
     @Test
     void aSignatureCoversWhatTheSchemaSaysItCovers() {
-        Envelope prepare = seal(messages().get(3)).envelope();
+        Envelope prepare = WireLevel.FIRST.seal(messages().get(3)).envelope();
 
         assertThat(new String(prepare.signedBytes(), java.nio.charset.StandardCharsets.ISO_8859_1))
                 .isEqualTo(

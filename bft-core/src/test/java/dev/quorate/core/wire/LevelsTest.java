@@ -4,6 +4,7 @@ import static dev.quorate.core.wire.WireFixture.messages;
 import static dev.quorate.core.wire.WireFixture.seal;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
@@ -148,7 +149,7 @@ class LevelsTest {
         return messages().stream()
                 .map(message -> "message " + message.type() + ": code "
                         + message.type().code() + ", proof " + message.type().proof() + ", sample "
-                        + Digest.sha256(seal(message).frame()).toHex())
+                        + Digest.sha256(WireLevel.FIRST.seal(message).frame()).toHex())
                 .toList();
     }
 
@@ -232,7 +233,7 @@ class LevelsTest {
                 return new byte[0];
             }
         };
-        timed.execute(new Operation(request.client(), AT, bytes));
+        timed.execute(new Operation(request.client(), AT, bytes).withRules(CallRules.FIRST));
         List<String> facts = new ArrayList<>(List.of(
                 "request RECEIPT: " + Digest.sha256(seal(request).frame()).toHex(),
                 "statement: " + Answer.whole(stated).digest().toHex(),
@@ -265,7 +266,8 @@ class LevelsTest {
     private static List<String> configurations() {
         List<String> facts = new ArrayList<>();
         for (Protocol protocol : Protocol.values()) {
-            TestCluster keys = TestCluster.of(protocol, 4, 2, Limits.defaults().with(Limit.PIPELINE_DEPTH, 4));
+            TestCluster keys = TestCluster.of(protocol, 4, 2, Limits.defaults().with(Limit.PIPELINE_DEPTH, 4))
+                    .at(Versions.FIRST);
             ClusterConfig first = keys.renewedAt(AT).config();
             ClusterConfig second = ClusterChange.of(first.withVersions(new Versions(2, 0)))
                     .raiseServiceVersion()
@@ -314,8 +316,11 @@ class LevelsTest {
                 new TreeMap<>(Map.of(2, AT)),
                 Bytes.EMPTY);
 
-        ServiceRunner runner = new ServiceRunner(new Filling(), Limits.defaults());
-        runner.execute(new Effect.Execute(AT, List.of(new Operation(new ClientId(1), AT, Bytes.EMPTY))), first -> {});
+        ServiceRunner runner = new ServiceRunner(new Filling(), CallRules.FIRST, 0);
+        runner.execute(
+                new Effect.Execute(
+                        AT, List.of(new Operation(new ClientId(1), AT, Bytes.EMPTY).withRules(CallRules.FIRST))),
+                first -> {});
         ServiceRunner.PendingSnapshot snapshot =
                 runner.takeSnapshot(new Effect.TakeSnapshot(AT, Bookkeeping.of(head, sessions)));
         snapshot.storeMap();

@@ -20,11 +20,7 @@ class RepeatedSignaturesTest {
     private static final NewView WHOLE = WireFixture.newView(5);
 
     private static Bytes frame(int level, NewView message) {
-        return WireFixture.CLUSTER
-                .at(new Versions(level, 0))
-                .replicaSealer(1)
-                .seal(message)
-                .frame();
+        return WireFixture.CLUSTER.atLevel(level).replicaSealer(1).seal(message).frame();
     }
 
     private static Validation validate(int level, Bytes frame) {

@@ -6,8 +6,10 @@ import static dev.quorate.core.wire.WireFixture.fromReplica;
 import static dev.quorate.core.wire.WireFixture.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestUsigs;
+import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Message;
@@ -59,20 +61,22 @@ class StoredRecordsTest {
                 .findFirst()
                 .orElseThrow();
 
-        assertThat(accepted(stored(type.name()), fromReplica(2))).isEqualTo(same);
+        assertThat(accepted(WireLevel.FIRST.validate(stored(type.name()), fromReplica(2))))
+                .isEqualTo(same);
     }
 
     /** It named each VIEW-CHANGE by its counter, too. */
     @Test
     void aNewViewNamesItsQuorum() {
-        assertThat(accepted(stored("MIN_NEW_VIEW"), fromReplica(1)))
+        assertThat(accepted(WireLevel.FIRST.validate(stored("MIN_NEW_VIEW"), fromReplica(1))))
                 .isEqualTo(new MinNewView(
                         replica(1), new View(5), new SequenceNumber(256), List.of(replica(0), replica(1), replica(3))));
     }
 
     @Test
     void aBatchMayHoldARejoin() {
-        PrePrepare proposal = (PrePrepare) accepted(stored("PRE_PREPARE_WITH_REJOIN"), fromReplica(0));
+        PrePrepare proposal =
+                (PrePrepare) accepted(WireLevel.FIRST.validate(stored("PRE_PREPARE_WITH_REJOIN"), fromReplica(0)));
 
         assertThat(proposal.batch().orElseThrow().rejoin().map(Rejoin::replica)).contains(replica(1));
     }
@@ -93,7 +97,8 @@ class StoredRecordsTest {
     }
 
     private static Message ofMinBft(String name) {
-        Validation validation = new MessageValidator(MINBFT, new MinBftRules(MINBFT), TestUsigs.VERIFIER)
+        ClusterConfig first = MINBFT.withVersions(Versions.FIRST);
+        Validation validation = new MessageValidator(first, new MinBftRules(first), TestUsigs.VERIFIER)
                 .validate(stored(name), fromReplica(2));
         assertThat(validation).isInstanceOf(Validation.Accepted.class);
         return ((Validation.Accepted) validation).message().message();

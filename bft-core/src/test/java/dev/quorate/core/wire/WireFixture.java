@@ -103,13 +103,8 @@ final class WireFixture {
                     .with(Limit.MAX_BATCH_REQUESTS, MAX_BATCH_REQUESTS));
     static final ClusterConfig CONFIG = CLUSTER.config();
     /** The same replicas with the other protocol. */
-    static final ClusterConfig MINBFT = new ClusterConfig(
-            CONFIG.clusterId(),
-            Protocol.MINBFT,
-            CONFIG.signatureScheme(),
-            CONFIG.replicas(),
-            CONFIG.clients(),
-            CONFIG.limits());
+    static final ClusterConfig MINBFT =
+            CONFIG.toBuilder().protocol(Protocol.MINBFT).build();
     /** The same in the epoch after the first one: only there anything is of the past. */
     static final TestCluster RENEWED = CLUSTER.renewedAt(new SequenceNumber(256));
 
@@ -337,11 +332,7 @@ final class WireFixture {
     }
 
     static <M extends Message> Verified<M> seal(M message) {
-        TestCluster cluster = message instanceof MinPast ? RENEWED : CLUSTER;
-        return message instanceof ClientMessage said
-                ? cluster.clientSealer(said.client().value()).seal(message)
-                : cluster.replicaSealer(((ReplicaMessage) message).replica().value())
-                        .seal(message);
+        return WireLevel.NEWEST.seal(message);
     }
 
     /** A new validator with the rules of both protocols, each for its own messages. */
@@ -365,12 +356,7 @@ final class WireFixture {
 
     /** What a new validator says to a frame. It is in the epoch of that frame, if that is one of these two, and takes stripes. */
     static Validation validate(Bytes frame, Peer from) {
-        boolean isLater = Envelope.unverified(frame)
-                .filter(envelope ->
-                        envelope.membershipEpoch() == RENEWED.config().epoch().code())
-                .isPresent();
-        ClusterConfig first = MessageCodec.seemsOfType(frame, MessageType.STRIPE) ? STRIPING : CONFIG;
-        return validator(isLater ? RENEWED.config() : first).validate(frame, from);
+        return WireLevel.NEWEST.validate(frame, from);
     }
 
     /** The end of the channel over which {@code message} comes from its sender. */

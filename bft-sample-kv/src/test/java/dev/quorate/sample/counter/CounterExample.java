@@ -10,6 +10,7 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.Versions;
 import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.SignatureScheme;
 import java.nio.ByteBuffer;
@@ -40,12 +41,13 @@ public final class CounterExample {
         PrivateKey clientKey = scheme.generate(random);
         ClientInfo admitted = new ClientInfo(new ClientId(0), scheme.publicKey(clientKey));
         ClusterConfig cluster = new ClusterConfig(
-                ClusterConfig.newClusterId(random),
-                Protocol.PBFT,
-                scheme.name(),
-                members,
-                List.of(admitted),
-                Limits.defaults());
+                        ClusterConfig.newClusterId(random),
+                        Protocol.PBFT,
+                        scheme.name(),
+                        members,
+                        List.of(admitted),
+                        Limits.defaults())
+                .withVersions(Versions.newest());
         // end::cluster[]
 
         List<Replica> replicas = new ArrayList<>();

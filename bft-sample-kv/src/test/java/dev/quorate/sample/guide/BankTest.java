@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.BftClient;
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Operation;
 import dev.quorate.core.SequenceNumber;
@@ -29,7 +30,8 @@ class BankTest {
 
     private String execute(String text) throws Exception {
         Bytes bytes = Bytes.wrap(text.getBytes(UTF_8));
-        return new String(bank.execute(new Operation(new ClientId(0), new SequenceNumber(++position), bytes)), UTF_8);
+        Operation operation = new Operation(new ClientId(0), new SequenceNumber(++position), bytes);
+        return new String(bank.execute(operation.withRules(CallRules.newest())), UTF_8);
     }
 
     @Test

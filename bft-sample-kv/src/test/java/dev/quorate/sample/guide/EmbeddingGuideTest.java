@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.BftClient;
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ClientInfo;
@@ -18,6 +19,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.KeyFiles;
 import dev.quorate.crypto.PrivateKey;
@@ -50,12 +52,13 @@ class EmbeddingGuideTest {
         ReplicaInfo replica =
                 new ReplicaInfo(new ReplicaId(0), "127.0.0.1", Ports.next(), SCHEME.publicKey(replicaKey));
         return new ClusterConfig(
-                ClusterConfig.newClusterId(RANDOM),
-                Protocol.PBFT,
-                SCHEME.name(),
-                List.of(replica),
-                List.of(new ClientInfo(new ClientId(0), SCHEME.publicKey(clientKey))),
-                Limits.defaults());
+                        ClusterConfig.newClusterId(RANDOM),
+                        Protocol.PBFT,
+                        SCHEME.name(),
+                        List.of(replica),
+                        List.of(new ClientInfo(new ClientId(0), SCHEME.publicKey(clientKey))),
+                        Limits.defaults())
+                .withVersions(Versions.newest());
     }
 
     @Test
@@ -109,13 +112,14 @@ class EmbeddingGuideTest {
     void theExchangeWorksWithFastReads() throws Exception {
         ClusterConfig slow = cluster();
         ClusterConfig cluster = new ClusterConfig(
-                slow.clusterId(),
-                slow.protocol(),
-                slow.signatureScheme(),
-                slow.replicas(),
-                slow.clients(),
-                slow.limits(),
-                true);
+                        slow.clusterId(),
+                        slow.protocol(),
+                        slow.signatureScheme(),
+                        slow.replicas(),
+                        slow.clients(),
+                        slow.limits(),
+                        true)
+                .withVersions(Versions.newest());
         try (Replica replica = Replica.builder()
                         .cluster(cluster)
                         .identity(new Identity(replicaKey))
@@ -156,7 +160,8 @@ class EmbeddingGuideTest {
     }
 
     private static Operation operation(String account) {
-        return new Operation(new ClientId(0), new SequenceNumber(1), Bytes.wrap(Embedding.deposit(account, 7)));
+        return new Operation(new ClientId(0), new SequenceNumber(1), Bytes.wrap(Embedding.deposit(account, 7)))
+                .withRules(CallRules.newest());
     }
 
     private static byte[] written(Ledger ledger) throws IOException {

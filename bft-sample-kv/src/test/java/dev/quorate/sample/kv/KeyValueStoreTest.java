@@ -71,8 +71,9 @@ class KeyValueStoreTest {
     @Test
     void theClustersQuotaReplacesTheStoresOwn() throws Exception {
         Put put = new Put(Bytes.fromHex("01"), Bytes.wrap(new byte[1000]));
-        Operation operation =
-                new Operation(new ClientId(0), new SequenceNumber(2), Bytes.wrap(OperationFormat.encode(put)));
+        Operation operation = new Operation(
+                        new ClientId(0), new SequenceNumber(2), Bytes.wrap(OperationFormat.encode(put)))
+                .withRules(CallRules.newest());
         Operation raised =
                 operation.withRules(new CallRules(3, Limits.defaults().with(Limit.QUOTA_MIB, 1)));
 
@@ -125,7 +126,8 @@ class KeyValueStoreTest {
     }
 
     private Optional<String> methodOf(byte[] operation) {
-        return store.methodOf(new Operation(new ClientId(0), SequenceNumber.ZERO, Bytes.wrap(operation)));
+        return store.methodOf(new Operation(new ClientId(0), SequenceNumber.ZERO, Bytes.wrap(operation))
+                .withRules(CallRules.newest()));
     }
 
     @Test
@@ -389,8 +391,9 @@ class KeyValueStoreTest {
     }
 
     private void executeAt(long at, KvOperation operation) {
-        store.execute(new Operation(
-                new ClientId(0), new SequenceNumber(at), Bytes.copyOf(OperationFormat.encode(operation))));
+        store.execute(
+                new Operation(new ClientId(0), new SequenceNumber(at), Bytes.copyOf(OperationFormat.encode(operation)))
+                        .withRules(CallRules.newest()));
     }
 
     private void assertRead(Bytes key, Optional<Bytes> value, long stamp) throws FormatException {
@@ -415,7 +418,7 @@ class KeyValueStoreTest {
     }
 
     private static Operation operation(byte[] bytes) {
-        return new Operation(new ClientId(0), new SequenceNumber(1), Bytes.copyOf(bytes));
+        return new Operation(new ClientId(0), new SequenceNumber(1), Bytes.copyOf(bytes)).withRules(CallRules.newest());
     }
 
     private static KvResult execute(KeyValueStore store, KvOperation operation) throws FormatException {

@@ -2,6 +2,7 @@ package dev.quorate.sample.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReadResult;
@@ -120,6 +121,7 @@ class PageStampTest {
     }
 
     private Operation operation(KvOperation operation) {
-        return new Operation(new ClientId(0), new SequenceNumber(at), Bytes.wrap(OperationFormat.encode(operation)));
+        return new Operation(new ClientId(0), new SequenceNumber(at), Bytes.wrap(OperationFormat.encode(operation)))
+                .withRules(CallRules.newest());
     }
 }

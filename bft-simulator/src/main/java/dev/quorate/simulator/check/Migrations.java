@@ -34,9 +34,7 @@ final class Migrations {
 
     /** Runs a service from its initial state. */
     ServiceRunner runner(ReplicatedService service, Limits limits) {
-        ServiceRunner runner = new ServiceRunner(service, limits, first());
-        runner.use(new CallRules(Math.max(1, level), limits));
-        return runner;
+        return new ServiceRunner(service, new CallRules(Math.max(1, level), limits), first());
     }
 
     private int first() {

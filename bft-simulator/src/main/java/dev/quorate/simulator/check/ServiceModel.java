@@ -2,14 +2,11 @@ package dev.quorate.simulator.check;
 
 import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
-import dev.quorate.core.Limit;
-import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
-import dev.quorate.core.Versions;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
@@ -44,27 +41,6 @@ public final class ServiceModel implements DeterministicModel<Bytes> {
     /** Looked up only, never iterated over. */
     private final Map<Case, Step<Bytes>> known = new HashMap<>();
 
-    /** For a service in version 0. */
-    public ServiceModel(
-            Supplier<? extends ReplicatedService> newService,
-            int maxResultBytes,
-            Function<Bytes, Optional<Bytes>> keyOf) {
-        this(newService, maxResultBytes, keyOf, 0);
-    }
-
-    /** For a service in version 0 at the first level, with the cluster's {@code maxResultBytes}. */
-    public ServiceModel(
-            Supplier<? extends ReplicatedService> newService,
-            int maxResultBytes,
-            Function<Bytes, Optional<Bytes>> keyOf,
-            int version) {
-        this(
-                newService,
-                new CallRules(Versions.FIRST.level(), Limits.defaults().with(Limit.MAX_RESULT_BYTES, maxResultBytes)),
-                keyOf,
-                version);
-    }
-
     /**
      * @param newService makes a service in its initial state
      * @param rules those of the cluster
@@ -79,7 +55,7 @@ public final class ServiceModel implements DeterministicModel<Bytes> {
         this.rules = rules;
         this.version = version;
         this.service = newService.get();
-        this.runner = new ServiceRunner(service, rules.limits(), version);
+        this.runner = new ServiceRunner(service, rules, version);
         this.keyOf = keyOf;
         this.initial = snapshot();
     }

@@ -1,8 +1,8 @@
 package dev.quorate.simulator.explore;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.simulator.SimService;
 import dev.quorate.simulator.check.Invariant;
@@ -49,8 +49,8 @@ final class Playback {
         Set<ClientId> clients =
                 config.clients().stream().map(ClusterConfig.ClientInfo::id).collect(Collectors.toSet());
         Invariants.of(config, clients).forEach(world::check);
-        world.check(new LinearizabilityChecker<>(
-                new ServiceModel(cast.model, config.limits().get(Limit.MAX_RESULT_BYTES), SimService::keyOf)));
+        world.check(
+                new LinearizabilityChecker<>(new ServiceModel(cast.model, CallRules.of(config), SimService::keyOf, 0)));
     }
 
     World world() {

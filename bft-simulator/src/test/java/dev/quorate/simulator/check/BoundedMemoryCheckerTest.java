@@ -11,6 +11,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.PublicKey;
@@ -134,14 +135,15 @@ class BoundedMemoryCheckerTest {
 
     private static ClusterConfig config(Limits limits) throws InvalidKeyException {
         return new ClusterConfig(
-                Bytes.wrap(new byte[ClusterConfig.CLUSTER_ID_BYTES]),
-                Protocol.PBFT,
-                SignatureScheme.DEFAULT,
-                List.of(new ClusterConfig.ReplicaInfo(new ReplicaId(0), "localhost", 1, newKey())),
-                List.of(
-                        new ClusterConfig.ClientInfo(new ClientId(0), newKey()),
-                        new ClusterConfig.ClientInfo(new ClientId(1), newKey())),
-                limits);
+                        Bytes.wrap(new byte[ClusterConfig.CLUSTER_ID_BYTES]),
+                        Protocol.PBFT,
+                        SignatureScheme.DEFAULT,
+                        List.of(new ClusterConfig.ReplicaInfo(new ReplicaId(0), "localhost", 1, newKey())),
+                        List.of(
+                                new ClusterConfig.ClientInfo(new ClientId(0), newKey()),
+                                new ClusterConfig.ClientInfo(new ClientId(1), newKey())),
+                        limits)
+                .withVersions(Versions.newest());
     }
 
     private static PublicKey newKey() throws InvalidKeyException {

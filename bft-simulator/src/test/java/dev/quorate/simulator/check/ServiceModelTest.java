@@ -2,11 +2,15 @@ package dev.quorate.simulator.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
@@ -35,7 +39,11 @@ class ServiceModelTest {
         }
     }
 
-    private final ServiceModel model = new ServiceModel(Counter::new, 8, operation -> Optional.empty());
+    private final ServiceModel model = new ServiceModel(
+            Counter::new,
+            new CallRules(Versions.newestLevel(), Limits.defaults().with(Limit.MAX_RESULT_BYTES, 8)),
+            operation -> Optional.empty(),
+            0);
 
     private static Bytes longs(long value) {
         return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(value).array());

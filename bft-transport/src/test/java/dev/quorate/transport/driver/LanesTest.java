@@ -3,7 +3,7 @@ package dev.quorate.transport.driver;
 import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.Limits;
+import dev.quorate.core.CallRules;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicatedService;
@@ -41,7 +41,7 @@ class LanesTest {
     private ServiceSteps steps = steps(service, (at, image) -> {});
 
     private ServiceSteps steps(ReplicatedService of, ServiceSteps.StateStore states) {
-        return new ServiceSteps(new ServiceRunner(of, Limits.defaults()), states, host);
+        return new ServiceSteps(new ServiceRunner(of, CallRules.newest(), 0), states, host);
     }
 
     @AfterEach

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
 import java.util.ArrayList;
@@ -294,9 +295,19 @@ class ObjectFaultsTest {
 
     @Test
     void belowLevel5ASubclassArrivesAsTheDeclaredExceptionAndChangesNothing() {
+        Bank old = new TwoReplicas(() -> ObjectService.of(Bank.class, Vault::new), CallRules.FIRST).proxy(Bank.class);
+        old.deposit("ann", 5);
+        assertThatThrownBy(() -> old.close("ann"))
+                .isExactlyInstanceOf(Refusal.class)
+                .hasMessage("ann");
+        assertThat(old.total()).isEqualTo(5);
+    }
+
+    @Test
+    void aSubclassArrivesAsItselfAndChangesNothing() {
         bank.deposit("ann", 5);
         assertThatThrownBy(() -> bank.close("ann"))
-                .isExactlyInstanceOf(Refusal.class)
+                .isExactlyInstanceOf(NoSuchAccount.class)
                 .hasMessage("ann");
         assertThat(bank.total()).isEqualTo(5);
     }

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.AgreedValues;
 import dev.quorate.core.BftClient;
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.KeyRange;
-import dev.quorate.core.Limits;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
@@ -48,6 +48,7 @@ public final class TwoReplicas implements BftClient {
     private final Supplier<? extends ReplicatedService> services;
     private final ReplicatedService steady;
     private final ServiceRunner steadyRunner;
+    private final CallRules rules;
 
     /** Each looks for the changes of one open watch, and says whether that has ended. */
     private final List<BooleanSupplier> watches = new ArrayList<>();
@@ -59,9 +60,14 @@ public final class TwoReplicas implements BftClient {
     private ClientId caller = new ClientId(0);
 
     public TwoReplicas(Supplier<? extends ReplicatedService> services) {
+        this(services, CallRules.newest());
+    }
+
+    TwoReplicas(Supplier<? extends ReplicatedService> services, CallRules rules) {
+        this.rules = rules;
         this.services = services;
         this.steady = services.get();
-        this.steadyRunner = new ServiceRunner(steady, Limits.defaults());
+        this.steadyRunner = new ServiceRunner(steady, rules, 0);
         this.restored = services.get();
     }
 
@@ -98,9 +104,9 @@ public final class TwoReplicas implements BftClient {
         AgreedValues agreed = new AgreedValues(now, Bytes.copyOf(new byte[] {(byte) position}), prediction);
         Effect.Execute execute = new Effect.Execute(
                 new SequenceNumber(position),
-                List.of(new Operation(caller, new SequenceNumber(position), bytes, agreed, 0)));
+                List.of(new Operation(caller, new SequenceNumber(position), bytes, agreed, 0).withRules(rules)));
         Result result = steadyRunner.execute(execute, portion -> {}).results().get(0);
-        Result other = new ServiceRunner(restored, Limits.defaults())
+        Result other = new ServiceRunner(restored, rules, 0)
                 .execute(execute, portion -> {})
                 .results()
                 .get(0);

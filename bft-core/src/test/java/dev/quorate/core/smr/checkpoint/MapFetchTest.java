@@ -1,6 +1,7 @@
 package dev.quorate.core.smr.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.quorate.core.map.NodeId;
 import dev.quorate.core.map.NodeImport;
@@ -60,5 +61,12 @@ class MapFetchTest extends TestParts {
 
         want(Collections.nCopies(8, node(1 << 20)), true);
         assertThat(step().effects()).isEmpty();
+    }
+
+    @Test
+    void aTruncatedNodeIdIsRefused() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> NodeId.split(Bytes.wrap(new byte[NodeId.BYTES + 1])))
+                .withMessageContaining("node ids");
     }
 }

@@ -6,7 +6,7 @@ import static dev.quorate.core.RejectionReason.WRONG_DIGEST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.quorate.core.Limits;
+import dev.quorate.core.CallRules;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.StateMap;
@@ -298,7 +298,7 @@ class MapStepsTest extends TestParts {
             }
         };
         service.serviceMap().attach(peers);
-        ServiceRunner runner = new ServiceRunner(service, Limits.defaults());
+        ServiceRunner runner = new ServiceRunner(service, CallRules.newest(), 0);
         StateImage emptied = state("");
         parts.checkpoints.states().recover(new TreeMap<>(Map.of(seq(4), state, seq(8), emptied)));
         discards(8);

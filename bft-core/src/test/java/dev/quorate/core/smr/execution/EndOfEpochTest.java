@@ -43,8 +43,11 @@ class EndOfEpochTest {
 
     /** The same change, whatever epoch it is signed and executed in. */
     private Outcome change(Replicated in, long at) {
-        SignedChange signed =
-                SignedChange.of(keys.config(), plan, List.of(keys.replica(0), keys.replica(1), keys.replica(2)));
+        Versions versions = in.config.versions();
+        SignedChange signed = SignedChange.of(
+                keys.at(versions).config(),
+                plan.withVersions(versions),
+                List.of(keys.replica(0), keys.replica(1), keys.replica(2)));
         return in.end.execute(signed.encode(), new SequenceNumber(at)).outcome();
     }
 
@@ -107,9 +110,11 @@ class EndOfEpochTest {
     /** Otherwise a faulty replica could hold up every change by rejoining, its own removal included. */
     @Test
     @DisplayName("R2 a change does not wait for a renewal that is far away")
-    void r2AChangeBeforeADistantRenewal() {
-        first.rejoin(3, 1);
-        Replicated second = first.next();
+    void r2AChangeBeforeADistantRenewalBelowLevel3() {
+        TestCluster old = keys.atLevel(2);
+        Replicated before = new Replicated(old, old.config());
+        before.rejoin(3, 1);
+        Replicated second = before.next();
         second.rejoin(3, 5);
         assertThat(second.end.at()).isGreaterThan(new SequenceNumber(32));
 
@@ -152,9 +157,10 @@ class EndOfEpochTest {
 
     /** A client would drop the reply, and its administrator would get a timeout. */
     @Test
-    void theReasonOfARefusalIsNoLongerThanAnyResult() {
-        TestCluster terse =
-                TestCluster.of(Protocol.PBFT, 4, 1, Limits.defaults().with(Limit.MAX_RESULT_BYTES, 8));
+    void theReasonOfARefusalIsNoLongerThanAnyResultBelowLevel2() {
+        TestCluster terse = TestCluster.of(
+                        Protocol.PBFT, 4, 1, Limits.defaults().with(Limit.MAX_RESULT_BYTES, 8))
+                .atLevel(1);
 
         Result result = new Replicated(terse, terse.config()).end.execute(Bytes.EMPTY, new SequenceNumber(1));
 
@@ -223,8 +229,7 @@ class EndOfEpochTest {
     /** Otherwise a receipt could quote the votes for the renewal as votes for the faulty replica's keys. */
     @Test
     void aRenewalNeverEndsWithALineOfSigners() {
-        TestCluster minBft =
-                TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults()).at(Versions.newest());
+        TestCluster minBft = TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults());
         List<UsigIdentity> usigs = IntStream.range(0, 3)
                 .mapToObj(id -> new UsigIdentity("any", 0, Replicated.nonce(id), Bytes.EMPTY))
                 .toList();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.SignedChange;
-import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.map.ChangedKeys;
 import dev.quorate.core.message.Request;
@@ -26,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What execution does about a new version of the service, and about sessions that end. */
 class ExecutionStepsTest extends TestParts {
     ExecutionStepsTest() {
-        use(keys.at(Versions.newest()), new CommonParts());
+        use(keys, new CommonParts());
     }
 
     private void raiseServiceVersion() {

@@ -2,12 +2,13 @@ package dev.quorate.core.smr.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
-import dev.quorate.core.Limits;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateMap;
+import dev.quorate.core.TestOperations;
 import dev.quorate.core.map.ChangedKeys;
 import dev.quorate.core.map.MapStore;
 import dev.quorate.core.service.ServiceRunner;
@@ -61,8 +62,9 @@ class MigrationTest {
 
     private static Digest migrate(Doubling service, long unwrittenBytes) throws IOException {
         service.serviceMap().attach(MapStore.open(new MemoryEngine(), new MapStore.Memory(0, unwrittenBytes)));
-        ServiceRunner runner = new ServiceRunner(service, Limits.defaults());
-        List<Operation> fill = Collections.nCopies(ENTRIES / 1000, new Operation(new ClientId(0), END, Bytes.EMPTY));
+        ServiceRunner runner = new ServiceRunner(service, CallRules.newest(), 0);
+        List<Operation> fill =
+                Collections.nCopies(ENTRIES / 1000, TestOperations.of(new ClientId(0), END, Bytes.EMPTY));
 
         Event.Executed done = runner.execute(new Effect.Execute(END, fill, OptionalInt.of(1)), first -> {});
 

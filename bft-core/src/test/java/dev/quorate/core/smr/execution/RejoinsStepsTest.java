@@ -14,7 +14,6 @@ import dev.quorate.core.SignedChange;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.Unsigned;
-import dev.quorate.core.Versions;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.StableCertificate;
@@ -180,7 +179,8 @@ class RejoinsStepsTest extends TestParts {
 
     @ParameterizedTest
     @CsvSource({"5, 36", "37, 40"})
-    void x4AnEpochEndsFourWindowsAfterTheLastOneForTheSameReplicaOrAtTheNextCheckpoint(long at, long end) {
+    void x4AnEpochEndsFourWindowsAfterTheLastOneForTheSameReplicaOrAtTheNextCheckpointBelowLevel3(long at, long end) {
+        use(keys.atLevel(2), new CommonParts());
         parts.rejoins.restore(new TreeMap<>(Map.of(2, seq(4))));
 
         parts.rejoins.execute(rejoin(2, NONCE).message(), seq(at));
@@ -190,7 +190,7 @@ class RejoinsStepsTest extends TestParts {
 
     @Test
     void fromLevel3OnAnEpochEndsAtTheNextCheckpointAlsoForTheSameReplica() {
-        use(keys.at(Versions.newest()), new CommonParts());
+        use(keys, new CommonParts());
         parts.rejoins.restore(new TreeMap<>(Map.of(2, seq(4))));
 
         parts.rejoins.execute(rejoin(2, NONCE).message(), seq(5));

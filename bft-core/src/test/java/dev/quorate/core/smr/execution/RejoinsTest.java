@@ -24,6 +24,9 @@ class RejoinsTest {
     private static final long DISTANCE = 32;
 
     private final TestCluster keys = TestCluster.of(Protocol.PBFT, 7, 1, LIMITS);
+    /** From level 3 on, markers make positions cheap, so only {@link RenewalDelay} keeps rejoins apart. */
+    private final TestCluster level2 = keys.atLevel(2);
+
     private final TestCluster minKeys = TestCluster.of(Protocol.MINBFT, 5, 1, LIMITS);
 
     @Test
@@ -36,8 +39,8 @@ class RejoinsTest {
 
     @Test
     @DisplayName("X4 for one replica that says REJOIN in each epoch they have four windows each")
-    void x4OneReplicaThatRejoinsForEver() {
-        Replicated now = new Replicated(keys, keys.config());
+    void x4OneReplicaThatRejoinsForEverBelowLevel3() {
+        Replicated now = new Replicated(level2, level2.config());
         now.rejoin(3, 1);
         for (int epochs = 0; epochs < 5; epochs++) {
             now = now.next();
@@ -50,8 +53,8 @@ class RejoinsTest {
     /** Each of them has four windows between two epochs that end for it alone. */
     @Property(tries = 20, seed = "1")
     @Label("X4 f replicas that say REJOIN whenever they like end no more than f epochs in four windows")
-    void x4FReplicasThatRejoinForEver(@ForAll @Size(20) List<@IntRange(min = 1, max = 3) Integer> choices) {
-        Replicated now = new Replicated(keys, keys.config());
+    void x4FReplicasThatRejoinForEverBelowLevel3(@ForAll @Size(20) List<@IntRange(min = 1, max = 3) Integer> choices) {
+        Replicated now = new Replicated(level2, level2.config());
         for (int choice : choices) {
             long at = now.config.epoch().begin().value();
             for (int faulty = 0; faulty < 2; faulty++) {
@@ -66,8 +69,8 @@ class RejoinsTest {
 
     @Test
     @DisplayName("C6 a replica that rejoins does not wait for a faulty one that does so again and again")
-    void c6AnotherOneDoesNotWait() {
-        Replicated second = new Replicated(keys, keys.config());
+    void c6AnotherOneDoesNotWaitBelowLevel3() {
+        Replicated second = new Replicated(level2, level2.config());
         second.rejoin(3, 1);
         second = second.next();
         second.rejoin(3, 5);

@@ -3,7 +3,6 @@ package dev.quorate.core.smr.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
-import dev.quorate.core.Versions;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
@@ -24,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What pulses and the kinds of requests lead to when their batch is given to the service. */
 class SchedulingTest extends TestParts {
     SchedulingTest() {
-        use(keys.at(Versions.newest()), new CommonParts());
+        use(keys, new CommonParts());
     }
 
     private Batch batchOf(long number, Request.Kind kind) {
@@ -43,7 +42,7 @@ class SchedulingTest extends TestParts {
     @ParameterizedTest
     @CsvSource({"4, OPERATION, true", "4, RECEIPT, true", "4, CHECKPOINT, false", "3, OPERATION, false"})
     void fromLevel4OnTimersFireBesideCallsOfTheService(int level, Request.Kind kind, boolean fires) {
-        use(keys.at(new Versions(level, 0)), new CommonParts());
+        use(keys.atLevel(level), new CommonParts());
         assertThat(firesTimers(batchOf(1, kind))).isEqualTo(fires);
     }
 

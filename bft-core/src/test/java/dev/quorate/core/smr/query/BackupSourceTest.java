@@ -13,7 +13,6 @@ import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestCluster;
-import dev.quorate.core.Versions;
 import dev.quorate.core.map.NodeId;
 import dev.quorate.core.map.SealedMap;
 import dev.quorate.core.message.BackupPart;
@@ -69,7 +68,7 @@ class BackupSourceTest {
     private static TestCluster keys() {
         TestCluster first =
                 TestCluster.of(Protocol.PBFT, 4, 3, Limits.defaults().with(Limit.CLIENT_TIMEOUT, 900));
-        ClusterConfig founding = first.config().withVersions(new Versions(2, 0));
+        ClusterConfig founding = first.config();
         ClusterConfig next = ClusterChange.of(founding)
                 .mayBackUp(new ClientId(0), true)
                 .mayBackUp(new ClientId(1), true)
@@ -211,7 +210,7 @@ class BackupSourceTest {
 
     @Test
     void atLevel1TheOperationIsIgnoredAsEarlierReleasesDo() {
-        ClusterConfig old = TestCluster.pbft(4).config();
+        ClusterConfig old = TestCluster.pbft(4).atLevel(1).config();
         OrderedRequests before = new OrderedRequests(new Window(old.limits(), SequenceNumber.ZERO), old);
 
         assertThat(before.afterAnOperation(FIRST, text("anything"), seq(1)).outcome())

@@ -10,7 +10,6 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.TestCluster;
-import dev.quorate.core.Versions;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.client.ClientTimer;
@@ -29,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class SlowReadTest {
     private final TestCluster keys = TestCluster.of(Protocol.PBFT, 4, 1, Limits.defaults());
     private final ClusterConfig config =
-            keys.config().toBuilder().fastReads(true).build().withVersions(Versions.newest());
+            keys.config().toBuilder().fastReads(true).build();
 
     private List<Effect> effectsOf(ReplicaCore replica, Event event, Class<? extends Effect> kind) {
         return replica.protocol().handle(event).stream()

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Limits;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.TestCluster;
 import dev.quorate.core.Unsigned;
-import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.map.ChangedKeys;
 import dev.quorate.core.message.Batch;
@@ -19,15 +19,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** What a primary proposes when bytes or UIs are scarce, or its protocol has a batch of its own. */
 class ProposerStepsTest extends TestParts {
-    private final ReplicaParts primary =
-            new BareReplica(keys.config(), id(0), keys.replicaSealer(0), new CommonParts(), view -> {}).parts();
+    private ReplicaParts primary;
+    private Proposer proposer;
     private final ProposedBytes bytes = new ProposedBytes(SMALL);
     private final List<Batch> proposed = new ArrayList<>();
     private Optional<Batch> own = Optional.empty();
-    private final Proposer proposer = new Proposer(primary, false, bytes, new Proposer.Ordering() {
+    private final Proposer.Ordering ordering = new Proposer.Ordering() {
         @Override
         public void propose(SequenceNumber at, Batch batch) {
             proposed.add(batch);
@@ -37,9 +39,16 @@ class ProposerStepsTest extends TestParts {
         public Optional<Batch> ownBatch(SequenceNumber at) {
             return own;
         }
-    });
+    };
 
     ProposerStepsTest() {
+        lead(keys);
+    }
+
+    private void lead(TestCluster cluster) {
+        primary = new BareReplica(cluster.config(), id(0), cluster.replicaSealer(0), new CommonParts(), view -> {})
+                .parts();
+        proposer = new Proposer(primary, false, bytes, ordering);
         primary.readings.onStarted(new Event.Started(Unsigned.ROOT.toBytes()));
         primary.pool.offer(request(0, 1, 1), 0);
     }
@@ -56,11 +65,14 @@ class ProposerStepsTest extends TestParts {
         assertThat(requestsInEachProposal()).containsExactly(0, 1);
     }
 
-    @Test
-    void x4ASectionWhoseBytesAreUsedUpIsFilledWithEmptyBatches() {
+    @ParameterizedTest
+    @MethodSource("dev.quorate.core.TestCluster#oldestAndNewestLevel")
+    void x4ASectionWhoseBytesAreUsedUpIsFilledWithEmptyBatches(int level) {
+        lead(keys.atLevel(level));
         bytes.add(View.ZERO, seq(1), (int) SMALL.sectionBytes());
 
-        assertThat(requestsInEachProposal()).containsExactly(0, 0, 0, 0, 1);
+        assertThat(requestsInEachProposal()).isEqualTo(level < 3 ? List.of(0, 0, 0, 0, 1) : List.of(0, 1));
+        assertThat(proposed.get(0).isMarker()).isEqualTo(level >= 3);
     }
 
     @Test
@@ -85,7 +97,7 @@ class ProposerStepsTest extends TestParts {
     /** Each proposal takes one status interval, and a timer is always due. */
     @Test
     void pulsesDoNotProlongARespite() {
-        use(keys.in(keys.config().withVersions(Versions.newest()).withLimits(Limits.defaults())), new CommonParts());
+        use(keys.in(keys.config().withLimits(Limits.defaults())), new CommonParts());
         parts.synchronizer.enter(new View(1));
         Event.Started started = new Event.Started(Unsigned.ROOT.toBytes(), true);
         parts.readings.onStarted(started);

@@ -71,12 +71,17 @@ class RejoinWaitTest {
         assertThat(cluster.status(replicas - 1).rejoining()).isEmpty();
     }
 
-    /** The epoch ended for the same replica just before, and the next end is more than a window away. */
+    /** The epoch ended for the same replica just before. The next end is more than a window away at level 2, and else at the next checkpoint. */
     @ParameterizedTest
-    @CsvSource({"PBFT, 7", "MINBFT, 5"})
+    @CsvSource({"PBFT, 7, true, 12", "MINBFT, 5, true, 12", "PBFT, 7, false, 8", "MINBFT, 5, false, 12"})
     @DisplayName("C6 the primary is not suspected when the window is used up")
-    void c6TheWindowIsUsedUp(Protocol protocol, int replicas) {
-        LoopbackCluster cluster = cluster(protocol, replicas);
+    void c6TheWindowIsUsedUp(Protocol protocol, int replicas, boolean isLevel2, long executed) {
+        TestCluster keys = TestCluster.of(
+                protocol,
+                replicas,
+                1,
+                Limits.defaults().with(Limit.CHECKPOINT_INTERVAL, 4).with(Limit.WINDOW, 8));
+        LoopbackCluster cluster = new LoopbackCluster(isLevel2 ? keys.atLevel(2) : keys);
         cluster.restartAmnesic(replicas - 1);
         cluster.tick(5);
         assertThat(cluster.epoch(replicas - 1).renewals()).isEqualTo(1);
@@ -87,7 +92,7 @@ class RejoinWaitTest {
 
         cluster.tick(3 * PATIENCE);
 
-        assertThat(cluster.status(1).executed().value()).isEqualTo(4 + 8);
+        assertThat(cluster.status(1).executed().value()).isEqualTo(executed);
         assertThat(cluster.notices(Notice.PrimarySuspected.class)).isEmpty();
     }
 

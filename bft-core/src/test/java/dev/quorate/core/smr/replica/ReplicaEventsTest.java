@@ -7,7 +7,6 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.Unsigned;
-import dev.quorate.core.Versions;
 import dev.quorate.core.map.ChangedKeys;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Request;
@@ -31,7 +30,7 @@ class ReplicaEventsTest extends TestParts {
     private static final List<Result> ONE_RESULT = List.of(Result.ok(Bytes.EMPTY));
 
     ReplicaEventsTest() {
-        use(TestCluster.of(Protocol.PBFT, 4, 1, SMALL.with(Limit.WINDOW, 16)).at(Versions.newest()), new CommonParts());
+        use(TestCluster.of(Protocol.PBFT, 4, 1, SMALL.with(Limit.WINDOW, 16)), new CommonParts());
     }
 
     private Step on(Event event) {

@@ -8,7 +8,6 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.Unsigned;
-import dev.quorate.core.Versions;
 import dev.quorate.core.map.MapRoot;
 import dev.quorate.core.map.SealedMap;
 import dev.quorate.core.message.BackupPart;
@@ -91,7 +90,7 @@ class ServingStepsTest extends TestParts {
 
     /** Orders a backup of checkpoint 8, in an epoch that gives the client the right. */
     private void orderBackup() {
-        ClusterConfig first = keys.config().withVersions(new Versions(2, 0));
+        ClusterConfig first = keys.config();
         String next =
                 ClusterChange.of(first).mayBackUp(CALL.client(), true).next().toYaml();
         use(

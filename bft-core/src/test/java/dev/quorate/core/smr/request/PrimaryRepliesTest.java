@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.TestCluster;
-import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.RequestId;
@@ -24,7 +23,7 @@ class PrimaryRepliesTest extends TestParts {
     private static final Result OK = Result.ok(Bytes.EMPTY);
 
     PrimaryRepliesTest() {
-        use(keys.at(Versions.newest()), new CommonParts());
+        use(keys, new CommonParts());
     }
 
     private List<Reply> replies(long number, Result result) {
@@ -37,13 +36,13 @@ class PrimaryRepliesTest extends TestParts {
     @ParameterizedTest
     @CsvSource({"PBFT, 4, false, 0", "PBFT, 3, false, 1", "PBFT, 4, true, 1", "MINBFT, 4, false, 1"})
     void onlyPbftAtLevel4WithoutFastReadsSparesReplies(Protocol protocol, int level, boolean fastReads, int sent) {
-        use(TestCluster.of(protocol, 4, 1, SMALL, fastReads).at(new Versions(level, 0)), new CommonParts());
+        use(TestCluster.of(protocol, 4, 1, SMALL, fastReads).atLevel(level), new CommonParts());
         assertThat(replies(2, OK)).hasSize(sent);
     }
 
     @Test
     void aPrimaryWithoutBackupsReplies() {
-        TestCluster alone = TestCluster.pbft(1).at(Versions.newest());
+        TestCluster alone = TestCluster.pbft(1);
         Replies replies = new Replies(id(0), alone.config(), alone.replicaSealer(0), parts.effects);
         replies.executed(new RequestId(new ClientId(0), 1, 2), OK, View.ZERO);
         assertThat(step().of(Effect.SendToClient.class)).hasSize(1);

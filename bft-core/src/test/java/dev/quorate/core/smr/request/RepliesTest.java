@@ -7,7 +7,6 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.TestCluster;
-import dev.quorate.core.Versions;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
@@ -89,7 +88,7 @@ class RepliesTest {
 
     /** For a request of 32 sessions, whose ids come from a clock that counts milliseconds. */
     private static List<Integer> chosen(int level, long number) {
-        ClusterConfig config = TestCluster.pbft(4).at(new Versions(level, 0)).config();
+        ClusterConfig config = TestCluster.pbft(4).atLevel(level).config();
         return LongStream.rangeClosed(1, 32)
                 .mapToObj(millis -> Reply.chosen(new RequestId(new ClientId(0), 1_000 * millis, number), config)
                         .value())

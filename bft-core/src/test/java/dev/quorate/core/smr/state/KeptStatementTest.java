@@ -5,11 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
-import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestCluster;
-import dev.quorate.core.Versions;
+import dev.quorate.core.TestOperations;
 import dev.quorate.core.message.Origin;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
@@ -29,12 +28,10 @@ class KeptStatementTest {
     void theSmallestRoomKeepsTheStatementOfTheLargestResult() {
         int largest = Limit.MAX_RESULT_BYTES.defaultValue();
         Limits limits = Limits.defaults().with(Limit.KEPT_RESULT_BYTES, largest + Limits.RESULT_OVERHEAD);
-        KeptResults kept = new KeptResults(TestCluster.of(Protocol.PBFT, 4, 1, limits)
-                .at(Versions.newest())
-                .config()
-                .limits());
+        KeptResults kept = new KeptResults(
+                TestCluster.of(Protocol.PBFT, 4, 1, limits).config().limits());
         RequestId id = new RequestId(new ClientId(0), 1, 1);
-        Origin origin = Origin.of(new Operation(id.client(), new SequenceNumber(1), Bytes.EMPTY));
+        Origin origin = Origin.of(TestOperations.of(id.client(), new SequenceNumber(1), Bytes.EMPTY));
         kept.add(
                 id,
                 new Statement(origin, id.client(), Digest.sha256(), Result.ok(Bytes.wrap(new byte[largest])))

@@ -3,7 +3,6 @@ package dev.quorate.core.smr.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
-import dev.quorate.core.Versions;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
@@ -29,7 +28,7 @@ class ExcusedWaitsTest extends TestParts {
     private final PrimaryJudge judge;
 
     ExcusedWaitsTest() {
-        use(keys.at(Versions.newest()), new CommonParts());
+        use(keys, new CommonParts());
         judge = new PrimaryJudge(keys.config(), parts.readings, parts.synchronizer, client -> 3, parts.effects);
         parts.synchronizer.allowForUis(25);
         pass(TENURE);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
-import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.ReqViewChange;
@@ -301,11 +300,7 @@ class PrimaryJudgeTest extends TestParts {
 
     @Test
     void withoutTrialsThatExcuseLasts() {
-        use(
-                keys.in(keys.config()
-                        .withVersions(Versions.newest())
-                        .withLimits(SMALL.with(Limit.PRIMARY_TRIAL_SECONDS, 0))),
-                InstantLinks.pbft());
+        use(keys.in(keys.config().withLimits(SMALL.with(Limit.PRIMARY_TRIAL_SECONDS, 0))), InstantLinks.pbft());
         assertThat(ticksOnExcuses(0)).isEqualTo(9_999);
     }
 }

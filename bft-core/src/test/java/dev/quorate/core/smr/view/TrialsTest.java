@@ -3,9 +3,7 @@ package dev.quorate.core.smr.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
-import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
-import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Request;
@@ -33,8 +31,9 @@ class TrialsTest extends TestParts {
     }
 
     private void configure(int periodSeconds) {
-        ClusterConfig newest = keys.config().withVersions(Versions.newest());
-        use(keys.in(newest.withLimits(SMALL.with(Limit.PRIMARY_TRIAL_SECONDS, periodSeconds))), new CommonParts());
+        use(
+                keys.in(keys.config().withLimits(SMALL.with(Limit.PRIMARY_TRIAL_SECONDS, periodSeconds))),
+                new CommonParts());
     }
 
     private void tick() {
@@ -182,7 +181,7 @@ class TrialsTest extends TestParts {
         configure(0);
         assertThat(reasons(100, 1)).isEmpty();
 
-        use(4, SMALL);
+        use(keys.in(keys.config().withLimits(SMALL)).atLevel(3), new CommonParts());
         assertThat(reasons(100, 1)).isEmpty();
     }
 

@@ -8,6 +8,7 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.Versions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -71,9 +72,13 @@ class ChangePreflightTest {
         List<String> addresses = IntStream.rangeClosed(1, n)
                 .mapToObj(port -> "127.0.0.1:" + port)
                 .toList();
-        return ClusterChange.of(
-                ClusterFolder.create(temporary.resolve("cluster"), ClusterFolder.Choices.of(protocol), addresses, 1)
-                        .config());
+        return ClusterChange.of(ClusterFolder.create(
+                        temporary.resolve("cluster"),
+                        ClusterFolder.Choices.of(protocol),
+                        addresses,
+                        1,
+                        Versions.newest())
+                .config());
     }
 
     private static String said(ClusterChange change) {

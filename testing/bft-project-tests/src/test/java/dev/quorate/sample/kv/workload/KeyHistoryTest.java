@@ -2,7 +2,11 @@ package dev.quorate.sample.kv.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KeyValueStore;
@@ -136,8 +140,13 @@ class KeyHistoryTest {
                         call.returnedNanos(),
                         call.result().map(result -> Result.ok(Bytes.wrap(ResultFormat.encode(result))))))
                 .toList();
-        ServiceModel store =
-                new ServiceModel(KeyValueStore::new, KvLimits.MAX_RESULT_BYTES, operation -> Optional.of(KEY));
+        ServiceModel store = new ServiceModel(
+                KeyValueStore::new,
+                new CallRules(
+                        Versions.newestLevel(),
+                        Limits.defaults().with(Limit.MAX_RESULT_BYTES, KvLimits.MAX_RESULT_BYTES)),
+                operation -> Optional.of(KEY),
+                0);
         return new Linearizability<>(store, 100_000).verdict(new History(same, 1_000))
                 instanceof LinearizabilityVerdict.Linearizable;
     }
