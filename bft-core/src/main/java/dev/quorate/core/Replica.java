@@ -51,10 +51,13 @@ public interface Replica extends AutoCloseable {
     boolean isRunning();
 
     /**
-     * Shuts the replica down gracefully. It first waits up to 10 seconds for a checkpoint, or 70 with a slow USIG, if a quorum is
-     * connected and the calling thread is not interrupted, so that its next start has nothing to replay. Then it waits up to 30
-     * seconds for its threads. If the service or the listener has not returned by then, this method logs a warning and returns; a
-     * thread that still uses the store or the USIG keeps them locked until the process ends. Further calls do nothing.
+     * Shuts the replica down gracefully. Further calls do nothing.
+     *
+     * <p>It first waits for a checkpoint, so that its next start has nothing to replay. That takes up to 10 seconds, or 70 with a slow
+     * USIG, and is skipped if no quorum is connected or the calling thread is interrupted.
+     *
+     * <p>Then it waits up to 30 seconds for its threads. If one is still running, this method logs a warning and returns. A thread that
+     * is stuck in a disk or USIG call keeps the store locked until that call ends.
      */
     @Override
     void close();
