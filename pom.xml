@@ -96,7 +96,9 @@
     <test.compiler>-XX:TieredStopAtLevel=${test.tier} "@${maven.multiModuleProjectDirectory}/.mvn/test.options" "-XX:CompilerDirectivesFile=${maven.multiModuleProjectDirectory}/.mvn/test-compiler.json"</test.compiler>
     <!-- Two test JVMs run at a time, so a collector with several threads only adds work. -->
     <test.collector>-XX:+UseSerialGC</test.collector>
-    <!-- No test waits for a time; this ends a build that hangs. -->
+    <!-- Ends a test that hangs. On its own thread, it is ended even in a loop or wait that ignores interrupts. -->
+    <test.timeout>5 m</test.timeout>
+    <!-- Ends a module's tests, and so a hang in a jqwik property, which has no timeout. -->
     <test.seconds>3600</test.seconds>
 
     <errorprone.version>2.42.0</errorprone.version>
@@ -354,12 +356,35 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+      <build>
+        <plugins>
+          <!-- Shortens the output. Options in .mvn would also silence a user's project inside this directory. -->
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <version>3.6.0</version>
+            <inherited>false</inherited>
+            <executions>
+              <execution>
+                <id>short-output</id>
+                <phase>test</phase>
+                <goals><goal>bsh-property</goal></goals>
+                <configuration>
+                  <source>source(project.getBasedir() + "/.mvn/short-output.bsh");</source>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- Checks all code with Error Prone, the formatter and the rules on layers, and builds the starter. .ci/run switches it on. -->
       <id>lint</id>
       <properties>
         <excludedGroups>long</excludedGroups>
+        <!-- How many of the slowest tests the summary lists. -->
+        <test.slowest>20</test.slowest>
       </properties>
       <modules>
         <module>starter</module>
@@ -422,6 +447,8 @@
         <!-- With Java's own limits for inlining, most test JVMs end before the optimising compiler is done. -->
         <test.compiler>-XX:MaxInlineLevel=4 -XX:InlineSmallCode=500 -XX:FreqInlineSize=80</test.compiler>
         <test.collector>-XX:+UseParallelGC -XX:ParallelGCThreads=2</test.collector>
+        <!-- Must stay below the ten minutes with which some tests switch retransmission off. -->
+        <test.timeout>9 m</test.timeout>
         <test.seconds>7200</test.seconds>
       </properties>
       <build>
@@ -431,8 +458,6 @@
             <configuration>
               <systemPropertyVariables>
                 <quorate.test.long>true</quorate.test.long>
-                <!-- Must stay below the ten minutes with which some tests switch retransmission off. -->
-                <junit.jupiter.execution.timeout.default>9 m</junit.jupiter.execution.timeout.default>
                 <quorate.test.lock>${maven.multiModuleProjectDirectory}/target/long-tests.lock</quorate.test.lock>
               </systemPropertyVariables>
             </configuration>
@@ -640,6 +665,9 @@
             <forkedProcessTimeoutInSeconds>${test.seconds}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
+                junit.jupiter.execution.timeout.default = ${test.timeout}
+                junit.jupiter.execution.timeout.thread.mode.default = separate_thread
+                junit.jupiter.execution.timeout.mode = disabled_on_debug
                 jqwik.database = target/jqwik-database
                 jqwik.reporting.onlyfailures = true
               </configurationParameters>

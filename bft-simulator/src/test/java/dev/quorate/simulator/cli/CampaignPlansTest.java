@@ -9,9 +9,6 @@ import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.fault.RunPlan;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -83,13 +80,5 @@ final class CampaignPlansTest {
                         .map(Fault::kind)
                         .distinct())
                 .containsExactlyInAnyOrderElementsOf(EnumSet.allOf(Fault.Kind.class));
-    }
-
-    @Test
-    void theManualDescribesEveryFeature() throws IOException {
-        assertThat(Files.readString(Path.of("../docs/internals/simulator.md")))
-                .contains(Stream.of(Feature.values())
-                        .map(feature -> "`" + feature.label() + "`")
-                        .toList());
     }
 }

@@ -53,6 +53,24 @@ class SharedFixtureTest {
                         "Boolean.getBoolean(\"quorate.test.long\") ? 8 : 2",
                         ".ci/evidence would leave out the long part. Use @FirstCasesInGate, or the tag partly-long"),
                 new Rule(
+                        "(?s)\\A(?!package dev\\.quorate\\.project).*(\"(\\.\\./)+(docs|starter|bft-|extensions|testing|\\.|[A-Z]+\\.md)[^\"]|Path\\.of\\(\"\\.\\.[/.]*\"|Path\\.of\\(\"\"\\)\\s*\\.toAbsolutePath\\(\\)\\s*\\.getParent)",
+                        "Path.of(\"../docs/concepts.md\")",
+                        ".ci/changed would miss a change to a file outside the module. Move the test to bft-project-tests,"
+                                + " or add the file to .ci/inputs.sh",
+                        Set.of(
+                                // These are in bft-project-tests.
+                                "CommandsPageTest",
+                                "ConfigurationPageTest",
+                                "DocumentedCommandsTest",
+                                // .ci/inputs.sh covers these.
+                                "CheckersAgreeTest",
+                                "Edit",
+                                "GuideTerminal",
+                                "InspectingTest",
+                                "ReceiptBordersTest",
+                                "ReceiptsTest",
+                                "TwentyChangesTest")),
+                new Rule(
                         "Replica\\.builder\\(|<Replica> \\w+ = new |Replica\\[]",
                         "List<Replica> replicas = new ArrayList<>();",
                         "Replicas that a test starts by itself can leak, or halt unnoticed. Use TestCluster",

@@ -10,6 +10,7 @@ import dev.quorate.core.Identity;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.Versions;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.InvalidKeyException;
@@ -61,12 +62,13 @@ public final class ClusterKeys {
             clientInfos.add(new ClientInfo(new ClientId(id), publicKey(clientKeys.get(id))));
         }
         ClusterConfig config = new ClusterConfig(
-                ClusterConfig.newClusterId(RANDOM),
-                Protocol.PBFT,
-                SignatureScheme.DEFAULT,
-                replicaInfos,
-                clientInfos,
-                limits);
+                        ClusterConfig.newClusterId(RANDOM),
+                        Protocol.PBFT,
+                        SignatureScheme.DEFAULT,
+                        replicaInfos,
+                        clientInfos,
+                        limits)
+                .withVersions(Versions.newest());
         return new ClusterKeys(config, replicaKeys, clientKeys);
     }
 

@@ -14,10 +14,6 @@ import dev.quorate.gateway.ScriptedClient;
 import dev.quorate.gateway.json.Json;
 import dev.quorate.gateway.json.Mappings;
 import dev.quorate.objects.LocalClient;
-import dev.quorate.operator.inspect.ProblemKind;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -283,14 +279,6 @@ class RoutesTest {
         assertThat(text(ask("/Bank/balances/read", Map.of("limit", List.of("0")), "")))
                 .contains("400", "limit");
         assertThat(text(ask("/Bank/secret/read", Map.of(), ""))).contains("409", "WatchRule");
-    }
-
-    @Test
-    void theGuideListsEveryProblem() throws IOException {
-        String guide = Files.readString(Path.of("../../docs/build/gateway.md"));
-        for (ProblemKind kind : ProblemKind.values()) {
-            assertThat(guide).contains("| " + kind.status() + " | `" + kind.title() + "` | " + kind.outcome() + " |");
-        }
     }
 
     @Test

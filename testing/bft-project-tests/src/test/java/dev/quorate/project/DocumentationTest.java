@@ -1,4 +1,4 @@
-package dev.quorate.core.docs;
+package dev.quorate.project;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +10,8 @@ import dev.quorate.core.message.MessageType.Proof;
 import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Mode.Permission;
+import dev.quorate.operator.inspect.ProblemKind;
+import dev.quorate.simulator.fault.Feature;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -48,7 +50,7 @@ class DocumentationTest {
 
     private static Set<String> inTests(Pattern pattern) {
         return Pages.sources("src/test/java").stream()
-                .flatMap(source -> pattern.matcher(Pages.read(source)).results())
+                .flatMap(source -> pattern.matcher(Sources.read(source)).results())
                 .map(found -> found.group(1).toUpperCase(Locale.ROOT))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
@@ -58,6 +60,31 @@ class DocumentationTest {
                 .flatMap(line -> pattern.matcher(line).results())
                 .map(found -> found.group(1))
                 .toList();
+    }
+
+    @Test
+    void everyFeatureOfTheSimulatorIsDescribed() {
+        assertThat(Pages.text("docs/internals/simulator.md"))
+                .contains(Arrays.stream(Feature.values())
+                        .map(feature -> "`" + feature.label() + "`")
+                        .toList());
+    }
+
+    @Test
+    void everyProblemOfTheGatewayIsListed() {
+        String guide = Pages.text("docs/build/gateway.md");
+        for (ProblemKind kind : ProblemKind.values()) {
+            assertThat(guide).contains("| " + kind.status() + " | `" + kind.title() + "` | " + kind.outcome() + " |");
+        }
+    }
+
+    @Test
+    void theUsigGuideRegistersTheProviderThatIsTested() {
+        String registration =
+                Pages.text("docs/build/custom-usig.md").split("```text\n", 2)[1].split("\n", 2)[0];
+        assertThat(Pages.lines(
+                        "testing/bft-usig-testkit/src/test/resources/META-INF/services/dev.quorate.usig.UsigProvider"))
+                .contains(registration);
     }
 
     /** The table is in the comment of {@link Mode}. */

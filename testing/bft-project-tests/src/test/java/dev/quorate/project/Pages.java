@@ -1,4 +1,7 @@
-package dev.quorate.core.docs;
+package dev.quorate.project;
+
+import static dev.quorate.project.Sources.ROOT;
+import static dev.quorate.project.Sources.read;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,9 +17,6 @@ import java.util.stream.Stream;
 
 /** The project's documentation and sources, as files. */
 final class Pages {
-    /** Surefire runs in the module's directory. */
-    static final Path ROOT = Path.of("").toAbsolutePath().getParent();
-
     private Pages() {}
 
     /** All pages in Markdown. */
@@ -34,31 +34,17 @@ final class Pages {
         return pages;
     }
 
-    static String read(Path file) {
-        try {
-            return Files.readString(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    static String text(String page) {
+        return read(ROOT.resolve(page));
     }
 
     static List<String> lines(String page) {
-        return read(ROOT.resolve(page)).lines().toList();
-    }
-
-    /** The folders of all modules. */
-    static List<Path> modules() {
-        return Pattern.compile("<module>(.+)</module>")
-                .matcher(read(ROOT.resolve("pom.xml")))
-                .results()
-                .map(module -> ROOT.resolve(module.group(1)))
-                .distinct()
-                .toList();
+        return text(page).lines().toList();
     }
 
     /** The Java sources of all modules, below this folder of each. */
     static List<Path> sources(String folder) {
-        return modules().stream()
+        return Sources.modules().values().stream()
                 .map(module -> module.resolve(folder))
                 .filter(Files::isDirectory)
                 .flatMap(sources -> files(sources, ".java").stream())

@@ -1,7 +1,8 @@
-package dev.quorate.simulator.check;
+package dev.quorate.project;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.simulator.check.Invariant;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,8 +12,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Ties docs/internals/invariants.md to the code. */
-final class InvariantTest {
-    private static final Path PAGE = Path.of("../docs/internals/invariants.md");
+final class InvariantsPageTest {
+    private static final Path PAGE = Sources.ROOT.resolve("docs/internals/invariants.md");
 
     private static List<String[]> rows() throws IOException {
         return Files.readAllLines(PAGE).stream()

@@ -1,4 +1,4 @@
-package dev.quorate.sample.kv.cli;
+package dev.quorate.project;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,9 +42,9 @@ class ScriptLocaleTest {
         Files.createFile(target.resolve(copy.getFileName() + ".jar"));
         Files.createFile(target.resolve(copy.getFileName() + ".stamp"));
         Files.copy(
-                Path.of("../.mvn/launcher.sh"),
+                Sources.ROOT.resolve(".mvn/launcher.sh"),
                 Files.createDirectory(temporary.resolve(".mvn")).resolve("launcher.sh"));
-        return Files.copy(Path.of("..", script), copy);
+        return Files.copy(Sources.ROOT.resolve(script), copy);
     }
 
     private Path jdkThatPrintsItsCharset() throws IOException {

@@ -1,4 +1,4 @@
-package dev.quorate.core.docs;
+package dev.quorate.project;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,7 +18,7 @@ class LinksAndSnippetsTest {
     private static final Pattern PAGE = Pattern.compile("docs/[\\w/-]+\\.md");
     /** TutorialTest and FirmsGuideTest compile and run the code of these pages. */
     private static final List<Path> PROJECTS =
-            List.of(Pages.ROOT.resolve("docs/tutorial.md"), Pages.ROOT.resolve("docs/build/parties.md"));
+            List.of(Sources.ROOT.resolve("docs/tutorial.md"), Sources.ROOT.resolve("docs/build/parties.md"));
 
     static List<Path> pages() {
         return Pages.all();
@@ -27,12 +27,12 @@ class LinksAndSnippetsTest {
     @ParameterizedTest
     @MethodSource("pages")
     void linksLeadSomewhere(Path page) {
-        for (MatchResult link : LINK.matcher(Pages.read(page)).results().toList()) {
+        for (MatchResult link : LINK.matcher(Sources.read(page)).results().toList()) {
             if (!link.group(1).startsWith("http")) {
                 Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
                 assertThat(target).exists();
                 if (!link.group(2).isEmpty()) {
-                    assertThat(Pages.anchors(Pages.read(target))).contains(link.group(2));
+                    assertThat(Pages.anchors(Sources.read(target))).contains(link.group(2));
                 }
             }
         }
@@ -42,9 +42,10 @@ class LinksAndSnippetsTest {
     void pagesThatSourcesNameExist() {
         for (String folder : List.of("src/main/java", "src/test/java")) {
             for (Path source : Pages.sources(folder)) {
-                assertThat(PAGE.matcher(Pages.read(source)).results().map(MatchResult::group))
+                assertThat(PAGE.matcher(Sources.read(source)).results().map(MatchResult::group))
                         .as("pages named in %s", source)
-                        .allSatisfy(page -> assertThat(Pages.ROOT.resolve(page)).exists());
+                        .allSatisfy(
+                                page -> assertThat(Sources.ROOT.resolve(page)).exists());
             }
         }
     }
@@ -52,7 +53,7 @@ class LinksAndSnippetsTest {
     @Test
     void everySnippetOfJavaIsCodeOfATest() {
         List<String> sources = Pages.sources("src/test/java").stream()
-                .map(source -> withoutSpace(Pages.read(source)))
+                .map(source -> withoutSpace(Sources.read(source)))
                 .toList();
         for (Path page :
                 pages().stream().filter(each -> !PROJECTS.contains(each)).toList()) {
@@ -66,7 +67,7 @@ class LinksAndSnippetsTest {
 
     /** SpringBootGuideTest compiles and runs the code of that section. */
     private static String withoutSpringBoot(Path page) {
-        String text = Pages.read(page);
+        String text = Sources.read(page);
         return page.endsWith("docs/build/hosting.md")
                 ? text.replaceFirst("(?ms)^## Spring Boot$.*?(?=^## |\\z)", "")
                 : text;
@@ -78,11 +79,11 @@ class LinksAndSnippetsTest {
 
     @Test
     void everyDependencyIsAModuleInItsVersion() {
-        String pom = Pages.read(Pages.ROOT.resolve("pom.xml"));
+        String pom = Sources.read(Sources.ROOT.resolve("pom.xml"));
         int found = 0;
         for (Path page : pages()) {
             for (MatchResult dependency :
-                    DEPENDENCY.matcher(Pages.read(page)).results().toList()) {
+                    DEPENDENCY.matcher(Sources.read(page)).results().toList()) {
                 if (dependency.group(1).equals("junit-jupiter")) {
                     assertThat(pom).contains("<junit.version>" + dependency.group(2) + "</junit.version>");
                 } else if (dependency.group(1).equals("slf4j-simple")) {
@@ -90,7 +91,7 @@ class LinksAndSnippetsTest {
                 } else if (dependency.group(1).startsWith("maven-")) {
                     assertThat(withoutSpace(pom)).contains(withoutSpace(dependency.group()));
                 } else if (!dependency.group(1).equals("spring-boot-starter-parent")) {
-                    assertThat(Pages.modules()).anyMatch(module -> module.endsWith(dependency.group(1)));
+                    assertThat(Sources.modules().values()).anyMatch(module -> module.endsWith(dependency.group(1)));
                     assertThat(pom).contains("<version>" + dependency.group(2) + "</version>");
                 }
                 found++;

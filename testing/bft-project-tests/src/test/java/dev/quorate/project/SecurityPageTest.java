@@ -1,4 +1,4 @@
-package dev.quorate.core.docs;
+package dev.quorate.project;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

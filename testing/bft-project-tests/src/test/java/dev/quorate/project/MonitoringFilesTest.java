@@ -1,18 +1,23 @@
-package dev.quorate.monitor;
+package dev.quorate.project;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ClusterFolder.Choices;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.Versions;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.junit.Ports;
+import dev.quorate.monitor.ReplicaEndpoint;
+import dev.quorate.testing.Counter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -23,6 +28,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,7 +39,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keeps the alerting rules, Grafana's dashboard and the guide in step with what a replica exports and logs. */
 class MonitoringFilesTest {
-    private static final Path ROOT = Path.of("").toAbsolutePath().getParent().getParent();
     private static final String GUIDE = "docs/operate/monitoring.md";
     private static final String INCIDENTS = "docs/operate/troubleshooting.md";
     private static final String ALERTS = "starter/deploy/alerts.yaml";
@@ -45,9 +50,13 @@ class MonitoringFilesTest {
     @BeforeAll
     static void scrapeAReplica(@TempDir Path dir) throws IOException {
         ClusterFolder folder = ClusterFolder.create(
-                dir.resolve("cluster"), Choices.of(Protocol.PBFT), List.of("127.0.0.1:" + Ports.next()), 1);
+                dir.resolve("cluster"),
+                Choices.of(Protocol.PBFT),
+                List.of("127.0.0.1:" + Ports.next()),
+                1,
+                Versions.newest());
         InetSocketAddress http = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        ReplicatedService service = new MonitorTest.Echo();
+        ReplicatedService service = new Counter();
 
         ReplicaEndpoint endpoint = ReplicaEndpoint.start(http);
         StoreProvider store = endpoint.timed(FileStore.in(folder.storeDirectory(0)));
@@ -63,10 +72,6 @@ class MonitoringFilesTest {
         }
     }
 
-    private static String read(String file) throws IOException {
-        return Files.readString(ROOT.resolve(file));
-    }
-
     /** The first group of each match. */
     private static List<String> find(String regex, String text) {
         return Pattern.compile(regex, Pattern.MULTILINE)
@@ -78,27 +83,29 @@ class MonitoringFilesTest {
     }
 
     /** What is in backticks in the first column of the tables in a section of a guide. */
-    private static List<String> listed(String guide, String heading) throws IOException {
-        String section = read(guide).split("\n## " + heading + "\n", 2)[1].split("\n## ", 2)[0];
+    private static List<String> listed(String guide, String heading) {
+        String section = Pages.text(guide).split("\n## " + heading + "\n", 2)[1].split("\n## ", 2)[0];
         return find("`([^`]+)`", String.join("\n", find("^\\| (`.*?) \\|", section)));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {GUIDE, ALERTS, ALERT_TESTS, GRAFANA})
-    void whatPeopleLookForIsMeasured(String file) throws IOException {
+    void whatPeopleLookForIsMeasured(String file) {
         List<String> exported = new ArrayList<>(find("^(\\w+)[ {]", metrics));
         exported.addAll(find("^# TYPE (\\w+)", metrics));
-        assertThat(find("\\b((?:quorate|jvm)_\\w+)", read(file))).isNotEmpty().isSubsetOf(exported);
+        assertThat(find("\\b((?:quorate|jvm)_\\w+)", Pages.text(file)))
+                .isNotEmpty()
+                .isSubsetOf(exported);
     }
 
     @Test
-    void theGuideListsAllMetrics() throws IOException {
+    void theGuideListsAllMetrics() {
         assertThat(listed(GUIDE, "Metrics"))
                 .containsExactlyInAnyOrderElementsOf(find("^# TYPE (quorate_\\w+)(?<!_seconds_max) ", metrics));
     }
 
     @Test
-    void theGuideListsAllStates() throws IOException {
+    void theGuideListsAllStates() {
         assertThat(listed(INCIDENTS, "What the status shows"))
                 .containsAll(Arrays.stream(ReplicaHealth.values())
                         .map(ReplicaHealth::label)
@@ -106,54 +113,44 @@ class MonitoringFilesTest {
     }
 
     @Test
-    void eachAlertIsListedAndTested() throws IOException {
-        List<String> alerts = find("- alert: (\\w+)", read(ALERTS));
+    void eachAlertIsListedAndTested() {
+        List<String> alerts = find("- alert: (\\w+)", Pages.text(ALERTS));
         assertThat(listed(INCIDENTS, "An alert fires")).containsExactlyInAnyOrderElementsOf(alerts);
-        assertThat(find("alertname=\"(\\w+)\"", read(ALERT_TESTS))).containsExactlyInAnyOrderElementsOf(alerts);
+        assertThat(find("alertname=\"(\\w+)\"", Pages.text(ALERT_TESTS))).containsExactlyInAnyOrderElementsOf(alerts);
     }
 
     @Test
-    void theWarningsInTheGuideAreLogged() throws IOException {
+    void theWarningsInTheGuideAreLogged() {
         StringBuilder code = new StringBuilder();
-        try (Stream<Path> files = Files.find(ROOT, 3, (path, attributes) -> path.endsWith("src"))) {
-            for (Path main : files.map(src -> src.resolve("main/java"))
-                    .filter(Files::isDirectory)
-                    .toList()) {
-                try (Stream<Path> sources =
-                        Files.find(main, Integer.MAX_VALUE, (path, attributes) -> attributes.isRegularFile())) {
-                    for (Path source : sources.toList()) {
-                        code.append(Files.readString(source).replaceAll("\"\\s*\\+ \"", ""));
-                    }
-                }
-            }
+        for (Path source : Pages.sources("src/main/java")) {
+            code.append(Sources.read(source).replaceAll("\"\\s*\\+ \"", ""));
         }
         assertThat(listed(INCIDENTS, "A line in the log")).isNotEmpty().allMatch(warning -> code.indexOf(warning) >= 0);
     }
 
     @Test
     void theAlertsPassTheirTests() throws IOException, InterruptedException {
-        promtool("test", "rules", ROOT.resolve(ALERT_TESTS).toString());
+        promtool("test", "rules", Sources.ROOT.resolve(ALERT_TESTS).toString());
     }
 
     @Test
     void theQueriesOfGrafanaAreValid(@TempDir Path dir) throws IOException, InterruptedException {
-        List<Json> rules = new ArrayList<>();
-        for (Tree panel : Tree.parse(read(GRAFANA)).at("panels").elements()) {
-            for (Tree target : panel.at("targets").elements()) {
-                String query = target.at("expr").text();
+        ObjectMapper json = new ObjectMapper();
+        List<Map<String, String>> rules = new ArrayList<>();
+        for (JsonNode panel : json.readTree(Pages.text(GRAFANA)).get("panels")) {
+            for (JsonNode target : panel.path("targets")) {
+                String query = target.get("expr").asText();
                 assertThat(query).as("keeps clusters apart").contains("job=\"$job\"");
                 assertThat(query).as("works at any scrape interval").doesNotContainPattern("rate\\([^)]*\\[\\d");
-                rules.add(new Json()
-                        .with("record", "query" + rules.size())
-                        .with("expr", query.replace("$__rate_interval", "4m")));
+                rules.add(Map.of("record", "query" + rules.size(), "expr", query.replace("$__rate_interval", "4m")));
             }
         }
-        Json file = new Json()
-                .with("groups", List.of(new Json().with("name", "grafana").with("rules", rules)));
+        assertThat(rules).isNotEmpty();
+        String file = json.writeValueAsString(Map.of("groups", List.of(Map.of("name", "grafana", "rules", rules))));
         promtool(
                 "check",
                 "rules",
-                Files.writeString(dir.resolve("rules.yaml"), file.toString()).toString());
+                Files.writeString(dir.resolve("rules.yaml"), file).toString());
     }
 
     private static void promtool(String... arguments) throws IOException, InterruptedException {

@@ -1,4 +1,4 @@
-package dev.quorate.core.docs;
+package dev.quorate.project;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,7 +17,7 @@ class NamedTestsTest {
     @Test
     void eachTestThatACommentNamesExists() {
         Map<String, String> tests = Pages.sources("src/test/java").stream()
-                .collect(Collectors.toMap(NamedTestsTest::className, Pages::read, String::concat));
+                .collect(Collectors.toMap(NamedTestsTest::className, Sources::read, String::concat));
 
         List<MatchResult> named = tests.values().stream()
                 .flatMap(source -> NAME.matcher(source).results())

@@ -1,0 +1,45 @@
+name: evidence
+
+on:
+  schedule:
+    - cron: '17 1 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency: evidence
+
+jobs:
+  evidence:
+    runs-on: ubuntu-latest
+    timeout-minutes: 360
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The rolling upgrade builds the previous release.
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - uses: actions/cache/restore@v4
+        with:
+          path: .evidence/passed
+          key: evidence-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: evidence-
+      - run: .ci/evidence
+        timeout-minutes: 345 # Leaves time to save the results, from which the next run resumes.
+      - uses: actions/cache/save@v4
+        if: always()
+        with:
+          path: .evidence/passed
+          key: evidence-${{ github.run_id }}-${{ github.run_attempt }}
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: logs
+          path: |
+            .evidence
+            !.evidence/previous-*
+          include-hidden-files: true
