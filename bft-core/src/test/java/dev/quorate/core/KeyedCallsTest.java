@@ -13,8 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyedCallsTest {
@@ -47,8 +49,9 @@ class KeyedCallsTest {
     }
 
     private final Counter service = new Counter();
-    private CallRules rules =
-            new CallRules(3, Limits.defaults().with(Limit.KEYED_CALL_MIB, 4).with(Limit.MAX_RESULT_BYTES, 4 << 20));
+    private CallRules rules = new CallRules(
+            Versions.newestLevel(),
+            Limits.defaults().with(Limit.KEYED_CALL_MIB, 4).with(Limit.MAX_RESULT_BYTES, 4 << 20));
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
     private SequenceNumber position = SequenceNumber.ZERO;
 
@@ -65,6 +68,18 @@ class KeyedCallsTest {
 
     private Optional<CallKey.Outcome> outcome(String key) throws Exception {
         return KeyedFormat.answer(execute(0, KeyedFormat.question(Digest.sha256(key.getBytes(UTF_8)))));
+    }
+
+    static IntStream levels() {
+        return IntStream.of(3, Versions.newestLevel());
+    }
+
+    /** From level 4 on, a longer pause than an hour counts as an outage, in which outcomes do not age. */
+    private void passInService(Duration time) throws Exception {
+        for (int hour = 0; hour < time.toHours(); hour++) {
+            now = now.plus(Duration.ofHours(1));
+            outcome("any");
+        }
     }
 
     @ParameterizedTest
@@ -102,11 +117,13 @@ class KeyedCallsTest {
         assertThat(call(1, "a", "2")).containsExactly(2, 2);
     }
 
-    @Test
-    void aFullClientIsRefusedUntilItsOutcomesExpireAndLosesNone() throws Exception {
+    @ParameterizedTest
+    @MethodSource("levels")
+    void aFullClientIsRefusedUntilItsOutcomesExpireAndLosesNone(int level) throws Exception {
+        rules = new CallRules(level, rules.limits());
         call(0, "a", "3000000");
         call(0, "b", "3000000");
-        now = now.plus(DAY);
+        passInService(DAY);
 
         assertThatThrownBy(() -> call(0, "c", "1")).hasMessage(KeyedCalls.OVER_QUOTA);
         assertThat(call(0, "a", "3000000")[0]).isOne();
@@ -117,18 +134,23 @@ class KeyedCallsTest {
         assertThat(outcome("a")).isEmpty();
     }
 
-    @Test
-    void theOutcomesOfAClientThatHasLeftGoToo() throws Exception {
+    @ParameterizedTest
+    @MethodSource("levels")
+    void theOutcomesOfAClientThatHasLeftGoToo(int level) throws Exception {
+        rules = new CallRules(level, rules.limits());
         for (int key = 0; key < 10; key++) {
             call(1, "key " + key, "1");
         }
-        now = now.plus(DAY.multipliedBy(2));
+        passInService(DAY);
+        now = now.plus(DAY);
 
         for (int question = 0; question < 3; question++) {
             outcome("any");
         }
 
-        assertThat(service.state().size()).as("the count and the totals").isEqualTo(2);
+        assertThat(service.state().size())
+                .as("the count, the totals and, from level 4 on, the clock")
+                .isEqualTo(level == 3 ? 2 : 3);
     }
 
     @Test
@@ -140,7 +162,8 @@ class KeyedCallsTest {
     }
 
     @Test
-    void theFormatsStay() throws Exception {
+    void theFormatsOfLevel3Stay() throws Exception {
+        rules = new CallRules(3, rules.limits());
         call(7, "a", "1");
 
         assertThat(Bytes.wrap(KeyedFormat.call(Digest.sha256(new byte[] {'a'}), new byte[] {'1'}))
@@ -176,9 +199,9 @@ class KeyedCallsTest {
 
     @Test
     void aResultThatWasTooLargeIsNeverReturnedInPart() throws Exception {
-        rules = new CallRules(3, rules.limits().with(Limit.MAX_RESULT_BYTES, 2048));
+        rules = new CallRules(Versions.newestLevel(), rules.limits().with(Limit.MAX_RESULT_BYTES, 2048));
         call(0, "a", "3000");
-        rules = new CallRules(3, rules.limits().with(Limit.MAX_RESULT_BYTES, 4096));
+        rules = new CallRules(Versions.newestLevel(), rules.limits().with(Limit.MAX_RESULT_BYTES, 4096));
 
         assertThat(call(0, "a", "3000").length).as("too large again").isGreaterThan(4096);
         assertThatThrownBy(outcome("a").orElseThrow()::result)
@@ -326,7 +349,7 @@ class KeyedCallsTest {
     }
 
     private void raiseLevel() {
-        rules = new CallRules(4, rules.limits());
+        rules = new CallRules(Versions.newestLevel(), rules.limits());
     }
 
     private byte[] refuse(String key) throws Exception {
@@ -338,8 +361,9 @@ class KeyedCallsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {3, 4})
+    @MethodSource("levels")
     void aDecisionsRefusalIsAnOutcomeAndReplacesNone(int level) throws Exception {
+        rules = new CallRules(3, rules.limits());
         call(0, "a", "1");
         rules = new CallRules(level, rules.limits());
 
@@ -350,7 +374,7 @@ class KeyedCallsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {3, 4})
+    @MethodSource("levels")
     void anOutageAgesAnOutcomeOfAnyLevelByAnHourAndPlainCallsAgeItFully(int level) throws Exception {
         rules = new CallRules(level, rules.limits());
         call(0, "a", "1");
@@ -373,7 +397,6 @@ class KeyedCallsTest {
 
     @Test
     void aDecisionsRefusalIsKeptForAClientWithoutRoom() throws Exception {
-        raiseLevel();
         call(0, "a", "3000000");
         call(0, "b", "3000000");
 
@@ -383,7 +406,7 @@ class KeyedCallsTest {
 
     @Test
     void aClusterWithoutRoomForOutcomesKeepsNoClock() {
-        rules = new CallRules(4, rules.limits().with(Limit.KEYED_CALL_MIB, 0));
+        rules = new CallRules(Versions.newestLevel(), rules.limits().with(Limit.KEYED_CALL_MIB, 0));
 
         assertThatThrownBy(() -> call(0, "a", "1")).hasMessage(KeyedCalls.OVER_QUOTA);
         assertThat(service.state().size()).isZero();

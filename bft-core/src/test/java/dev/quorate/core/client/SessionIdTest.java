@@ -6,6 +6,7 @@ import static dev.quorate.core.message.RequestId.QUESTION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
@@ -153,7 +154,7 @@ class SessionIdTest {
 
     @Test
     void aClosingClientSendsItsLastRequestAndNothingThatWaits() {
-        ClientSteps client = ClientSteps.atLevel(4);
+        ClientSteps client = ClientSteps.atLevel(Versions.newestLevel());
         client.invokesAll(1, "a", "b", "c").whatever();
 
         assertThat(ClientSteps.messagesIn(
@@ -172,10 +173,13 @@ class SessionIdTest {
 
     @Test
     void aClientClosesAtOnceIfItCannotFreeAnything() {
-        ClientSteps unused = ClientSteps.atLevel(4);
+        ClientSteps unused = ClientSteps.atLevel(Versions.newestLevel());
         ClientSteps earlier = ClientSteps.atLevel(3).invokes(1, "a").whatever();
-        ClientSteps cutOff =
-                ClientSteps.atLevel(4).invokes(1, "a").whatever().loses(1).loses(2);
+        ClientSteps cutOff = ClientSteps.atLevel(Versions.newestLevel())
+                .invokes(1, "a")
+                .whatever()
+                .loses(1)
+                .loses(2);
 
         for (ClientSteps client : List.of(unused, earlier, cutOff)) {
             client.on(new ClientEvent.Close(2))
@@ -196,7 +200,10 @@ class SessionIdTest {
 
     @Test
     void aBareQuorumIsEnoughToCloseASession() {
-        ClientSteps client = ClientSteps.atLevel(4).loses(3).invokes(1, "a").whatever();
+        ClientSteps client = ClientSteps.atLevel(Versions.newestLevel())
+                .loses(3)
+                .invokes(1, "a")
+                .whatever();
 
         assertThat(ClientSteps.messagesIn(client.on(new ClientEvent.Close(2)).take(), Request.class))
                 .extracting(Request::kind)

@@ -52,7 +52,7 @@ final class OwnGapTest extends History {
     @Test
     void theProbesOfItsPeersAllowNoStop() {
         TestCluster keys = TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults());
-        cluster = new Cluster(rules, new Keys(keys.atLevel(4)), List.of(0, 1, 2));
+        cluster = new Cluster(rules, new Keys(keys), List.of(0, 1, 2));
         assertThatReplica2Becomes(READY);
         assertThatProbesAllowAStop(true, true, true);
 

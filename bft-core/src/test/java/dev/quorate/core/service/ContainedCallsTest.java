@@ -21,6 +21,7 @@ import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
 import dev.quorate.core.TestOperations;
+import dev.quorate.core.Versions;
 import dev.quorate.core.map.MapStore;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
@@ -41,7 +42,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** At level 3, a call that fails in the same way everywhere changes nothing, and its client gets the reason. */
+/** From level 3 on, a call that fails in the same way everywhere changes nothing, and its client gets the reason. */
 class ContainedCallsTest {
     private static final SequenceNumber FIRST = new SequenceNumber(1);
     private static final Limits LIMITS = Limits.defaults()
@@ -49,7 +50,7 @@ class ContainedCallsTest {
             .with(Limit.MAX_CALL_READ_BYTES, 50_000)
             .with(Limit.MAX_CALL_NODE_BYTES, 200_000)
             .with(Limit.MAX_RESULT_BYTES, 200);
-    private static final CallRules RULES = new CallRules(3, LIMITS);
+    private static final CallRules RULES = new CallRules(Versions.newestLevel(), LIMITS);
 
     private final Scripted service = new Scripted();
     private final ServiceRunner runner = new ServiceRunner(service, RULES, 0);
@@ -270,7 +271,7 @@ class ContainedCallsTest {
         wrapped.execute(operation.withRules(fourth));
 
         assertThat(call(fourth, wrapped.script).outcome()).isEqualTo(Result.Outcome.REFUSED);
-        assertThatThrownBy(() -> wrapped.execute(operation.withRules(RULES)))
+        assertThatThrownBy(() -> wrapped.execute(operation.withRules(new CallRules(3, LIMITS))))
                 .isInstanceOf(OperationRefusedException.class);
         assertThat(wrapped.execute(operation.withRules(fourth))).isEmpty();
         wrapped.script = reading(101);

@@ -16,6 +16,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateMap;
+import dev.quorate.core.Versions;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
@@ -35,10 +36,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Timers in a map, as a replica's runner fires them. */
 class MapTimersTest {
-    private static final CallRules RULES = new CallRules(4, Limits.defaults().with(Limit.MAX_BATCH_REQUESTS, 3));
+    private static final CallRules RULES =
+            new CallRules(Versions.newestLevel(), Limits.defaults().with(Limit.MAX_BATCH_REQUESTS, 3));
+    private static final CallRules LEVEL_4 = new CallRules(4, RULES.limits());
     private static final ClientId SETTER = new ClientId(7);
 
     private final List<String> fired = new ArrayList<>();
@@ -95,8 +100,14 @@ class MapTimersTest {
                 early -> {});
     }
 
-    @Test
-    void timersFireOnceInTheOrderOfDeadlineAndKeyAndLeaveNothingBehind() {
+    static IntStream levels() {
+        return IntStream.of(4, Versions.newestLevel());
+    }
+
+    @ParameterizedTest
+    @MethodSource("levels")
+    void timersFireOnceInTheOrderOfDeadlineAndKeyAndLeaveNothingBehind(int level) {
+        rules = new CallRules(level, rules.limits());
         assertThat(at(0, "b 20", "a 20", "moved 5", "moved 10", "gone 1", "gone")
                         .deadlineMillis())
                 .isEqualTo(10);
@@ -108,7 +119,8 @@ class MapTimersTest {
     }
 
     @Test
-    void aBatchFiresABoundedNumberAndOneMoreForEachCall() {
+    void atLevel4ABatchFiresABoundedNumberAndOneMoreForEachCall() {
+        rules = LEVEL_4;
         at(0, IntStream.range(0, 20).mapToObj(key -> key + " 1").toArray(String[]::new));
         at(1);
         assertThat(fired).hasSize(3);
@@ -116,8 +128,10 @@ class MapTimersTest {
         assertThat(fired).hasSize(8);
     }
 
-    @Test
-    void aTimerThatSetsItselfStarvesNoOtherAndOneThatFailsIsUndone() {
+    @ParameterizedTest
+    @MethodSource("levels")
+    void aTimerThatSetsItselfStarvesNoOtherAndOneThatFailsIsUndone(int level) {
+        rules = new CallRules(level, rules.limits());
         at(0, "again 1", "fail 1", "other 2");
         assertThat(at(5).deadlineMillis()).isEqualTo(6);
         at(6);
@@ -125,7 +139,7 @@ class MapTimersTest {
     }
 
     private void useTurnsOf(int timers) {
-        rules = new CallRules(5, Limits.defaults().with(Limit.TIMERS_PER_BATCH, timers));
+        rules = new CallRules(Versions.newestLevel(), Limits.defaults().with(Limit.TIMERS_PER_BATCH, timers));
     }
 
     /** A client sets timers whose keys begin with its id. */
@@ -249,8 +263,10 @@ class MapTimersTest {
         assertThat(runner.runningCall()).contains(new NamedCall(position, SETTER, "a timer", false));
     }
 
-    @Test
-    void aRefusedTimerIsRemovedWithoutRunning() {
+    @ParameterizedTest
+    @MethodSource("levels")
+    void aRefusedTimerIsRemovedWithoutRunning(int level) {
+        rules = new CallRules(level, rules.limits());
         at(0, "halt 1");
         List<NamedCall> refused = new ArrayList<>();
         runner.refuse((client, any) -> client.equals(SETTER), true);
@@ -275,6 +291,7 @@ class MapTimersTest {
 
     /** What fires when clients set, move and cancel timers at random, across a raise of the level and pauses. */
     private List<String> randomHistory(boolean restores) throws Exception {
+        rules = LEVEL_4;
         Random random = new Random(1);
         for (int batch = 0; batch < 200; batch++) {
             if (batch >= 20) {

@@ -170,16 +170,17 @@ class EndOfEpochTest {
 
     @Test
     void fromLevel2OnARefusalHasNoReason() {
-        Replicated epoch = new Replicated(keys, keys.config().withVersions(new Versions(2, 0)));
-
-        assertThat(epoch.end.execute(Bytes.EMPTY, new SequenceNumber(1))).isEqualTo(Result.refused(Bytes.EMPTY));
+        for (int level = 2; level <= Versions.newestLevel(); level++) {
+            Replicated epoch = new Replicated(keys, keys.atLevel(level).config());
+            assertThat(epoch.end.execute(Bytes.EMPTY, new SequenceNumber(1))).isEqualTo(Result.refused(Bytes.EMPTY));
+        }
     }
 
     // --- versions of the service
 
     /** An epoch that ends at 4, with a change from version 1 of the service to version 2. */
     private Replicated raisingTheServiceVersion() {
-        ClusterConfig config = keys.config().withVersions(new Versions(3, 1));
+        ClusterConfig config = keys.config().withVersions(new Versions(Versions.newestLevel(), 1));
         SignedChange signed = SignedChange.of(
                 config,
                 ClusterChange.of(config).raiseServiceVersion().next(),

@@ -75,7 +75,7 @@ class RejoinWaitTest {
     @ParameterizedTest
     @CsvSource({"PBFT, 7, true, 12", "MINBFT, 5, true, 12", "PBFT, 7, false, 8", "MINBFT, 5, false, 12"})
     @DisplayName("C6 the primary is not suspected when the window is used up")
-    void c6TheWindowIsUsedUp(Protocol protocol, int replicas, boolean isLevel2, long executed) {
+    void c6TheWindowOrTheEpochIsUsedUp(Protocol protocol, int replicas, boolean isLevel2, long executed) {
         TestCluster keys = TestCluster.of(
                 protocol,
                 replicas,
