@@ -23,6 +23,9 @@ import dev.quorate.simulator.check.ServiceWords;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.check.WatchesChecker;
 import dev.quorate.simulator.crypto.SimulatedSignatures;
+import dev.quorate.simulator.determinism.DeterminismCheck;
+import dev.quorate.simulator.determinism.Recording;
+import dev.quorate.simulator.determinism.ReplaySubject;
 import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.fault.FeatureDraw;
 import dev.quorate.simulator.fault.RunPlan;
@@ -49,21 +52,31 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /**
  * Simulates clusters that replicate a service, under faults drawn from a seed. In a test:
  *
  * <pre>{@code
  * Simulation simulation = Simulation.of(Counter::new, random -> Bytes.copyOf(new byte[] {(byte) random.below(10)}));
- * for (long seed = 0; seed < 100; seed++) {
- *     simulation.run(seed).requireHolds();
- * }
+ * simulation.requireHolds(100);
  * }</pre>
+ *
+ * <p>The calls to your own service are then replayed, past its pending deadlines, in child JVMs with another locale, time zone,
+ * charset, environment and hash order. Any difference fails the run. The children get a deep copy of the service's factory; if
+ * that fails, the {@link #remarks} say so.
  *
  * <p>Not thread-safe, but separate instances may run concurrently.
  */
 public final class Simulation {
     private static final int KEPT_EVENTS = 400;
+
+    /** This many seeds share their child JVMs, which bounds the calls kept in memory. */
+    private static final int SEEDS_PER_GROUP = 25;
+
+    /** A single run cannot share child JVMs, so a long loop over seeds would spend most of its time starting them. */
+    private static final int SINGLE_RUNS_WITH_CHILDREN = 4;
 
     private final Supplier<? extends ReplicatedService> services;
     private final OperationGenerator operations;
@@ -85,10 +98,14 @@ public final class Simulation {
     private Set<Capability> capabilities = Capability.present();
     private Consumer<World> observer = world -> {};
     private Optional<Application> application = Optional.empty();
+    private DeterminismCheck determinism;
+    private boolean usesChildren = true;
+    private long singleRuns;
 
     private Simulation(Supplier<? extends ReplicatedService> services, OperationGenerator operations) {
         this.services = services;
         this.operations = operations;
+        this.determinism = new DeterminismCheck(services, services::get);
     }
 
     /** Creates a simulation of the built-in service, {@link SimService}. */
@@ -123,6 +140,18 @@ public final class Simulation {
     /** Sets how reports describe operations and results. */
     public Simulation describedBy(ServiceWords words) {
         this.words = words;
+        return this;
+    }
+
+    /** Sets how replays create and inspect the service. For internal use only. */
+    public Simulation replayedAs(ReplaySubject subject) {
+        this.determinism = new DeterminismCheck(services, subject);
+        return this;
+    }
+
+    /** Starts no child JVMs. This saves a few seconds, but misses behaviour that differs between machines. */
+    public Simulation inOneJvm() {
+        this.usesChildren = false;
         return this;
     }
 
@@ -292,28 +321,57 @@ public final class Simulation {
         return new FeatureDraw(service, Versions.newest(own), protocol, replicas, mild, always, never);
     }
 
-    /** Runs one seed. */
+    /** Runs one seed. Only the first four calls replay their run in child JVMs, so use {@link #requireHolds(int)} for many seeds. */
     public SimulationResult run(long seed) {
-        return run(seed, UnaryOperator.identity());
+        SimulationResult result = runGroup(seed, 1, usesChildren && singleRuns++ < SINGLE_RUNS_WITH_CHILDREN);
+        warnOnce(determinism.unchecked());
+        return result;
+    }
+
+    /** Runs consecutive seeds. Returns a run that fails, or else the last. */
+    private SimulationResult runGroup(long first, int seeds, boolean withChildren) {
+        boolean isReplayed = service == Feature.Service.USERS;
+        DeterminismCheck.Group group = determinism.newGroup(words, isReplayed && withChildren);
+        List<SimulationResult> results = new ArrayList<>();
+        for (int i = 0; i < seeds; i++) {
+            SimulationResult result =
+                    isReplayed ? runAndReplay(first + i, group) : run(first + i, UnaryOperator.identity());
+            if (!result.holds()) {
+                return result;
+            }
+            results.add(result);
+        }
+        return group.compare()
+                .map(failure -> results.get(failure.run()).with(failure.violation()))
+                .orElse(results.get(seeds - 1));
+    }
+
+    private SimulationResult runAndReplay(long seed, DeterminismCheck.Group group) {
+        return SharedWarnings.during(logged, () -> {
+            Recording recording = new Recording(reads);
+            SimulationResult result =
+                    simulate(seed, plan(seed), observer.andThen(world -> world.observe(recording::observe)));
+            return result.holds() ? group.add(recording).map(result::with).orElse(result) : result;
+        });
     }
 
     /** Runs a plan that a test has edited, to script what chance rarely draws. No command repeats such a run. */
     SimulationResult run(long seed, UnaryOperator<RunPlan> edit) {
         try {
-            return SharedWarnings.during(logged, () -> simulate(seed, edit.apply(plan(seed))));
+            return SharedWarnings.during(logged, () -> simulate(seed, edit.apply(plan(seed)), observer));
         } finally {
             application.ifPresent(Application::stop);
         }
     }
 
-    private SimulationResult simulate(long seed, RunPlan plan) {
+    private SimulationResult simulate(long seed, RunPlan plan, Consumer<World> watcher) {
         CoreFactory machines = plan.has(Feature.ARBITRARY_HEURISTICS) ? new ArbitraryHeuristics(new Seed(seed)) : cores;
         Keyring keyring = new Keyring(machines, new Seed(seed), SignatureScheme.named(signatureScheme));
         if (plan.has(Feature.OPERATORS)) {
             Incident incident = application.isPresent() ? Incident.OF_APPLICATION : Incident.draw(new Seed(seed), plan);
             FlawedCode code = new FlawedCode(incident, plan.service().hasTimersAndReceipts(), application);
             World world = world(new Seed(seed), plan, keyring, code::deployed);
-            observer.accept(world);
+            watcher.accept(world);
             new IncidentRun(world, keyring, plan, incident, code).execute(!mild);
             return result(world, plan, List.of());
         }
@@ -322,7 +380,7 @@ public final class Simulation {
         World world = world(new Seed(seed), plan, keyring, new RunServices(deployed, plan)::forReplica);
         List<Checker> checkers = checkers(world, plan);
         checkers.forEach(world::check);
-        observer.accept(world);
+        watcher.accept(world);
         SimCluster cluster = new SimCluster(
                 world,
                 keyring,
@@ -337,20 +395,29 @@ public final class Simulation {
 
     /** Runs the seeds from 0 to {@code seeds - 1}; throws an {@link AssertionError} with the report of the first that fails. */
     public void requireHolds(int seeds) {
-        for (long seed = 0; seed < seeds; seed++) {
-            run(seed).requireHolds();
+        for (long seed = 0; seed < seeds; seed += SEEDS_PER_GROUP) {
+            runGroup(seed, (int) Math.min(SEEDS_PER_GROUP, seeds - seed), usesChildren)
+                    .requireHolds();
         }
-        remarks()
-                .forEach(remark ->
-                        System.getLogger(Simulation.class.getName()).log(System.Logger.Level.WARNING, remark));
+        warnOnce(remarks());
+    }
+
+    private void warnOnce(List<String> remarks) {
+        for (String remark : remarks) {
+            if (logged.add(remark)) {
+                LoggerFactory.getLogger(Simulation.class).warn(remark);
+            }
+        }
     }
 
     /**
-     * Returns what the runs so far have left untested, such as methods that never succeeded. {@link #requireHolds(int)} logs these
-     * remarks.
+     * Returns what the runs so far have left untested, such as methods that never succeeded and timer handlers that never ran.
+     * {@link #requireHolds(int)} logs these remarks.
      */
     public List<String> remarks() {
-        return words.remarks();
+        return Stream.of(words.remarks(), determinism.untestedHandlers(), determinism.unchecked())
+                .flatMap(List::stream)
+                .toList();
     }
 
     /** Starts every run at the newest feature level. This affects only {@link #ofRegisters}, since other simulations always do. */

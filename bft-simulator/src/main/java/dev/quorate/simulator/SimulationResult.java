@@ -38,6 +38,22 @@ public record SimulationResult(
         lastEvents = List.copyOf(lastEvents);
     }
 
+    /** Returns a copy with a violation that was found after the run. */
+    SimulationResult with(Violation found) {
+        return new SimulationResult(
+                seed,
+                plan,
+                reduction,
+                Optional.of(found),
+                undecided,
+                coverage,
+                virtualSeconds,
+                events,
+                digest,
+                lastEvents,
+                replay);
+    }
+
     /** Returns whether every invariant held. */
     public boolean holds() {
         return violation.isEmpty();
@@ -58,8 +74,10 @@ public record SimulationResult(
         text.append(violation.map(v -> v.invariant() + " is violated").orElse("every invariant holds"));
         text.append("\n  the run:\n");
         plan.words().forEach(line -> text.append("    ").append(line).append('\n'));
-        text.append(String.format(
-                Locale.ROOT, "  the last of %d events in %.3f virtual seconds:%n", this.events, virtualSeconds));
+        if (!lastEvents.isEmpty() || holds()) {
+            text.append(String.format(
+                    Locale.ROOT, "  the last of %d events in %.3f virtual seconds:%n", this.events, virtualSeconds));
+        }
         lastEvents
                 .subList(Math.max(0, lastEvents.size() - events), lastEvents.size())
                 .forEach(line -> text.append("    ").append(line).append('\n'));

@@ -51,7 +51,8 @@ final class MapRunsTest {
     }
 
     private static Simulation tallies() {
-        return Simulation.of(Tally::new, random -> Bytes.wrap(new byte[] {(byte) random.below(20)}));
+        return Simulation.of(Tally::new, random -> Bytes.wrap(new byte[] {(byte) random.below(20)}))
+                .inOneJvm();
     }
 
     /** The first seed of a small and short run that fits. */

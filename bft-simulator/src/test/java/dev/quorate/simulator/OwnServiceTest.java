@@ -92,9 +92,8 @@ final class OwnServiceTest {
     void aDeterministicServiceKeepsEveryInvariant() {
         Simulation simulation = Simulation.of(() -> new TicketOffice(TreeSet::new), OwnServiceTest::operation);
 
-        for (long seed = 0; seed < 3; seed++) {
-            simulation.run(seed).requireHolds();
-        }
+        simulation.requireHolds(3);
+        assertThat(simulation.remarks()).isEmpty();
     }
 
     @Test
@@ -109,7 +108,8 @@ final class OwnServiceTest {
 
     @Test
     void aServiceThatDependsOnAddressesIsFoundOut() {
-        Simulation simulation = Simulation.of(() -> new TicketOffice(HashSet::new), OwnServiceTest::operation);
+        Simulation simulation = Simulation.of(() -> new TicketOffice(HashSet::new), OwnServiceTest::operation)
+                .inOneJvm();
 
         Optional<SimulationResult> caught = firstFailure(simulation);
 

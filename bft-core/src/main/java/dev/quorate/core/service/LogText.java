@@ -51,7 +51,7 @@ public final class LogText {
     }
 
     /** The type of an exception, and the innermost place outside the JDK from which it comes. */
-    static String origin(Throwable thrown) {
+    public static String origin(Throwable thrown) {
         return thrown.getClass().getName()
                 + Stream.of(thrown.getStackTrace())
                         .filter(frame -> !frame.getClassName().matches("(java|jdk|sun)\\..*"))

@@ -10,6 +10,7 @@ import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
+import dev.quorate.core.timer.TimerSource;
 import dev.quorate.crypto.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -56,6 +57,8 @@ public final class ServiceModel implements DeterministicModel<Bytes> {
         this.version = version;
         this.service = newService.get();
         this.runner = new ServiceRunner(service, rules, version);
+        // The model fires no timers. Polling once tells MapTimers that no wrapper hides them.
+        var unused = service.timerSource().flatMap(TimerSource::earliest);
         this.keyOf = keyOf;
         this.initial = snapshot();
     }

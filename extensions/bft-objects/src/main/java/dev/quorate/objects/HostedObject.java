@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** One object of an {@link ObjectService}: calls its methods, and writes and restores its state. */
 final class HostedObject {
@@ -125,6 +126,10 @@ final class HostedObject {
             return invocation.call();
         }
         return ordered(call, invocation);
+    }
+
+    Stream<String> timerFields() {
+        return stored.timerFields();
     }
 
     boolean hasTimers() {

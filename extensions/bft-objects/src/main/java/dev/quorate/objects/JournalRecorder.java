@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
+import org.slf4j.LoggerFactory;
 
 /** Decides what the journal records of a service's calls and timers, and who reads it. */
 final class JournalRecorder {
@@ -281,13 +282,11 @@ final class JournalRecorder {
         if (!wanted.isBefore(pausedUntil)) {
             return wanted;
         } else if (warnedOfPause.add(client)) {
-            System.getLogger(JournalRecorder.class.getName())
-                    .log(
-                            System.Logger.Level.WARNING,
-                            "The handlers of " + client
-                                    + " have used twice its share of the journal, so the timers that they set wait until "
-                                    + pausedUntil
-                                    + " or later. Raise bytesPerClient in a new service version, and set the timers again");
+            LoggerFactory.getLogger(JournalRecorder.class)
+                    .warn("The handlers of " + client
+                            + " have used twice its share of the journal, so the timers that they set wait until "
+                            + pausedUntil
+                            + " or later. Raise bytesPerClient in a new service version, and set the timers again");
         }
         return pausedUntil;
     }

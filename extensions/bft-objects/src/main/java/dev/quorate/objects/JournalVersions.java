@@ -13,6 +13,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.slf4j.LoggerFactory;
 
 /** The rules of a journal in each service version. Complete before the service starts. */
 final class JournalVersions {
@@ -60,7 +61,7 @@ final class JournalVersions {
             hasCheckedDefaults = true;
             shrinkingAfter(0)
                     .forEach(text ->
-                            System.getLogger(JournalVersions.class.getName()).log(System.Logger.Level.WARNING, text));
+                            LoggerFactory.getLogger(JournalVersions.class).warn(text));
         }
     }
 

@@ -41,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
 
 /**
  * A client for unit tests. It calls one service in this process, with no cluster and no store. Calls are encoded, checked and
@@ -148,9 +149,8 @@ public final class LocalClient implements BftClient {
             try {
                 timers.fire(timer);
             } catch (Exception e) {
-                System.getLogger(LocalClient.class.getName())
-                        .log(
-                                System.Logger.Level.WARNING,
+                LoggerFactory.getLogger(LocalClient.class)
+                        .warn(
                                 "The service failed in " + timers.nameOf(timer.bytes()),
                                 e instanceof FailedAssertionException failed ? failed.error() : e);
             }

@@ -10,7 +10,11 @@ import dev.quorate.objects.codec.LocalSources;
 import dev.quorate.simulator.OperationGenerator;
 import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.check.ServiceWords;
+import dev.quorate.simulator.determinism.ReplaySubject;
+import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,11 +39,13 @@ import java.util.stream.Stream;
  * <p>Clients call all methods. Most arguments are drawn from a few values. The others are hostile: nulls, extreme numbers and
  * times, NaN, empty and long strings, and duplicates. A method must therefore bound a number before using it as a loop count or
  * an allocation size. Some calls come from older or altered interfaces, whose records lack components. Some have a
- * {@link CallKey}, and may be retried. Methods that never returned are logged at the end.
+ * {@link CallKey}, and may be retried. Methods and timer handlers that never returned are logged at the end.
  *
  * <p>The simulation fails if replicas reach different states or results, if a client's result differs from the unreplicated
  * object's, if a {@link ReadOnly} method changes anything, if an assertion fails, or if a call ends differently in an object that
- * was just restored. Each {@code of} throws an {@link AssertionError} naming any method that reads the machine's clock or
+ * was just restored, or {@linkplain Simulation in another JVM}.
+ *
+ * <p>Each {@code of} throws an {@link AssertionError} naming any method that reads the machine's clock or
  * randomness. If that method may need the value for a log or a metric, it is only named among the remarks: see
  * {@link LocalEffectsOnly}.
  */
@@ -174,6 +180,7 @@ public final class ObjectSimulation {
         };
         return Simulation.of(simulated, counted)
                 .reads(operation -> isRead(objects, operation))
+                .replayedAs(new Replayed(services, workload))
                 .describedBy(new Calls(objects, drawn, succeeded, warnings));
     }
 
@@ -193,6 +200,33 @@ public final class ObjectSimulation {
         }
         throw new IllegalArgumentException(
                 "ObjectSimulation needs a service created by ObjectService; use Simulation for other services");
+    }
+
+    /** The service for child JVMs, which need not repeat the comparison with a restored one. */
+    private record Replayed(Supplier<? extends ReplicatedService> services, Workload<?> workload)
+            implements ReplaySubject {
+        @Override
+        public ObjectService create() {
+            ObjectService service = objectService(services.get());
+            RestoredTwin disabled = new RestoredTwin(service, this::create, () -> false);
+            service.simulate(new SimulatedCalls(service, disabled, workload), new HashSet<>());
+            return service;
+        }
+
+        @Override
+        public Map<String, Bytes> fields(ReplicatedService service) throws IOException {
+            return objectService(service).objects().presentBytes();
+        }
+
+        @Override
+        public List<String> timerNames(ReplicatedService service) {
+            return objectService(service)
+                    .objects()
+                    .all()
+                    .flatMap(HostedObject::timerFields)
+                    .map(ObjectTimers::nameOfField)
+                    .toList();
+        }
     }
 
     /** Reports calls as they are written. */

@@ -95,6 +95,10 @@ final class ObjectTimers implements TimerSource {
     /** Without the key: any client can read this name in a replica's status. */
     @Override
     public String nameOf(Bytes key) {
-        return "the timer " + objects.tables().nameOf(key).orElseThrow();
+        return nameOfField(objects.tables().nameOf(key).orElseThrow());
+    }
+
+    static String nameOfField(String field) {
+        return "the timer " + field;
     }
 }

@@ -6,8 +6,8 @@ import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.map.UncontainedError;
+import dev.quorate.core.timer.TimerSource;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.objects.codec.HashOrders;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** For simulations: repeats each call on a service that was just restored, as if in another process, and compares the two. */
+/** For simulations: repeats each call on a service that was just restored, and compares the two. */
 final class RestoredTwin {
     private static final String ADVICE = ". Look for state in transient or static fields, for the machine's time or"
             + " randomness, and for the order of a hash table, Set.of, Set.copyOf, Map.of or Map.copyOf";
@@ -74,15 +74,16 @@ final class RestoredTwin {
             return live.transact(operation);
         } else if (restored == null) {
             restored = services.get();
+            // Its timers fire with the live ones. Polling once tells MapTimers that no wrapper hides them.
+            var unused = restored.timerSource().flatMap(TimerSource::earliest);
         }
         ByteArrayOutputStream before = new ByteArrayOutputStream();
         live.snapshot(new SnapshotWriter(before, operation.serviceVersion()));
         Outcome expected = Outcome.of(() -> live.transact(operation));
-        Outcome actual = HashOrders.varied(() -> {
-            restored.restore(
-                    new SnapshotReader(new ByteArrayInputStream(before.toByteArray()), operation.serviceVersion()));
-            return Outcome.of(() -> restored.transact(operation));
-        });
+
+        restored.restore(
+                new SnapshotReader(new ByteArrayInputStream(before.toByteArray()), operation.serviceVersion()));
+        Outcome actual = Outcome.of(() -> restored.transact(operation));
         Optional<Call> call = live.objects().call(operation.bytes());
         if (operation.isTimer()) {
             compare(

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The fields of an object that hold stored collections. */
 final class StoredFields {
@@ -39,7 +40,14 @@ final class StoredFields {
     }
 
     boolean hasTimers() {
-        return fields.keySet().stream().anyMatch(field -> field.getType() == StoredTimers.class);
+        return timerFields().findAny().isPresent();
+    }
+
+    /** The names of the {@link StoredTimers}. */
+    Stream<String> timerFields() {
+        return fields.entrySet().stream()
+                .filter(field -> field.getKey().getType() == StoredTimers.class)
+                .map(field -> field.getValue().toString());
     }
 
     /** The field of an object that has the timer with this key of the map; empty if another object has it. */

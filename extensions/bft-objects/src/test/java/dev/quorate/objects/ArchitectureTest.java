@@ -29,6 +29,7 @@ class ArchitectureTest {
                             "dev.quorate.crypto",
                             "com.google.protobuf",
                             "org.objectweb.asm",
+                            "org.slf4j",
                             "java..")
                     // For LocalClient, to check restores, and to let a test see a failed assertion.
                     .or(nameMatching("dev.quorate.core.map.(ServiceMap.*|UncontainedError|FailedAssertionException)"))

@@ -195,7 +195,7 @@ class ObjectSimulationTest {
     void dependenceOnTheOrderOfAnImmutableSetIsFound() {
         assertThatThrownBy(
                         () -> ObjectSimulation.of(Duty.class, FirstMember::new).requireHolds(3))
-                .hasMessageContaining("After assign(Team[")
+                .hasMessageContaining("first differ in assign(Team[")
                 .hasMessageContaining("FirstMember.onDuty of Duty differs");
     }
 
@@ -203,8 +203,8 @@ class ObjectSimulationTest {
     @Tag("long")
     void soIsThatOfAMapButNotAChoiceThatIgnoresTheOrder() {
         assertThatThrownBy(
-                        () -> ObjectSimulation.of(Duty.class, FirstShift::new).requireHolds(20))
-                .hasMessageContaining("Duty.onDuty differs");
+                        () -> ObjectSimulation.of(Duty.class, FirstShift::new).requireHolds(4))
+                .hasMessageContaining("Afterwards, Duty.onDuty");
         ObjectSimulation.of(Duty.class, LeastMember::new).requireHolds(1);
     }
 }

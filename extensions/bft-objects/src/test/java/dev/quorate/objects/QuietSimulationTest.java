@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import java.time.Instant;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -19,8 +20,14 @@ class QuietSimulationTest {
     }
 
     static final class Careless implements Names {
+        private final StoredTimers<String> timers = new StoredTimers<>(key -> {});
+
         @Override
         public int add(String name) {
+            timers.set("soon", Instant.EPOCH);
+            if ("a".equals(name)) {
+                return 0;
+            }
             throw new NullPointerException();
         }
     }
@@ -42,6 +49,7 @@ class QuietSimulationTest {
                 .allMatch(line -> line.getThrowableProxy() == null)
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .hasSizeLessThan(4)
+                .noneMatch(line -> line.contains("nothing fires timers"))
                 .filteredOn(line -> line.contains("Careless"))
                 .singleElement()
                 .asString()

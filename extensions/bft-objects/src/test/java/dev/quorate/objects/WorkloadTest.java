@@ -59,7 +59,7 @@ class WorkloadTest {
 
     @Test
     void theSetUpRunsOnceAndFirstAndCallsComeFromTheirClients() {
-        Simulation simulation = simulation(77).mild().replicas(4).reduced(Reduction.NONE.withOperations(2));
+        Simulation simulation = simulation(77).inOneJvm().mild().replicas(4).reduced(Reduction.NONE.withOperations(2));
         simulation.requireHolds(1);
         assertThat(simulation.remarks()).isEmpty();
         assertThatThrownBy(() -> simulation(0).requireHolds(1))

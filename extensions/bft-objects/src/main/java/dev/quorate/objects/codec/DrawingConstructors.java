@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.objectweb.asm.Type;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the records whose canonical constructor draws a random number or reads the clock, usually for a component that is null. It
@@ -40,12 +41,10 @@ final class DrawingConstructors {
 
     private static boolean search(Class<?> record) {
         if (record.getResource("/" + Type.getInternalName(record) + ".class") == null) {
-            System.getLogger(DrawingConstructors.class.getName())
-                    .log(
-                            System.Logger.Level.WARNING,
-                            "The class loader has no class file of " + record.getName()
-                                    + ", so its constructors cannot be checked for clocks and"
-                                    + " randomness. Load it from a jar or a directory at every replica");
+            LoggerFactory.getLogger(DrawingConstructors.class)
+                    .warn("The class loader has no class file of " + record.getName()
+                            + ", so its constructors cannot be checked for clocks and"
+                            + " randomness. Load it from a jar or a directory at every replica");
         }
         return !CallSearch.find(
                         record.getClassLoader(),

@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
 final class Extremes {
     private static final int LONG_TEXT = 300;
 
-    /** "Aa" and "BB" have the same hash code. */
+    /** "Aa" and "BB" have the same hash code. The case of "I" and "i" depends on the locale, and the bytes of an accent on the charset. */
     private static final List<Object> ALL = List.of(
             Byte.MIN_VALUE,
             Byte.MAX_VALUE,
@@ -54,7 +54,9 @@ final class Extremes {
             "BB",
             "-1",
             "ann@example.org",
-            "\u00df\n\0" + Character.MIN_SURROGATE,
+            "In\u00e9s Li",
+            "I\u00f1igo \u20ac",
+            "Ii\u00df\n\0" + Character.MIN_SURROGATE,
             "x".repeat(LONG_TEXT),
             BigInteger.valueOf(-1),
             BigInteger.TWO.pow(200),

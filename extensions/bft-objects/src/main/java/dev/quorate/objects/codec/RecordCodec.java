@@ -119,7 +119,7 @@ final class RecordCodec<T> implements Codec<T> {
 
     static <T> T create(Constructor<T> constructor, Object[] values) {
         try {
-            return HashOrders.apply(constructor, constructor.newInstance(values));
+            return constructor.newInstance(values);
         } catch (InvocationTargetException e) {
             passOnExhaustion(e);
             throw new IllegalArgumentException(

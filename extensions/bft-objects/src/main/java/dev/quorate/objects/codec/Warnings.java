@@ -2,6 +2,7 @@ package dev.quorate.objects.codec;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.LoggerFactory;
 
 /** Warns of doubtful code in a service. */
 public final class Warnings {
@@ -12,7 +13,7 @@ public final class Warnings {
     /** The text is kept for the life of the process, so it must not depend on a client's input. */
     public static void logOnce(String text) {
         if (LOGGED.add(text)) {
-            System.getLogger("dev.quorate.objects.ObjectService").log(System.Logger.Level.WARNING, text);
+            LoggerFactory.getLogger("dev.quorate.objects.ObjectService").warn(text);
         }
     }
 }

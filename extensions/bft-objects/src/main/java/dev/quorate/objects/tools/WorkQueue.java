@@ -7,6 +7,8 @@ import dev.quorate.objects.tools.ToolboxCalls.Taken;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A queue shared by all clients. An item belongs to one client at a time, and stays until that client marks it done. If the
@@ -28,7 +30,7 @@ import java.util.UUID;
  * @param <T> a record, or another type that can be encoded
  */
 public final class WorkQueue<T> {
-    private static final System.Logger LOG = System.getLogger(WorkQueue.class.getName());
+    private static final Logger LOG = LoggerFactory.getLogger(WorkQueue.class);
 
     private final Caller caller;
     private final ObjectId id;
@@ -82,8 +84,7 @@ public final class WorkQueue<T> {
 
     /** Does not wait. If the call is late, the item comes back once more. */
     static void reject(Caller caller, ObjectId id, UUID ticket, RuntimeException cause) {
-        LOG.log(
-                System.Logger.Level.WARNING,
+        LOG.warn(
                 LogText.of("Set aside an item of the " + id
                         + " that this client cannot read: see WorkQueue.retryRejected"),
                 LogText.of(cause));

@@ -69,7 +69,10 @@ class BoxOfficeTest {
     void itSurvivesFaults() {
         Workload<Holds> workload = Workload.of(Holds.class)
                 .clientNames("ann", "bob")
-                .setUp(as -> as.client(0).hold("a"))
+                .setUp(as -> {
+                    as.client(0).hold("a");
+                    as.client(1).hold("b"); // Nobody buys this seat, so its timer fires.
+                })
                 .calls((as, random) -> as.client(random.nextInt(2)).buy("a"));
         ObjectSimulation.of(BoxOfficeTest::service, workload).requireHolds(2);
     }

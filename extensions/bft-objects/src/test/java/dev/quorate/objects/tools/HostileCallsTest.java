@@ -113,7 +113,7 @@ class HostileCallsTest {
     /** The first calls of the simulator's own choice are those of the earlier release, and then the move. */
     @Test
     void replicasAgreeOnAnyCalls() {
-        ObjectSimulation.of(Toolbox::service).requireHolds(2);
+        ObjectSimulation.of(Toolbox::service).inOneJvm().requireHolds(2);
     }
 
     @Test

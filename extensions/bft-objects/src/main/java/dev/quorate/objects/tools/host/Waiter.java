@@ -11,6 +11,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.slf4j.LoggerFactory;
 
 /** Provides a Toolbox with a clock, waiting, random tickets and a log. Simulations use one that runs on virtual time. */
 public interface Waiter {
@@ -86,7 +87,7 @@ public interface Waiter {
 
     /** Reports a failure that no caller is told of. */
     default void warn(String message) {
-        System.getLogger("dev.quorate.objects.tools.Toolbox").log(System.Logger.Level.WARNING, LogText.of(message));
+        LoggerFactory.getLogger("dev.quorate.objects.tools.Toolbox").warn(LogText.of(message));
     }
 
     /** Reports that the lease with this fencing token was lost or could not be released. */
