@@ -1,4 +1,4 @@
-package dev.quorate.benchmark.etcd;
+package dev.quorate.benchmark.compare;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnknownFieldSet;

@@ -3,4 +3,4 @@
  *
  * <p>API level: internal.
  */
-package dev.quorate.benchmark.etcd;
+package dev.quorate.benchmark.compare;

@@ -1,4 +1,4 @@
-package dev.quorate.benchmark.etcd;
+package dev.quorate.benchmark.compare;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package dev.quorate.benchmark.etcd;
+package dev.quorate.benchmark.compare;
 
 import dev.quorate.crypto.Bytes;
 import java.nio.ByteBuffer;

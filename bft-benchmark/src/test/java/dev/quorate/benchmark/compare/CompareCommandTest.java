@@ -1,4 +1,4 @@
-package dev.quorate.benchmark.etcd;
+package dev.quorate.benchmark.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;

@@ -1,4 +1,4 @@
-package dev.quorate.benchmark.etcd;
+package dev.quorate.benchmark.compare;
 
 import dev.quorate.crypto.Scratch;
 import dev.quorate.operator.cli.CliException;
