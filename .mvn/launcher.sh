@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The common half of the scripts kv, simulate and compare-etcd: finds Java, and builds the program when that is needed.
+# The common half of the scripts kv, simulate and compare-*: finds Java, and builds the program when that is needed.
 # A script sets these variables, reads this file, defines the function build, and calls build_if_needed:
 #   program    its name
 #   module     its folder

@@ -12,7 +12,7 @@
 
   <artifactId>bft-benchmark</artifactId>
   <name>${project.artifactId}</name>
-  <description>JMH benchmarks, and the comparison with etcd; not published</description>
+  <description>JMH benchmarks, and the comparisons with etcd and other builds; not published</description>
 
   <properties>
     <maven.javadoc.skip>true</maven.javadoc.skip>

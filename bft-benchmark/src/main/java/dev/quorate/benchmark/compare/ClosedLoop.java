@@ -13,6 +13,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
@@ -51,13 +53,7 @@ final class ClosedLoop {
         latencyNanos.reset();
         List<Member.Usage> before = usage();
         long start = System.nanoTime();
-        List<CompletableFuture<Void>> writers = new ArrayList<>();
-        for (int writer = 0; writer < load.connections() * load.underWay(); writer++) {
-            CompletableFuture<Void> ended = new CompletableFuture<>();
-            writers.add(ended);
-            writeUntil(start + length.toNanos(), writer % load.connections(), ended);
-        }
-        await(writers, length.plus(PATIENCE));
+        await(startWriters(load, () -> System.nanoTime() - start < length.toNanos()), length.plus(PATIENCE));
         double seconds = (System.nanoTime() - start) / 1e9;
         List<Member.Usage> after = usage();
 
@@ -72,16 +68,31 @@ final class ClosedLoop {
                 writes / seconds, latencyNanos.getValueAtPercentile(50) / 1e6, busiestNanos / 1e3 / writes, syncs);
     }
 
-    private void writeUntil(long end, int connection, CompletableFuture<Void> ended) {
+    /** Makes exactly {@code count} writes, which must be at least one per writer. Throws if any fails. */
+    void write(Load load, int count) throws InterruptedException {
+        AtomicInteger left = new AtomicInteger(count - load.writers());
+        await(startWriters(load, () -> left.getAndDecrement() > 0), PATIENCE);
+    }
+
+    private List<CompletableFuture<Void>> startWriters(Load load, BooleanSupplier continues) {
+        List<CompletableFuture<Void>> writers = new ArrayList<>();
+        for (int writer = 0; writer < load.writers(); writer++) {
+            CompletableFuture<Void> ended = new CompletableFuture<>();
+            writers.add(ended);
+            writeWhile(continues, writer % load.connections(), ended);
+        }
+        return writers;
+    }
+
+    private void writeWhile(BooleanSupplier continues, int connection, CompletableFuture<Void> ended) {
         byte[] key = keyBeside(ThreadLocalRandom.current().nextInt(ENTRIES));
         long sent = System.nanoTime();
         var unused = contender
                 .put(connection, key, value)
                 .thenRun(() -> {
-                    long now = System.nanoTime();
-                    latencyNanos.recordValue(now - sent);
-                    if (now - end < 0) {
-                        writeUntil(end, connection, ended);
+                    latencyNanos.recordValue(System.nanoTime() - sent);
+                    if (continues.getAsBoolean()) {
+                        writeWhile(continues, connection, ended);
                     } else {
                         ended.complete(null);
                     }

@@ -93,7 +93,11 @@ public final class CompareCommand implements Callable<Integer> {
     boolean help;
 
     public static void main(String[] args) {
-        CommandLine command = OneLineErrors.in(new CommandLine(new CompareCommand()));
+        runAndExit(new CompareCommand(), args);
+    }
+
+    static void runAndExit(Callable<Integer> program, String[] args) {
+        CommandLine command = OneLineErrors.in(new CommandLine(program));
         // An interrupt ends the clusters. The writes that fail then are not worth a message.
         Runtime.getRuntime().addShutdownHook(new Thread(() -> command.setErr(new PrintWriter(Writer.nullWriter()))));
         System.exit(command.execute(args));
@@ -138,9 +142,8 @@ public final class CompareCommand implements Callable<Integer> {
 
     /** Throws if anything is missing. Returns the heading of the results. */
     private String checkMachine(SyncTracer tracer) throws IOException, InterruptedException {
-        if (!Files.exists(Path.of("/proc/self/schedstat"))) {
-            throw CliException.mistake("CPU times come from /proc/PID/schedstat: run this on Linux");
-        } else if (tracer.isOn()) {
+        Member.requireLinux();
+        if (tracer.isOn()) {
             version("strace", "strace");
         }
         String fileSystem = fileSystemOfStores();

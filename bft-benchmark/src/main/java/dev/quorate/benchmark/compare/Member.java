@@ -1,10 +1,12 @@
 package dev.quorate.benchmark.compare;
 
+import dev.quorate.operator.cli.CliException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -13,6 +15,9 @@ import java.util.stream.Stream;
  * @param trace the file in which {@link SyncTracer} lists the process's syncs, if it traces them
  */
 record Member(long pid, Path trace) {
+    /** Linux keeps only 15 characters of a thread's name. */
+    private static final Pattern COMPILERS = Pattern.compile("CompilerThre");
+
     /** What a process has used since its start. */
     record Usage(Map<Path, Long> nanosByThread, long syncs) {
         long nanosSince(Usage earlier) {
@@ -24,11 +29,27 @@ record Member(long pid, Path trace) {
 
     /** Leaves out Java's compilers, whose work ends in a process that runs for long. */
     Usage usage() throws IOException {
+        return new Usage(nanosByThread(pid, COMPILERS), SyncTracer.count(trace));
+    }
+
+    /** The CPU time of any process, without Java's compilers and the threads whose names contain the pattern. */
+    static Usage usageWithout(long pid, String pattern) throws IOException {
+        return new Usage(nanosByThread(pid, Pattern.compile(COMPILERS.pattern() + "|" + pattern)), 0);
+    }
+
+    static void requireLinux() {
+        if (!Files.exists(Path.of("/proc/self/schedstat"))) {
+            throw CliException.mistake("CPU times come from /proc/PID/schedstat: run this on Linux");
+        }
+    }
+
+    private static Map<Path, Long> nanosByThread(long pid, Pattern excluded) throws IOException {
         Map<Path, Long> nanos = new HashMap<>();
         try (Stream<Path> threads = Files.list(Path.of("/proc/" + pid + "/task"))) {
             for (Path thread : threads.toList()) {
                 try {
-                    if (!Files.readString(thread.resolve("comm")).contains("CompilerThre")) {
+                    if (!excluded.matcher(Files.readString(thread.resolve("comm")))
+                            .find()) {
                         nanos.put(
                                 thread,
                                 Long.parseLong(Files.readString(thread.resolve("schedstat"))
@@ -41,6 +62,6 @@ record Member(long pid, Path trace) {
                 }
             }
         }
-        return new Usage(nanos, SyncTracer.count(trace));
+        return nanos;
     }
 }

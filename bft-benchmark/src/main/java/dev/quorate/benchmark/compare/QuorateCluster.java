@@ -60,11 +60,17 @@ final class QuorateCluster implements Contender, AutoCloseable {
     }
 
     void start(SyncTracer tracer) throws IOException, InterruptedException {
-        folders = Collections.nCopies(cluster.config().n(), cluster.folder());
-        launch(tracer, Connections.withTimeout(cluster.config(), TIMEOUT));
+        startReplicas(tracer);
+        connect(cluster.plan().clients());
         if (cluster.plan().hasProbes()) {
             scheduleScrapes();
         }
+    }
+
+    /** Connects no client, and schedules no scrapes. */
+    void startReplicas(SyncTracer tracer) throws IOException, InterruptedException {
+        folders = Collections.nCopies(cluster.config().n(), cluster.folder());
+        launch(tracer);
     }
 
     /** Starts each replica at a site of its own. Clients keep the cluster's timeout. */
@@ -77,11 +83,14 @@ final class QuorateCluster implements Contender, AutoCloseable {
             int port = links.route(ShapedLinks.CLIENTS, replica.id().value(), replica.port());
             routed.add(new ReplicaInfo(replica.id(), replica.host(), port, replica.key()));
         }
-        launch(SyncTracer.OFF, cluster.config().toBuilder().replicas(routed).build());
+        launch(SyncTracer.OFF);
+        connect(
+                cluster.plan().clients(),
+                cluster.config().toBuilder().replicas(routed).build());
     }
 
-    private void launch(SyncTracer tracer, ClusterConfig config) throws IOException, InterruptedException {
-        for (int number = 0; number < config.n(); number++) {
+    private void launch(SyncTracer tracer) throws IOException, InterruptedException {
+        for (int number = 0; number < folders.size(); number++) {
             ReplicaId id = new ReplicaId(number);
             Path trace = cluster.folder().path().resolve("syncs-" + number);
             cluster.start(id, folders.get(number), tracer.prefix(trace));
@@ -90,7 +99,15 @@ final class QuorateCluster implements Contender, AutoCloseable {
         for (ReplicaProcess replica : cluster.all()) {
             replica.awaitListening();
         }
-        while (clients.size() < cluster.plan().clients()) {
+    }
+
+    /** Adds clients until there are {@code count}. */
+    void connect(int count) throws IOException, InterruptedException {
+        connect(count, Connections.withTimeout(cluster.config(), TIMEOUT));
+    }
+
+    private void connect(int count, ClusterConfig config) throws IOException, InterruptedException {
+        while (clients.size() < count) {
             KvClient client = cluster.folder().connect(config, clients.size());
             clients.add(client);
             cluster.awaitReady(client.bft());

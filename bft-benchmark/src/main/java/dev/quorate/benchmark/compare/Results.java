@@ -15,6 +15,10 @@ import java.util.stream.IntStream;
 
 /** The turns of all rounds. A machine's speed drifts, so ratios are taken within each round. */
 final class Results {
+    private interface Cell {
+        String show(List<Turn> ours, List<Turn> theirs, ToDoubleFunction<Turn> figure);
+    }
+
     private final List<String> names;
     private final Map<Load, Map<String, List<Turn>>> turns = new LinkedHashMap<>();
 
@@ -44,9 +48,23 @@ final class Results {
                     median(own, Turn::cpuMicros),
                     withSyncs ? syncs(own) : "");
         }));
+        printRatios(out, "ratio to", Results::medianRatio);
+        printRatios(
+                out,
+                "mean to",
+                (ours, theirs, figure) -> Ratio.of(ours, theirs, figure).show(2));
+        out.println();
+        out.println(
+                "A load is connections x writes in flight on each. A ratio is the median (lowest-highest) of the rounds.");
+        out.println(
+                "The last table divides the means of the rounds. +- is the 95 % confidence interval, which needs three rounds.");
+        out.println("CPU is the time for a write at the busiest member, without Java's compilers.");
+    }
+
+    private void printRatios(PrintWriter out, String heading, Cell cell) {
         String row = "%-5s %-11s %-19s %-19s %s%n";
         out.println();
-        out.printf(row, "load", "ratio to", "writes/s", "p50", "CPU");
+        out.printf(row, "load", heading, "writes/s", "p50", "CPU");
         turns.forEach((load, byName) -> names.stream().skip(1).forEach(rival -> {
             List<Turn> ours = byName.get(names.get(0));
             List<Turn> theirs = byName.get(rival);
@@ -54,14 +72,10 @@ final class Results {
                     row,
                     load,
                     rival,
-                    ratio(ours, theirs, Turn::writesPerSecond),
-                    ratio(ours, theirs, Turn::p50Millis),
-                    ratio(ours, theirs, Turn::cpuMicros));
+                    cell.show(ours, theirs, Turn::writesPerSecond),
+                    cell.show(ours, theirs, Turn::p50Millis),
+                    cell.show(ours, theirs, Turn::cpuMicros));
         }));
-        out.println();
-        out.println(
-                "A load is connections x writes in flight on each. A ratio is the median (lowest-highest) of the rounds.");
-        out.println("CPU is the time for a write at the busiest member, without Java's compilers.");
     }
 
     private static String syncs(List<Turn> turns) {
@@ -71,7 +85,7 @@ final class Results {
                 .collect(Collectors.joining());
     }
 
-    private static String ratio(List<Turn> ours, List<Turn> theirs, ToDoubleFunction<Turn> figure) {
+    private static String medianRatio(List<Turn> ours, List<Turn> theirs, ToDoubleFunction<Turn> figure) {
         double[] ratios = IntStream.range(0, ours.size())
                 .mapToDouble(round -> figure.applyAsDouble(ours.get(round)) / figure.applyAsDouble(theirs.get(round)))
                 .sorted()

@@ -1,5 +1,5 @@
 /**
- * {@code bft-benchmark/compare-etcd}: measures durable writes of the sample store beside etcd.
+ * Measures durable writes of the sample store beside etcd ({@code compare-etcd}) or another build ({@code compare-cost}).
  *
  * <p>API level: internal.
  */

@@ -64,7 +64,7 @@ class CompareCommandTest {
         assumeInstalled("etcd");
         assumeInstalled("strace");
         assertThat(run(command("--protocol=minbft", "--sync-delay=20"), 0).lines())
-                .filteredOn(line -> line.startsWith("1x1 ") && !line.contains("("))
+                .filteredOn(line -> line.startsWith("1x1 ") && !line.contains("(") && !line.contains("+-"))
                 .hasSize(3)
                 .allSatisfy(line -> {
                     List<Double> figures = Stream.of(line.split(" {2,}", -1))

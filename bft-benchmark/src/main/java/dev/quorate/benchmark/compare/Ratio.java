@@ -1,0 +1,42 @@
+package dev.quorate.benchmark.compare;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.function.ToDoubleFunction;
+import org.openjdk.jmh.util.ListStatistics;
+
+/**
+ * The ratio of two totals that were measured in the same rounds.
+ *
+ * @param error half the width of the 95 % confidence interval; not a number with fewer than three rounds
+ */
+record Ratio(double value, double error) {
+    /** Neighbouring rounds are correlated, for example by a checkpoint, so they are pooled (the method of batch means). */
+    private static final int BATCHES = 10;
+
+    private static final double CONFIDENCE = 0.95;
+
+    /** The error comes from paired residuals, so noise that scales both sides of a round cancels out. */
+    static <T> Ratio of(List<T> ours, List<T> theirs, ToDoubleFunction<T> figure) {
+        double divisor = sum(theirs, figure);
+        double value = sum(ours, figure) / divisor;
+        int batches = Math.min(BATCHES, ours.size());
+        ListStatistics residuals = new ListStatistics();
+        for (int batch = 0; batch < batches; batch++) {
+            int from = batch * ours.size() / batches;
+            int to = (batch + 1) * ours.size() / batches;
+            residuals.addValue(sum(ours.subList(from, to), figure) - value * sum(theirs.subList(from, to), figure));
+        }
+        return new Ratio(value, residuals.getMeanErrorAt(CONFIDENCE) * batches / divisor);
+    }
+
+    private static <T> double sum(List<T> rounds, ToDoubleFunction<T> figure) {
+        return rounds.stream().mapToDouble(figure).sum();
+    }
+
+    String show(int decimals) {
+        String number = "%." + decimals + "f";
+        return String.format(Locale.ROOT, number, value) + " +- "
+                + (Double.isNaN(error) ? "?" : String.format(Locale.ROOT, number, error));
+    }
+}
