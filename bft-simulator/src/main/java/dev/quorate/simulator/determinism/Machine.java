@@ -27,7 +27,7 @@ record Machine(boolean isEast, List<Trait> traits, List<Variables.Value> variabl
         TIME_ZONE("the default time zone. Name a zone, such as ZoneOffset.UTC"),
         CHARSET("the default charset. Pass StandardCharsets.UTF_8"),
         LINE_SEPARATOR("the line separator. Write \\n instead of %n, println or lineSeparator()"),
-        PROCESSORS("the number of processors, or a parallel stream. Use only the calling thread"),
+        PROCESSORS("the heap size, the number of processors, or a parallel stream. Use only the calling thread"),
         HOST("the host's name, working directory or environment. Pass such values as arguments"),
         STATIC_STATE("a static field or other object that instances share. Keep all state in the service");
 
@@ -75,6 +75,9 @@ record Machine(boolean isEast, List<Trait> traits, List<Variables.Value> variabl
                 pick(Trait.LOCALE, Locale.forLanguageTag("tr-TR"), Locale.forLanguageTag("ar-EG"), Locale.getDefault());
         options.add("-Duser.language=" + locale.getLanguage());
         options.add("-Duser.country=" + locale.getCountry());
+        if (has(Trait.PROCESSORS)) {
+            options.add("-Xmx" + (Runtime.getRuntime().maxMemory() >> 20) * (isEast ? 2 : 3) + "m");
+        }
         if (has(Trait.HASH_ORDER)) {
             options.addAll(HashOrder.OPTIONS);
         }

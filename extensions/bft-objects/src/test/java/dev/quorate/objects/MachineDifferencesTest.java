@@ -162,6 +162,7 @@ class MachineDifferencesTest {
                 mistake(
                         "host's name",
                         (text, time) -> InetAddress.getLocalHost().getHostName()),
+                mistake("heap size", (text, time) -> Runtime.getRuntime().maxMemory()),
                 mistake("processors", (text, time) -> Runtime.getRuntime().availableProcessors()),
                 mistake(
                         "parallel stream",
