@@ -51,6 +51,7 @@ long_inputs_of() {
   inputs_of "$1"
   case ${1##*/} in
     bft-sample-kv) echo docs/operate/{creating,reconfiguration,tpm}.md ;;
+    bft-benchmark) echo bft-sample-kv/kv ;;
     bft-operator) echo docs/build/{journal,receipts}.md ;;
   esac
 }

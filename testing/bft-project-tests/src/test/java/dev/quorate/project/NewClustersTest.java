@@ -82,8 +82,11 @@ class NewClustersTest {
                         "BackupOutput",
                         "BenchCommand",
                         "ChangeFile",
+                        "ChildJvm",
+                        "ChildReplay",
                         "Exchange",
                         "HtmlTrace",
+                        "JavaCommand",
                         "Pipes",
                         "ProofOptions",
                         "ReceiptOption",
@@ -92,6 +95,7 @@ class NewClustersTest {
                         "SignCommand",
                         "StateContract",
                         "Swtpm",
+                        "WorkerProcess",
                         "Workstation");
     }
 

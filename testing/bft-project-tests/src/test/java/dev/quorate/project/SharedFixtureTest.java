@@ -64,6 +64,7 @@ class SharedFixtureTest {
                                 "DocumentedCommandsTest",
                                 // .ci/inputs.sh covers these.
                                 "CheckersAgreeTest",
+                                "CostCommandTest",
                                 "Edit",
                                 "GuideTerminal",
                                 "InspectingTest",
