@@ -7,6 +7,7 @@ import dev.quorate.simulator.Reduction;
 import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.fault.Feature;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SimulatedTimersTest {
@@ -57,6 +58,7 @@ class SimulatedTimersTest {
     }
 
     @Test
+    @Tag("long")
     void handlersThatNeverCompletedAreNamed() {
         Simulation simulation = simulation(key -> {
             throw new IllegalStateException();

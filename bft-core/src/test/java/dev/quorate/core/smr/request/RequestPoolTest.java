@@ -291,7 +291,8 @@ class RequestPoolTest {
     }
 
     private Verified<Request> request(int client, long session, long number, int bytes) {
-        return cluster.clientSealer(client).seal(new Request(id(client, session, number), Bytes.wrap(new byte[bytes])));
+        return cluster.unsignedSealer(client)
+                .seal(new Request(id(client, session, number), Bytes.wrap(new byte[bytes])));
     }
 
     private List<RequestId> next(int max) {
