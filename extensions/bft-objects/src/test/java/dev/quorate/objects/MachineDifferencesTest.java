@@ -32,12 +32,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Everyday mistakes that only another JVM shows, and correct services that must pass without a remark. */
 @Tag("long")
+@Isolated // Its child JVMs would starve the tests beside it.
 @SuppressWarnings({"DefaultCharset", "StringCaseLocaleUsage", "DefaultLocale"}) // These are the mistakes.
 class MachineDifferencesTest {
     private static final Map<String, Instant> FIRST_SEEN = new ConcurrentHashMap<>();
