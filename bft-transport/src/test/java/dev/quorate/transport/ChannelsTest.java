@@ -174,7 +174,7 @@ class ChannelsTest {
                 Commit next = new Commit(new ReplicaId(1), View.ZERO, new SequenceNumber(round), Digest.sha256());
                 reader.send(cluster.replicaSealer(1).seal(next).frame());
                 // Each is answered before the next is asked for, though the other one takes nothing.
-                assertThat(reader.receive()).isEqualTo(large.frame());
+                assertThat(reader.receiveSkippingCrossChecks()).isEqualTo(large.frame());
             }
             // The kernel's buffers and the queue took some of it; the rest was dropped.
             assertThat(replica.metrics().framesDropped())
@@ -182,7 +182,7 @@ class ChannelsTest {
                     .isLessThan(rounds)
                     .isGreaterThan(rounds - (queue + (32 << 20)) / size);
             assertThat(replica.status().connectedReplicas()).contains(new ReplicaId(0));
-            assertThat(deaf.receive()).isEqualTo(large.frame());
+            assertThat(deaf.receiveSkippingCrossChecks()).isEqualTo(large.frame());
         }
     }
 

@@ -5,6 +5,8 @@ import static dev.quorate.testing.Patience.eventually;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
+import dev.quorate.core.message.MessageType;
+import dev.quorate.core.wire.Envelope;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.testing.ClusterKeys;
@@ -185,6 +187,18 @@ public final class TestPeer implements AutoCloseable {
     public void sendPlain(byte[] bytes) throws IOException {
         synchronized (out) {
             wire.getOutputStream().write(bytes);
+        }
+    }
+
+    /** The next message, except for the periodic CROSS-CHECKs. */
+    public Bytes receiveSkippingCrossChecks() throws IOException {
+        while (true) {
+            Bytes message = receive();
+            if (Envelope.unverified(message)
+                    .filter(envelope -> envelope.type() == MessageType.CROSS_CHECK)
+                    .isEmpty()) {
+                return message;
+            }
         }
     }
 

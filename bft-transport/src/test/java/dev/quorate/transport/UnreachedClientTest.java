@@ -16,7 +16,6 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.Versions;
 import dev.quorate.core.client.Failures;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.SignatureScheme;
@@ -57,8 +56,7 @@ class UnreachedClientTest {
         return new ClusterConfig(
                         config.clusterId(), config.protocol(), config.signatureScheme(), replicas, clients, limits)
                 .withAdministrators(config.administrators())
-                .withVersions(config.versions())
-                .withVersions(Versions.newest());
+                .withVersions(config.versions());
     }
 
     @Test
