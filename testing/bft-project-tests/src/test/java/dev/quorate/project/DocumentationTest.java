@@ -49,8 +49,8 @@ class DocumentationTest {
     }
 
     private static Set<String> inTests(Pattern pattern) {
-        return Pages.sources("src/test/java").stream()
-                .flatMap(source -> pattern.matcher(Sources.read(source)).results())
+        return Sources.withStarterIn("src/test/java").stream()
+                .flatMap(source -> pattern.matcher(source.text()).results())
                 .map(found -> found.group(1).toUpperCase(Locale.ROOT))
                 .collect(Collectors.toCollection(TreeSet::new));
     }

@@ -2,6 +2,7 @@ package dev.quorate.project;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.project.Sources.Source;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.MatchResult;
@@ -41,9 +42,9 @@ class LinksAndSnippetsTest {
     @Test
     void pagesThatSourcesNameExist() {
         for (String folder : List.of("src/main/java", "src/test/java")) {
-            for (Path source : Pages.sources(folder)) {
-                assertThat(PAGE.matcher(Sources.read(source)).results().map(MatchResult::group))
-                        .as("pages named in %s", source)
+            for (Source source : Sources.withStarterIn(folder)) {
+                assertThat(PAGE.matcher(source.text()).results().map(MatchResult::group))
+                        .as("pages named in %s", source.file())
                         .allSatisfy(
                                 page -> assertThat(Sources.ROOT.resolve(page)).exists());
             }
@@ -52,8 +53,8 @@ class LinksAndSnippetsTest {
 
     @Test
     void everySnippetOfJavaIsCodeOfATest() {
-        List<String> sources = Pages.sources("src/test/java").stream()
-                .map(source -> withoutSpace(Sources.read(source)))
+        List<String> sources = Sources.withStarterIn("src/test/java").stream()
+                .map(source -> withoutSpace(source.text()))
                 .toList();
         for (Path page :
                 pages().stream().filter(each -> !PROJECTS.contains(each)).toList()) {

@@ -17,6 +17,7 @@ import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.junit.Ports;
 import dev.quorate.monitor.ReplicaEndpoint;
+import dev.quorate.project.Sources.Source;
 import dev.quorate.testing.Counter;
 import java.io.IOException;
 import java.io.InputStream;
@@ -122,8 +123,8 @@ class MonitoringFilesTest {
     @Test
     void theWarningsInTheGuideAreLogged() {
         StringBuilder code = new StringBuilder();
-        for (Path source : Pages.sources("src/main/java")) {
-            code.append(Sources.read(source).replaceAll("\"\\s*\\+ \"", ""));
+        for (Source source : Sources.withStarterIn("src/main/java")) {
+            code.append(source.text().replaceAll("\"\\s*\\+ \"", ""));
         }
         assertThat(listed(INCIDENTS, "A line in the log")).isNotEmpty().allMatch(warning -> code.indexOf(warning) >= 0);
     }

@@ -2,7 +2,7 @@ package dev.quorate.project;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
+import dev.quorate.project.Sources.Source;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
@@ -16,8 +16,8 @@ class NamedTestsTest {
 
     @Test
     void eachTestThatACommentNamesExists() {
-        Map<String, String> tests = Pages.sources("src/test/java").stream()
-                .collect(Collectors.toMap(NamedTestsTest::className, Sources::read, String::concat));
+        Map<String, String> tests = Sources.withStarterIn("src/test/java").stream()
+                .collect(Collectors.toMap(Source::simpleName, Source::text, String::concat));
 
         List<MatchResult> named = tests.values().stream()
                 .flatMap(source -> NAME.matcher(source).results())
@@ -27,9 +27,5 @@ class NamedTestsTest {
                 .hasSizeGreaterThan(40)
                 .allSatisfy(name ->
                         assertThat(tests.get(name.group(1))).as(name.group()).contains("void " + name.group(2) + "("));
-    }
-
-    private static String className(Path source) {
-        return source.getFileName().toString().replace(".java", "");
     }
 }

@@ -3,9 +3,6 @@ package dev.quorate.project;
 import static dev.quorate.project.Sources.ROOT;
 import static dev.quorate.project.Sources.read;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The project's documentation and sources, as files. */
+/** The project's documentation, as files. */
 final class Pages {
     private Pages() {}
 
@@ -30,7 +27,7 @@ final class Pages {
                         "bft-simulator/src/test/scenarios.md")
                 .map(ROOT::resolve)
                 .collect(Collectors.toCollection(ArrayList::new));
-        pages.addAll(files(ROOT.resolve("docs"), ".md"));
+        pages.addAll(Sources.files(ROOT.resolve("docs"), ".md"));
         return pages;
     }
 
@@ -40,23 +37,6 @@ final class Pages {
 
     static List<String> lines(String page) {
         return text(page).lines().toList();
-    }
-
-    /** The Java sources of all modules, below this folder of each. */
-    static List<Path> sources(String folder) {
-        return Sources.modules().values().stream()
-                .map(module -> module.resolve(folder))
-                .filter(Files::isDirectory)
-                .flatMap(sources -> files(sources, ".java").stream())
-                .toList();
-    }
-
-    private static List<Path> files(Path folder, String suffix) {
-        try (Stream<Path> files = Files.walk(folder)) {
-            return files.filter(file -> file.toString().endsWith(suffix)).toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /** The code blocks of a page in one language. */

@@ -2,7 +2,7 @@ package dev.quorate.project;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
+import dev.quorate.project.Sources.Source;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -44,8 +44,8 @@ class SecurityPageTest {
                 names.add(line.substring(2, line.indexOf(" |")));
             }
         }
-        for (Path source : Pages.sources("src/test/java")) {
-            names.add("`" + source.getFileName().toString().replace(".java", "") + "`");
+        for (Source source : Sources.withStarterIn("src/test/java")) {
+            names.add("`" + source.simpleName() + "`");
         }
         return names;
     }

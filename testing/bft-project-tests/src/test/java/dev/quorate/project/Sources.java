@@ -24,6 +24,10 @@ final class Sources {
             return name.substring(0, name.lastIndexOf('.'));
         }
 
+        String simpleName() {
+            return name.substring(name.lastIndexOf('.') + 1);
+        }
+
         boolean isPackageInfo() {
             return name.endsWith(".package-info");
         }
@@ -42,23 +46,31 @@ final class Sources {
         return modules;
     }
 
-    /** All sources in that folder of each module, such as {@code src/main/java}. */
+    /** Quorate's own sources in that folder of each module, such as {@code src/main/java}. */
     static List<Source> in(String folder) {
+        return withStarterIn(folder).stream()
+                .filter(source -> source.name().startsWith("dev."))
+                .toList();
+    }
+
+    /** As {@link #in}, plus the sources of the starter, which is written as a user's project. */
+    static List<Source> withStarterIn(String folder) {
         List<Source> sources = new ArrayList<>();
-        try {
-            for (Path module : modules().values()) {
-                Path base = module.resolve(folder);
-                if (Files.isDirectory(base.resolve("dev"))) {
-                    try (Stream<Path> files = Files.walk(base)) {
-                        files.filter(file -> file.toString().endsWith(".java"))
-                                .forEach(file -> sources.add(new Source(name(base.relativize(file)), file)));
-                    }
-                }
+        for (Path module : modules().values()) {
+            Path base = module.resolve(folder);
+            if (Files.isDirectory(base)) {
+                files(base, ".java").forEach(file -> sources.add(new Source(name(base.relativize(file)), file)));
             }
+        }
+        return sources;
+    }
+
+    static List<Path> files(Path folder, String suffix) {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.filter(file -> file.toString().endsWith(suffix)).toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return sources;
     }
 
     private static String name(Path relative) {
