@@ -70,6 +70,10 @@ class KeyedCallsTest {
         return KeyedFormat.answer(execute(0, KeyedFormat.question(Digest.sha256(key.getBytes(UTF_8)))));
     }
 
+    private void useLevel(int level) {
+        rules = new CallRules(level, rules.limits());
+    }
+
     static IntStream levels() {
         return IntStream.of(3, Versions.newestLevel());
     }
@@ -120,7 +124,7 @@ class KeyedCallsTest {
     @ParameterizedTest
     @MethodSource("levels")
     void aFullClientIsRefusedUntilItsOutcomesExpireAndLosesNone(int level) throws Exception {
-        rules = new CallRules(level, rules.limits());
+        useLevel(level);
         call(0, "a", "3000000");
         call(0, "b", "3000000");
         passInService(DAY);
@@ -137,7 +141,7 @@ class KeyedCallsTest {
     @ParameterizedTest
     @MethodSource("levels")
     void theOutcomesOfAClientThatHasLeftGoToo(int level) throws Exception {
-        rules = new CallRules(level, rules.limits());
+        useLevel(level);
         for (int key = 0; key < 10; key++) {
             call(1, "key " + key, "1");
         }
@@ -163,7 +167,7 @@ class KeyedCallsTest {
 
     @Test
     void theFormatsOfLevel3Stay() throws Exception {
-        rules = new CallRules(3, rules.limits());
+        useLevel(3);
         call(7, "a", "1");
 
         assertThat(Bytes.wrap(KeyedFormat.call(Digest.sha256(new byte[] {'a'}), new byte[] {'1'}))
@@ -348,10 +352,6 @@ class KeyedCallsTest {
         assertThat(new CallKey("a").on(new Client()).watch(KeyRange.key(COUNT))).isCompleted();
     }
 
-    private void raiseLevel() {
-        rules = new CallRules(Versions.newestLevel(), rules.limits());
-    }
-
     private byte[] refuse(String key) throws Exception {
         Bytes call = Bytes.wrap(KeyedFormat.call(Digest.sha256(key.getBytes(UTF_8)), new byte[] {'1'}));
         return service.answerRefused(
@@ -363,9 +363,9 @@ class KeyedCallsTest {
     @ParameterizedTest
     @MethodSource("levels")
     void aDecisionsRefusalIsAnOutcomeAndReplacesNone(int level) throws Exception {
-        rules = new CallRules(3, rules.limits());
+        useLevel(3);
         call(0, "a", "1");
-        rules = new CallRules(level, rules.limits());
+        useLevel(level);
 
         assertThat(refuse("a")).containsExactly(1);
         assertThatThrownBy(() -> refuse("b")).hasMessage("decided");
@@ -376,9 +376,9 @@ class KeyedCallsTest {
     @ParameterizedTest
     @MethodSource("levels")
     void anOutageAgesAnOutcomeOfAnyLevelByAnHourAndPlainCallsAgeItFully(int level) throws Exception {
-        rules = new CallRules(level, rules.limits());
+        useLevel(level);
         call(0, "a", "1");
-        raiseLevel();
+        useLevel(Versions.newestLevel());
         now = now.plus(Duration.ofHours(60));
 
         assertThat(call(0, "a", "1")).containsExactly(1);

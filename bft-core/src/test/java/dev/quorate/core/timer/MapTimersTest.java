@@ -43,7 +43,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MapTimersTest {
     private static final CallRules RULES =
             new CallRules(Versions.newestLevel(), Limits.defaults().with(Limit.MAX_BATCH_REQUESTS, 3));
-    private static final CallRules LEVEL_4 = new CallRules(4, RULES.limits());
     private static final ClientId SETTER = new ClientId(7);
 
     private final List<String> fired = new ArrayList<>();
@@ -100,6 +99,10 @@ class MapTimersTest {
                 early -> {});
     }
 
+    private void useLevel(int level) {
+        rules = new CallRules(level, rules.limits());
+    }
+
     static IntStream levels() {
         return IntStream.of(4, Versions.newestLevel());
     }
@@ -107,7 +110,7 @@ class MapTimersTest {
     @ParameterizedTest
     @MethodSource("levels")
     void timersFireOnceInTheOrderOfDeadlineAndKeyAndLeaveNothingBehind(int level) {
-        rules = new CallRules(level, rules.limits());
+        useLevel(level);
         assertThat(at(0, "b 20", "a 20", "moved 5", "moved 10", "gone 1", "gone")
                         .deadlineMillis())
                 .isEqualTo(10);
@@ -120,7 +123,7 @@ class MapTimersTest {
 
     @Test
     void atLevel4ABatchFiresABoundedNumberAndOneMoreForEachCall() {
-        rules = LEVEL_4;
+        useLevel(4);
         at(0, IntStream.range(0, 20).mapToObj(key -> key + " 1").toArray(String[]::new));
         at(1);
         assertThat(fired).hasSize(3);
@@ -131,7 +134,7 @@ class MapTimersTest {
     @ParameterizedTest
     @MethodSource("levels")
     void aTimerThatSetsItselfStarvesNoOtherAndOneThatFailsIsUndone(int level) {
-        rules = new CallRules(level, rules.limits());
+        useLevel(level);
         at(0, "again 1", "fail 1", "other 2");
         assertThat(at(5).deadlineMillis()).isEqualTo(6);
         at(6);
@@ -266,7 +269,7 @@ class MapTimersTest {
     @ParameterizedTest
     @MethodSource("levels")
     void aRefusedTimerIsRemovedWithoutRunning(int level) {
-        rules = new CallRules(level, rules.limits());
+        useLevel(level);
         at(0, "halt 1");
         List<NamedCall> refused = new ArrayList<>();
         runner.refuse((client, any) -> client.equals(SETTER), true);
@@ -291,7 +294,7 @@ class MapTimersTest {
 
     /** What fires when clients set, move and cancel timers at random, across a raise of the level and pauses. */
     private List<String> randomHistory(boolean restores) throws Exception {
-        rules = LEVEL_4;
+        useLevel(4);
         Random random = new Random(1);
         for (int batch = 0; batch < 200; batch++) {
             if (batch >= 20) {
