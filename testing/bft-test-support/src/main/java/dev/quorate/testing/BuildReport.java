@@ -70,13 +70,14 @@ public final class BuildReport {
                 .forEach(line -> System.out.println("[INFO] " + line));
     }
 
-    /** Reports from before {@code since} are those of earlier builds, and do not count. */
+    /** Ignores reports from before {@code since}, and the copies that {@code .ci/evidence} keeps. */
     static List<String> lines(Path root, Instant since, int slowest) throws IOException {
         BuildReport report = new BuildReport();
         try (Stream<Path> files = Files.find(
                 root,
                 DEPTH_OF_REPORTS,
                 (file, attributes) -> file.getFileName().toString().matches("TEST-.*\\.xml")
+                        && file.getParent().endsWith("target/surefire-reports")
                         && !attributes.lastModifiedTime().toInstant().isBefore(since))) {
             for (Path file : files.toList()) {
                 report.read(file);

@@ -52,4 +52,12 @@ class BuildReportTest {
                         "  module                   3       2        4",
                         "Tests run: 9, Failures: 1, Errors: 1, Skipped: 4");
     }
+
+    @Test
+    void copiesOfReportsInTheEvidenceDoNotCount() throws IOException {
+        Path copies = Files.createDirectories(root.resolve(".evidence/52317ae7/surefire-reports"));
+        Files.writeString(copies.resolve("TEST-a.xml"), "<testcase classname='ATest' name='copied' time='1'/>");
+
+        assertThat(BuildReport.lines(root, Instant.EPOCH, 0)).containsExactly("No test ran.");
+    }
 }
