@@ -321,7 +321,10 @@ public final class Simulation {
         return new FeatureDraw(service, Versions.newest(own), protocol, replicas, mild, always, never);
     }
 
-    /** Runs one seed. Only the first four calls replay their run in child JVMs, so use {@link #requireHolds(int)} for many seeds. */
+    /**
+     * Runs one seed. Only the first four seeds given to this method are replayed in child JVMs, so use
+     * {@link #requireHolds(int)} for more.
+     */
     public SimulationResult run(long seed) {
         SimulationResult result = runGroup(seed, 1, usesChildren && singleRuns++ < SINGLE_RUNS_WITH_CHILDREN);
         warnOnce(determinism.unchecked());

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.ToDoubleFunction;
 
-/** Gives two clusters equal work in short turns, so that they meet the same noise and their compilers are equally far. */
+/** Gives two clusters equal work in short turns, so that they meet the same noise and warm up equally. */
 final class Lockstep {
     /** Each look at the verdict is another chance to be wrong, so the rounds double between looks. */
     static final int FIRST_LOOK = 20;

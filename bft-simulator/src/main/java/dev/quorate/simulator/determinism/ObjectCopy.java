@@ -53,7 +53,7 @@ final class ObjectCopy implements Serializable {
         return omitted;
     }
 
-    /** Returns the names of the other classes. That of a lambda begins with the class that declares it. */
+    /** Returns the names of the classes copied field by field. A lambda's name begins with its declaring class. */
     Set<String> copied() {
         return copied;
     }

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 
 /** The calls of one run: the ordered ones as the replicas executed them, and each read where its client issued it. */
 public final class Recording {
-    /** A fast read has no agreed values, and so cannot pass for an ordered call. */
+    /** A fast read has no agreed values, so it must be replayed as a read rather than executed. */
     record Call(Operation operation, boolean isFastRead) {}
 
     private final Predicate<Bytes> isRead;
