@@ -79,6 +79,16 @@ final class MinBftSlot {
         return decided == null ? Optional.empty() : batch(decided);
     }
 
+    /** Whether this replica has voted for the proposal of a view. */
+    boolean hasVotedIn(View view) {
+        return views.containsKey(view) && in(view).voted;
+    }
+
+    /** Whether a quorum has voted for the proposal of a view. */
+    boolean isCommittedIn(View view, int quorum) {
+        return views.containsKey(view) && in(view).proposal != null && in(view).count() >= quorum;
+    }
+
     /** A COMMIT proves its PREPARE, also to a replica that cannot read the primary's stream. */
     boolean isProposedIn(View view) {
         return views.containsKey(view)

@@ -7,6 +7,7 @@ import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Beginning;
 import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Mode;
@@ -125,6 +126,16 @@ final class Ordering implements Proposer.Ordering {
             proposed = parts.window.endOf(at, beginning.demanded(at));
             proposedIn = beginning.view();
         }
+        if (isFetchingFaster) {
+            streams.all().forEach(stream -> stream.relyOn(this::isVoteOfQuorum));
+        }
+    }
+
+    private boolean isVoteOfQuorum(ReplicaMessage message) {
+        return MinMessages.proposalIn(message)
+                .flatMap(proposal -> log.find(proposal.sequenceNumber())
+                        .filter(slot -> slot.isCommittedIn(proposal.view(), parts.quorums.certificate())))
+                .isPresent();
     }
 
     /** The bytes of the batches that the primary could pass over. */
@@ -264,7 +275,7 @@ final class Ordering implements Proposer.Ordering {
 
     private void count(MinBftSlot slot, View view) {
         MinBftSlot.InView inView = slot.in(view);
-        if (inView.proposal != null && inView.count() >= parts.quorums.certificate()) {
+        if (slot.isCommittedIn(view, parts.quorums.certificate())) {
             values.onCommitted(inView.judgement);
             decide(slot, view, inView.proposal.message().digest());
         }

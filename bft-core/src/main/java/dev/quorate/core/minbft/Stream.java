@@ -21,6 +21,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -48,6 +49,8 @@ final class Stream {
     private long start = 1;
     private long next = 1;
     private long paddingBytes;
+    /** The last message on which this replica has based a view as the primary. */
+    private long reliedOn;
 
     /** The first message of the {@link #shownView}, without its batch. */
     Optional<Verified<? extends ReplicaMessage>> ofShownView = Optional.empty();
@@ -191,6 +194,24 @@ final class Stream {
             idle.add(first.getKey());
         }
         weigh(first.getKey(), first.getValue());
+    }
+
+    /** Whether a message was handled, and counts. */
+    boolean hasCounted(long counter) {
+        return log.containsKey(counter) && !idle.contains(counter);
+    }
+
+    /** The others have to read this stream up to the last such message that counts, so none of that is {@link Padding}. */
+    void relyOn(Predicate<ReplicaMessage> isNeeded) {
+        log.tailMap(reliedOn, false).forEach((counter, said) -> {
+            if (!idle.contains(counter) && isNeeded.test(said.message())) {
+                reliedOn = counter;
+            }
+        });
+    }
+
+    boolean isReliedOn(long counter) {
+        return counter <= reliedOn;
     }
 
     /** What its messages that do not count take up. */

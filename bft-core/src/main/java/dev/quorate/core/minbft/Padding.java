@@ -1,0 +1,117 @@
+package dev.quorate.core.minbft;
+
+import dev.quorate.core.Limit;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.MinStatus;
+import dev.quorate.core.message.ReplicaMessage;
+import dev.quorate.core.smr.Throughput;
+import dev.quorate.core.smr.execution.PositionLog;
+import dev.quorate.core.smr.replica.ReplicaParts;
+import dev.quorate.core.wire.Verified;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Keeps a faulty replica's stream from filling the link between two correct ones (rule 24 of docs/internals/minbft.md). Whatever this
+ * replica has had no use for is <i>padding</i>, and each stream's padding gets a small share of each link. A peer that is stuck may
+ * need it after all, and gets it at full speed.
+ *
+ * <p>Bound: one counter for each peer and stream.
+ */
+final class Padding {
+    /** The most that a share saves up. A larger batch does not pass, and its header follows once a checkpoint covers it. */
+    private static final long BURST_BYTES = 64 << 10;
+
+    private static final int SHARES_OF_FLOOR = 16;
+
+    /** A share also grows with each batch. Otherwise the votes behind the padding would pile up here on fast links (P4). */
+    private static final long BYTES_PER_VOTE = 1 << 10;
+
+    /** Longer than a view change takes. These are configured timeouts, because faulty replicas can raise the present one. */
+    private static final int STUCK_TIMEOUTS = 3;
+
+    /** A peer's STATUS has shown it held up at this position, first and last at these ticks. */
+    private record Stall(SequenceNumber executed, long since, long until) {}
+
+    private final ReplicaParts parts;
+    private final PositionLog<MinBftSlot> log;
+    private final Stream own;
+    private final long bytesPerTick;
+    private final long stuckTicks;
+
+    /** For each peer and stream, how much of {@link #earned} is used or has expired. */
+    private final Map<ReplicaId, Map<ReplicaId, Long>> spent = new TreeMap<>();
+
+    private final Map<ReplicaId, Stall> stalls = new TreeMap<>();
+
+    Padding(ReplicaParts parts, PositionLog<MinBftSlot> log, Stream own) {
+        this.parts = parts;
+        this.log = log;
+        this.own = own;
+        this.bytesPerTick =
+                Math.max(1, new Throughput(parts.limits, parts.quorums.n()).floorPerTick() / SHARES_OF_FLOOR);
+        this.stuckTicks = STUCK_TIMEOUTS * parts.limits.ticks(Limit.VIEW_TIMEOUT);
+    }
+
+    /** A peer is held up while it executes nothing, and either waits for a view or is behind this replica. */
+    void onStatus(MinStatus status) {
+        if (!status.waiting() && !parts.execution.executed().isAfter(status.executed())) {
+            stalls.remove(status.replica());
+            return;
+        }
+        long now = parts.readings.ticks();
+        Stall before = stalls.get(status.replica());
+        long since = before != null && before.executed.equals(status.executed()) ? before.since : now;
+        stalls.put(status.replica(), new Stall(status.executed(), since, now));
+    }
+
+    /**
+     * Whether a message may be passed on to a peer. Padding is then charged to its stream's share.
+     *
+     * @param extraBytes what is sent along with it
+     */
+    boolean admits(ReplicaId peer, Stream stream, Verified<? extends ReplicaMessage> message, long extraBytes) {
+        if (stream == own || stream.of.equals(peer) || isStuck(peer) || isOfUse(stream, message)) {
+            return true;
+        }
+        Map<ReplicaId, Long> ofPeer = spent.computeIfAbsent(peer, first -> new TreeMap<>());
+        long before = Math.max(ofPeer.getOrDefault(stream.of, Long.MIN_VALUE), earned() - BURST_BYTES);
+        long after = before + StreamCapacity.weight(message) + extraBytes;
+        if (after > earned()) {
+            return false;
+        }
+        ofPeer.put(stream.of, after);
+        return true;
+    }
+
+    private long earned() {
+        return parts.readings.ticks() * bytesPerTick + own.next() * BYTES_PER_VOTE;
+    }
+
+    private boolean isStuck(ReplicaId peer) {
+        Stall stall = stalls.get(peer);
+        return stall != null && stall.until - stall.since >= stuckTicks;
+    }
+
+    /**
+     * Rule 3 lets no more messages count than a correct replica could send. But a former primary can stay in its view and go on
+     * proposing, so a batch also needs a correct replica's vote.
+     */
+    private boolean isOfUse(Stream stream, Verified<? extends ReplicaMessage> message) {
+        long counter = message.ui().place();
+        if (stream.isReliedOn(counter)) {
+            return true;
+        } else if (!stream.hasCounted(counter)) {
+            return false;
+        } else if (message.message() instanceof MinPrepare prepare
+                && !message.envelope().body().isEmpty()) {
+            return log.find(prepare.sequenceNumber())
+                    .filter(slot -> slot.hasVotedIn(prepare.view())
+                            || slot.isCommittedIn(prepare.view(), parts.quorums.certificate()))
+                    .isPresent();
+        }
+        return true;
+    }
+}
