@@ -1,5 +1,6 @@
 package dev.quorate.core.smr.request;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
@@ -30,7 +31,8 @@ import java.util.Set;
  * one may not reach all backups.
  *
  * <p>Budget: the result of an executed request is resent once in a status interval. Requests are transferable, so
- * anybody may ask, again and again, for large results that go to somebody else.
+ * anybody may ask, again and again, for results that go to somebody else. So forwarded requests draw only one reply
+ * for each client in an interval. More would crowd the client's other replies out of its channel.
  */
 public final class Replies {
     private final ReplicaId self;
@@ -50,6 +52,9 @@ public final class Replies {
 
     /** The same for forwarded requests with large results, which must not use up their clients' budget. */
     private final Set<RequestId> withheld = new LinkedHashSet<>();
+
+    /** The clients that got a reply to a forwarded request in this interval. */
+    private final Set<ClientId> answeredForOthers = new LinkedHashSet<>();
 
     public Replies(ReplicaId self, ClusterConfig config, Sealer sealer, Effects effects) {
         Limits limits = config.limits();
@@ -81,13 +86,14 @@ public final class Replies {
     }
 
     /**
-     * Answers a repeat of an executed request. Without a value the answer is no longer than the question, and needs no
-     * budget.
+     * Answers a repeat of an executed request. Without a value the answer is no longer than the question, so the
+     * client's own repeat needs no budget.
      */
     public void again(RequestId request, Result result, View view, boolean isForwarded) {
         if (isForwarded && isLarge(result)) {
             withheld.add(request);
-        } else if (result.value().isEmpty() || answeredAgain.add(request)) {
+        } else if ((!isForwarded || answeredForOthers.add(request.client()))
+                && (result.value().isEmpty() || answeredAgain.add(request))) {
             send(request, reply(request, result, Answer.whole(result), view));
         }
     }
@@ -108,6 +114,7 @@ public final class Replies {
     public void onTick() {
         answeredAgain.clear();
         withheld.clear();
+        answeredForOthers.clear();
         ticksNeeded = Math.max(0, ticksNeeded - 1);
     }
 

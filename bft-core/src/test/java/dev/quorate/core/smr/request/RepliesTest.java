@@ -80,6 +80,27 @@ class RepliesTest {
     }
 
     @Test
+    void forwardedRequestsDrawOneReplyForEachClientInAnInterval() {
+        TestCluster keys = TestCluster.of(Protocol.PBFT, 4, 1, Limits.defaults());
+        LoopbackCluster cluster = new LoopbackCluster(keys);
+        cluster.request(0, "", 0);
+        cluster.run();
+        cluster.replies().clear();
+        Verified<Request> request =
+                keys.clientSealer(0).seal(new Request(new RequestId(new ClientId(0), 1, 1), Bytes.EMPTY));
+        for (int i = 0; i < 100; i++) {
+            cluster.forward(1, 0, request);
+        }
+        assertThat(cluster.replies()).hasSize(1);
+
+        cluster.requestAgain(0, "", 0);
+        assertThat(cluster.replies()).as("the client's own repeat").hasSize(2);
+        cluster.tick(1);
+        cluster.forward(1, 0, request);
+        assertThat(cluster.replies()).hasSize(3);
+    }
+
+    @Test
     void fromLevel5OnSessionsThatShareAReplicaSpreadOutInTheNextRound() {
         assertThat(chosen(4, 5)).containsOnly(1);
         assertThat(chosen(5, 1)).containsOnly(1);
