@@ -1,38 +1,53 @@
 package dev.quorate.simulator.cli;
 
+import dev.quorate.simulator.steady.Figure;
+import dev.quorate.simulator.steady.Row;
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;
 
 /** Measures the rows of a table on several threads, and prints each as soon as all before it are printed. */
 final class GoalTable {
-    record Line(String text, boolean isMet) {}
+    record Column(String label, Function<Row, String> cell) {
+        static Column of(Figure figure) {
+            return new Column(figure.label(), row -> row.cell(figure));
+        }
+    }
 
     private final PrintWriter out;
     private final PrintWriter err;
-    private final int size;
-    private final Map<Integer, Line> lines = new TreeMap<>();
+    private final List<Column> columns = new ArrayList<>();
+    private final Map<Integer, Row> rows = new TreeMap<>();
     private int printed;
 
-    GoalTable(CommandLine command, int size) {
+    /** The columns stand between the case's name and protocol, and its goal. */
+    GoalTable(CommandLine command, List<Column> figures) {
         this.out = command.getOut();
         this.err = command.getErr();
-        this.size = size;
+        columns.add(new Column("case", Row::name));
+        columns.add(new Column("protocol", row -> row.setting().protocol().configName()));
+        columns.addAll(figures);
+        columns.add(new Column("goal", Row::goals));
     }
 
     /** Returns the exit code. */
-    int print(String head, Jobs jobs, IntFunction<Line> measure) throws InterruptedException {
+    int print(int size, Jobs jobs, IntFunction<Row> measure) throws InterruptedException {
         long start = System.nanoTime();
-        out.println(head);
+        out.println(line(Column::label));
+        out.println("|---".repeat(columns.size()) + "|");
         jobs.run(0, size - 1, index -> {
-            add((int) index, measure.apply((int) index));
+            add((int) index, measure.apply((int) index), size);
             return true;
         });
-        long missed = lines.values().stream().filter(line -> !line.isMet()).count();
+        long missed = rows.values().stream().filter(row -> !row.isMet()).count();
         out.printf(
                 Locale.ROOT,
                 "%n%d of %d rows missed their goals, in %.0f s%n",
@@ -42,14 +57,22 @@ final class GoalTable {
         return missed == 0 ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
-    private synchronized void add(int index, Line line) {
-        lines.put(index, line);
+    String line(Row row) {
+        return line(column -> column.cell().apply(row));
+    }
+
+    private String line(Function<Column, String> cell) {
+        return columns.stream().map(cell).collect(Collectors.joining(" | ", "| ", " |"));
+    }
+
+    private synchronized void add(int index, Row row, int size) {
+        rows.put(index, row);
         err.printf("\r%30s\r", "");
-        while (lines.containsKey(printed)) {
-            out.println(lines.get(printed++).text());
+        while (rows.containsKey(printed)) {
+            out.println(line(rows.get(printed++)));
         }
-        if (lines.size() < size) {
-            err.printf(Locale.ROOT, "%d of %d rows ", lines.size(), size);
+        if (rows.size() < size) {
+            err.printf(Locale.ROOT, "%d of %d rows ", rows.size(), size);
         }
     }
 }

@@ -1,10 +1,14 @@
 package dev.quorate.simulator.cli;
 
-import dev.quorate.core.Protocol;
+import dev.quorate.core.Limits;
+import dev.quorate.simulator.cli.GoalTable.Column;
 import dev.quorate.simulator.steady.Deployment;
-import dev.quorate.simulator.steady.SiteCase;
-import dev.quorate.simulator.steady.SiteCases;
+import dev.quorate.simulator.steady.Figure;
+import dev.quorate.simulator.steady.Row;
+import dev.quorate.simulator.steady.Setting;
+import dev.quorate.simulator.steady.Table;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ArgGroup;
@@ -32,22 +36,34 @@ import picocli.CommandLine.Spec;
             "2:invalid arguments, or the simulator itself failed"
         })
 final class SitesCommand implements Callable<Integer> {
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "REGEX",
-            description = "Measure the cases whose names contain a match (default: all).")
+    static final String REGEX = "Measure the cases whose names contain a match (default: the standard cases). "
+            + "With @, it selects from all crossings of attack and scene, or names any one: PART,PART@SCENE.";
+
+    private static final List<Column> COLUMNS = List.of(
+            Column.of(Figure.REPLICAS),
+            Column.of(Figure.MBIT),
+            Column.of(Figure.DELAY),
+            new Column("load", Row::load),
+            Column.of(Figure.RATE),
+            Column.of(Figure.SHARE),
+            Column.of(Figure.WAIT),
+            Column.of(Figure.GAP),
+            Column.of(Figure.FAILED),
+            Column.of(Figure.VIEWS),
+            Column.of(Figure.MESSAGES),
+            Column.of(Figure.COPIES),
+            Column.of(Figure.CATCH_UP),
+            Column.of(Figure.KEPT),
+            Column.of(Figure.ACTS));
+
+    @Parameters(arity = "0..1", paramLabel = "REGEX", description = REGEX)
     private Pattern names = Pattern.compile("");
 
     @Option(names = "--list", description = "List the cases and exit.")
     private boolean list;
 
-    @Option(
-            names = "--protocol",
-            paramLabel = "NAME",
-            split = ",",
-            defaultValue = "pbft,minbft",
-            description = "pbft or minbft (default: both).")
-    private List<String> protocols;
+    @Mixin
+    private ClusterOptions clusters;
 
     @Option(names = "--seed", paramLabel = "N", description = "The seed (default: 1).")
     private long seed = 1;
@@ -99,43 +115,35 @@ final class SitesCommand implements Callable<Integer> {
                 description = "Virtual seconds for each of your cases (default: 15).")
         private int seconds = 15;
 
-        List<SiteCase> cases() {
-            return SiteCases.of(
-                    new Deployment(replicas, mbit, delayMillis, clients, depth, requestBytes, resultBytes, stripeBytes),
-                    seconds);
+        Deployment deployment() {
+            return new Deployment(replicas, mbit, delayMillis, clients, depth, requestBytes, resultBytes, stripeBytes);
         }
     }
 
     @Override
     public Integer call() throws InterruptedException {
         try {
-            List<SiteCase> all = own == null ? SiteCases.standard() : own.cases();
-            List<SiteCase> cases =
-                    all.stream().filter(one -> names.matcher(one.name()).find()).toList();
-            if (list) {
-                cases.forEach(one -> spec.commandLine().getOut().println(one.name()));
-                return ExitCode.OK;
-            }
-            return measure(cases, protocols.stream().map(Protocol::named).toList());
+            List<Setting> settings = clusters.all().stream()
+                    .map(cluster ->
+                            new Setting(cluster.protocol(), cluster.f(), seed, OptionalInt.empty(), Limits.defaults()))
+                    .toList();
+            return measure(
+                    own == null
+                            ? Table.sites(names, settings)
+                            : Table.of(own.deployment(), own.seconds, names, settings));
         } catch (IllegalArgumentException | IllegalStateException e) {
             spec.commandLine().getErr().println("simulate: " + e.getMessage());
             return ExitCode.USAGE;
         }
     }
 
-    private int measure(List<SiteCase> cases, List<Protocol> chosen) throws InterruptedException {
-        if (cases.isEmpty()) {
+    private int measure(Table table) throws InterruptedException {
+        if (list) {
+            table.names().forEach(spec.commandLine().getOut()::println);
+            return ExitCode.OK;
+        } else if (table.size() == 0) {
             throw new IllegalArgumentException("no case matches " + names + ": see simulate sites --list");
         }
-        String head = line(SiteCase.columns()) + System.lineSeparator()
-                + "|---".repeat(SiteCase.columns().size()) + "|";
-        return new GoalTable(spec.commandLine(), cases.size() * chosen.size()).print(head, jobs, index -> {
-            SiteCase.Row row = cases.get(index / chosen.size()).measure(chosen.get(index % chosen.size()), seed);
-            return new GoalTable.Line(line(row.cells()), row.isMet());
-        });
-    }
-
-    private static String line(List<String> cells) {
-        return "| " + String.join(" | ", cells) + " |";
+        return new GoalTable(spec.commandLine(), COLUMNS).print(table.size(), jobs, table::measure);
     }
 }

@@ -2,14 +2,16 @@ package dev.quorate.simulator.cli;
 
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
-import dev.quorate.simulator.steady.Measurement;
+import dev.quorate.simulator.cli.GoalTable.Column;
+import dev.quorate.simulator.steady.AttackSearch;
+import dev.quorate.simulator.steady.Figure;
+import dev.quorate.simulator.steady.Row;
 import dev.quorate.simulator.steady.Setting;
-import dev.quorate.simulator.steady.Steady;
-import java.io.PrintWriter;
+import dev.quorate.simulator.steady.Table;
 import java.util.List;
-import java.util.Locale;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -32,18 +34,29 @@ import picocli.CommandLine.Spec;
             "2:invalid arguments, or the simulator itself failed"
         })
 final class SteadyCommand implements Callable<Integer> {
-    private static final String HEAD = """
-            | case | protocol | f | link, ms | seconds | calls/s | kept, % | worst client, % | longest wait, ms | failed calls | view changes | goal |
-            |---|---|---|---|---|---|---|---|---|---|---|---|""";
+    private static final List<Column> COLUMNS = List.of(
+            new Column("f", row -> Integer.toString(row.setting().f())),
+            new Column("link, ms", row -> row.cell(Figure.DELAY)),
+            Column.of(Figure.SECONDS),
+            Column.of(Figure.RATE),
+            Column.of(Figure.KEPT),
+            Column.of(Figure.KEPT_BY_WORST),
+            Column.of(Figure.LONGEST_WAIT),
+            new Column("failed calls", row -> row.cell(Figure.FAILED)),
+            Column.of(Figure.VIEWS),
+            Column.of(Figure.ACTS));
 
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "REGEX",
-            description = "Measure the cases whose names contain a match (default: all).")
+    @Parameters(arity = "0..1", paramLabel = "REGEX", description = SitesCommand.REGEX)
     private Pattern cases = Pattern.compile("");
 
     @Option(names = "--list", description = "List the cases and exit.")
     private boolean list;
+
+    @Option(
+            names = "--search",
+            paramLabel = "N",
+            description = "Instead, try N combinations of attack and scene in each cluster, and print the worst.")
+    private Integer attempts;
 
     @Mixin
     private ClusterOptions clusters;
@@ -75,13 +88,8 @@ final class SteadyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        PrintWriter out = spec.commandLine().getOut();
-        if (list) {
-            Steady.names().stream().filter(cases.asPredicate()).forEach(out::println);
-            return ExitCode.OK;
-        }
         try {
-            return measure(new Steady(cases, settings()));
+            return attempts == null ? measure(Table.steady(cases, settings())) : search(settings());
         } catch (IllegalArgumentException | IllegalStateException e) {
             spec.commandLine().getErr().println("simulate: " + e.getMessage());
             return ExitCode.USAGE;
@@ -96,32 +104,29 @@ final class SteadyCommand implements Callable<Integer> {
                 .toList();
     }
 
-    private int measure(Steady table) throws InterruptedException {
-        if (table.size() == 0) {
+    private int measure(Table table) throws InterruptedException {
+        if (list) {
+            table.names().forEach(spec.commandLine().getOut()::println);
+            return ExitCode.OK;
+        } else if (table.size() == 0) {
             throw new IllegalArgumentException(
                     "no case of these protocols matches " + cases + ": see simulate steady --list");
         }
-        return new GoalTable(spec.commandLine(), table.size()).print(HEAD, jobs, index -> line(table.measure(index)));
+        return new GoalTable(spec.commandLine(), COLUMNS).print(table.size(), jobs, table::measure);
     }
 
-    private static GoalTable.Line line(Steady.Row row) {
-        Measurement run = row.run();
-        String text = String.format(
-                Locale.ROOT,
-                "| %s | %s | %d | %d | %d | %.1f | %.1f | %.1f | %d | %d | %d | %s%s |",
-                row.name(),
-                row.setting().protocol().configName(),
-                row.setting().f(),
-                row.linkMillis(),
-                run.seconds(),
-                run.callsPerSecond(),
-                run.percentOf(row.reference()),
-                run.leastPercentOf(row.reference()),
-                run.longestWaitMillis(),
-                run.failed(),
-                run.viewChanges(),
-                row.goal(),
-                row.isMet() ? "" : ": **missed**");
-        return new GoalTable.Line(text, row.isMet());
+    private int search(List<Setting> settings) throws InterruptedException {
+        if (attempts < 1 || list || !cases.pattern().isEmpty()) {
+            throw new IllegalArgumentException("--search needs at least 1 attempt, and takes no REGEX or --list");
+        }
+        GoalTable table = new GoalTable(spec.commandLine(), COLUMNS);
+        Consumer<Row> progress = row -> spec.commandLine().getErr().println("tried " + table.line(row));
+        return table.print(
+                settings.size(),
+                jobs,
+                index -> new AttackSearch(settings.get(index))
+                        .run(attempts, progress)
+                        .orElseThrow(() ->
+                                new IllegalStateException("no attack has acted: allow more attempts or seconds")));
     }
 }

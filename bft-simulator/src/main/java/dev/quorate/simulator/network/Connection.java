@@ -92,12 +92,16 @@ final class Connection {
         queuedBytes -= slice.bytes();
         unreadBytes += slice.bytes();
         isSending = true;
-        source.send(slice.bytes(), () -> {
-            isSending = false;
-            arrived.add(slice);
-            takeTurn();
-            send();
-        });
+        long due =
+                source.now() + Math.max(source.connectionNanos(slice.bytes()), target.connectionNanos(slice.bytes()));
+        source.send(
+                slice.bytes(),
+                () -> source.at(due, () -> {
+                    isSending = false;
+                    arrived.add(slice);
+                    takeTurn();
+                    send();
+                }));
     }
 
     private Slice cut(int bytes) {

@@ -205,6 +205,11 @@ public final class SimNetwork {
         settledNanos = lastArrivalNanos;
     }
 
+    /** Limits each connection from or to a member whose links are {@linkplain #narrow narrow}, as packet loss does. */
+    public void limitConnections(Peer member, int bytesPerMilli) {
+        sites.get(index(member)).limitConnections(bytesPerMilli);
+    }
+
     /** Lets a member take so long for each incoming frame, and again for each 16 KiB. */
     public void setFrameNanos(Peer member, long nanos) {
         sites.get(index(member)).setFrameNanos(nanos);

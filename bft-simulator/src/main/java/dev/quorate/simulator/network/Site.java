@@ -21,6 +21,9 @@ final class Site {
     /** In bytes per millisecond. Faults may overlap, and then the narrowest counts. */
     private final List<Integer> widths = new ArrayList<>();
 
+    /** The most that any one of its connections carries, in bytes per millisecond; 0 if there is no such limit. */
+    private int connectionWidth;
+
     private long frameNanos;
     private long uplinkFreeAt;
     private long downlinkFreeAt;
@@ -38,6 +41,23 @@ final class Site {
 
     void widen(int bytesPerMilli) {
         widths.remove(Integer.valueOf(bytesPerMilli));
+    }
+
+    void limitConnections(int bytesPerMilli) {
+        connectionWidth = bytesPerMilli;
+    }
+
+    /** How long one of its connections needs for so many bytes, however idle the link is. */
+    long connectionNanos(int bytes) {
+        return connectionWidth == 0 ? 0 : bytes * 1_000_000L / connectionWidth;
+    }
+
+    void at(long nanos, Runnable then) {
+        if (nanos > now()) {
+            scheduler.at(nanos, then);
+        } else {
+            then.run();
+        }
     }
 
     void setFrameNanos(long nanos) {

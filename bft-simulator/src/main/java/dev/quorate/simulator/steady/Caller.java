@@ -20,14 +20,16 @@ final class Caller implements SimNetwork.Node {
     private static final long PAUSE_AROUND_PROOFS_NANOS = Testbed.SECOND;
 
     /** A call that has just ended. */
-    record Call(int bytes, long waitNanos, boolean isOk) {}
+    record Call(ClientId client, int bytes, long waitNanos, boolean isOk) {}
 
     private final World world;
+    private final ClientId id;
     private final Workload workload;
     private final LinkModel links;
     private final Randomness random;
     private final SessionRun driver;
     private Bytes operation;
+    private long pauseNanos;
     private Consumer<Call> listener = call -> {};
     private boolean isStopped;
 
@@ -41,18 +43,19 @@ final class Caller implements SimNetwork.Node {
 
     Caller(World world, ClientId id, Workload workload, LinkModel links) {
         this.world = world;
+        this.id = id;
         this.workload = workload;
         this.links = links;
         this.random = world.seed().stream("caller", id.value());
         // With equal session ids, all clients would get their large results from the same replica.
         this.driver = new SessionRun(world, id, 1L + id.value(), this::ended);
         this.operation = Bytes.wrap(new byte[workload.requestBytes()]);
+        this.pauseNanos = workload.calls() == Workload.Calls.PROOFS ? PAUSE_AROUND_PROOFS_NANOS : 0;
     }
 
     /** Begins another loop of calls. A short pause before each call keeps the clients from marching in step. */
     void callLater() {
-        long pause = workload.calls() == Workload.Calls.PROOFS ? PAUSE_AROUND_PROOFS_NANOS : 0;
-        world.scheduler().after(pause + random.between(0, 2 * links.delayNanos()), this::call);
+        world.scheduler().after(pauseNanos + random.between(0, 2 * links.delayNanos()), this::call);
     }
 
     int requestBytes() {
@@ -61,6 +64,10 @@ final class Caller implements SimNetwork.Node {
 
     void setRequestBytes(int bytes) {
         operation = Bytes.wrap(new byte[bytes]);
+    }
+
+    void setPauseNanos(long nanos) {
+        pauseNanos = nanos;
     }
 
     void onEnded(Consumer<Call> next) {
@@ -89,6 +96,7 @@ final class Caller implements SimNetwork.Node {
 
     private void ended(long ticket, Optional<Result> result) {
         Call call = new Call(
+                id,
                 operation.length(),
                 world.now() - began.remove(ticket),
                 result.filter(its -> its.outcome() == Result.Outcome.OK).isPresent());

@@ -1,42 +1,29 @@
 package dev.quorate.simulator.steady;
 
 import dev.quorate.core.Protocol;
-import java.util.function.Consumer;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/** A row of the table: a run, the reference with which it is compared, and what it has to show. */
-record Case(String name, Trial trial, Trial reference, Goal goal, boolean needsUsigs) {
-    /** The fault of a healthy cluster. */
-    static final Consumer<Testbed> NONE = testbed -> {};
-
-    /**
-     * One run. Cases that have an equal one share its measurement.
-     *
-     * @param fault prepares the testbed before its start
-     */
-    record Trial(Workload workload, Consumer<Testbed> fault) {
-        Measurement measure(Setting setting) {
-            Testbed testbed = new Testbed(setting, workload);
-            fault.accept(testbed);
-            return testbed.measure(setting.seconds().orElse(workload.seconds()));
-        }
-    }
-
-    Case(String name, Trial trial, Trial reference, Goal goal) {
-        this(name, trial, reference, goal, trial.workload().uiMillis() > 0);
-    }
-
-    /** A case that is compared with the same workload in a healthy cluster. */
-    Case(String name, Workload workload, Goal goal, Consumer<Testbed> fault) {
-        this(name, new Trial(workload, fault), new Trial(workload, NONE), goal);
+/** A case of the table: a run, the control with which it is compared, and what it has to show. It gives one row for each setting. */
+record Case(String name, Trial trial, Trial control, Goals goals, Predicate<Setting> appliesTo) {
+    /** Goals may depend on the cluster, and on how the control was served. */
+    @FunctionalInterface
+    interface Goals {
+        List<Goal> of(Setting setting, Measurement control);
     }
 
     /** This case, for a fault that only a replica with a USIG can have. */
     Case withUsigs() {
-        return new Case(name, trial, reference, goal, true);
+        return new Case(name, trial, control, goals, appliesTo.and(setting -> setting.protocol() == Protocol.MINBFT));
     }
 
-    /** Only MinBFT has USIGs. */
-    boolean appliesTo(Protocol protocol) {
-        return !needsUsigs || protocol == Protocol.MINBFT;
+    /** This case, with another goal in each protocol. */
+    Case withGoals(Goal inPbft, Goal inMinBft) {
+        Goals more = (setting, measured) -> Stream.concat(
+                        goals.of(setting, measured).stream(),
+                        Stream.of(setting.protocol() == Protocol.PBFT ? inPbft : inMinBft))
+                .toList();
+        return new Case(name, trial, control, more, appliesTo);
     }
 }

@@ -41,6 +41,10 @@ public record Deployment(
         return new Deployment(replicas, 20, 25, clients, 1, requestBytes, 8, 0);
     }
 
+    Deployment withReplicas(int n) {
+        return new Deployment(n, mbit, delayMillis, clients, depth, requestBytes, resultBytes, stripeBytes);
+    }
+
     Deployment withLinks(int newMbit, int newDelayMillis) {
         return new Deployment(
                 replicas, newMbit, newDelayMillis, clients, depth, requestBytes, resultBytes, stripeBytes);
@@ -58,9 +62,9 @@ public record Deployment(
         return new Deployment(replicas, mbit, delayMillis, clients, depth, requestBytes, resultBytes, 16 << 10);
     }
 
-    /** Those of a new cluster file. */
-    Limits limits() {
-        Limits limits = Limits.defaults().with(Limit.STRIPE_BYTES, stripeBytes);
+    /** These limits, with the changes that a new cluster file has. */
+    Limits limits(Limits base) {
+        Limits limits = base.with(Limit.STRIPE_BYTES, stripeBytes);
         return replicas > 4
                 ? limits
                 : limits.with(Limit.CHECKPOINT_INTERVAL, 128).with(Limit.WINDOW, 384);

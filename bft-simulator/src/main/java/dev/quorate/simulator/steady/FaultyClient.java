@@ -37,13 +37,24 @@ import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/** The client of a {@link Testbed} that is not measured. It does nothing until a case gives it one of these ways to harm the others. */
+/** A client of a {@link Testbed} that is not measured. It does nothing until a case gives it one of these ways to harm the others. */
 final class FaultyClient implements SimNetwork.Node {
     private static final Bytes SMALL = Bytes.wrap(new byte[16]);
     private static final long PERIOD_NANOS = 20 * Testbed.MILLI;
 
     /** So many periods pass after a view change, in which the requests of the last view are executed. */
     private static final int PERIODS_TO_DRAIN = 6;
+
+    /** Sessions from this id on only reserve. */
+    private static final long UNUSED_SESSIONS = 1_000;
+
+    /** Replicas have forgotten a large request by then. */
+    static final long SURPRISE_NANOS = 13 * Testbed.SECOND;
+
+    private static final int MEDIUM_BYTES = 120_000;
+
+    /** No closed loop uses this session. */
+    private static final long GREETING_SESSION = 100;
 
     private final Testbed testbed;
     private final World world;
@@ -53,12 +64,17 @@ final class FaultyClient implements SimNetwork.Node {
     /** Only follows the epochs, and has the keys. */
     private final SessionRun driver;
 
+    /** By session: the number of the request that it waits for. */
+    private final Map<Long, Long> awaited = new TreeMap<>();
+
     private Consumer<Reply> onReply = reply -> {};
     private long session = 1;
     private long number;
 
-    /** The primary that it has last tried to have replaced; -1 for none. */
+    /** The primary that it has last turned to; -1 for none. */
     private int target = -1;
+
+    private int greeted = -1;
 
     FaultyClient(Testbed testbed, World world, ClientId id) {
         this.testbed = testbed;
@@ -101,10 +117,20 @@ final class FaultyClient implements SimNetwork.Node {
 
     /** Keeps announcing a request of the largest size, and never sends it. */
     void reserveInVain() {
-        Reservation wish = new Reservation(
-                request(session, 1).id(), testbed.config().limits().get(Limit.MAX_OPERATION_BYTES));
-        Request question = new Request(new RequestId(id, session, RequestId.QUESTION), wish.encode());
-        testbed.every(Testbed.SECOND, () -> ask(question, replica -> true));
+        testbed.every(Testbed.SECOND, () -> reserve(UNUSED_SESSIONS, false));
+    }
+
+    /** Reserves as many of the largest turns as it may, half of them as retransmissions, and uses none. */
+    void hoardTurns() {
+        int sessions = limit(Limit.SESSIONS_PER_CLIENT);
+        testbed.every(
+                Testbed.SECOND / 2,
+                () -> IntStream.range(0, 2 * sessions).forEach(i -> reserve(UNUSED_SESSIONS + i, i % 2 == 1)));
+    }
+
+    private void reserve(long inSession, boolean isRepetition) {
+        Reservation wish = new Reservation(request(inSession, 1).id(), limit(Limit.MAX_OPERATION_BYTES), isRepetition);
+        ask(new Request(new RequestId(id, inSession, RequestId.QUESTION), wish.encode()), replica -> true);
     }
 
     void openSessions() {
@@ -127,7 +153,7 @@ final class FaultyClient implements SimNetwork.Node {
 
     /** Keeps all its sessions busy at the primary, which therefore refuses one more. The backups wait for that one. */
     void openOneSessionTooMany() {
-        int sessions = testbed.config().limits().get(Limit.SESSIONS_PER_CLIENT);
+        int sessions = limit(Limit.SESSIONS_PER_CLIENT);
         testbed.onNotice((replica, notice) -> {
             if (notice instanceof Notice.RequestExecuted done && done.request().equals(new RequestId(id, session, 1))) {
                 target = -1;
@@ -151,19 +177,54 @@ final class FaultyClient implements SimNetwork.Node {
 
     /** Keeps one request of the largest size under way in each of its sessions. */
     void sendLargeRequests() {
-        Bytes operation = Bytes.wrap(new byte[testbed.config().limits().get(Limit.MAX_OPERATION_BYTES)]);
-        Map<Long, Long> numbers = new TreeMap<>();
-        LongConsumer next = in ->
-                ask(new Request(new RequestId(id, in, numbers.merge(in, 1L, Long::sum)), operation), this::isPrimary);
+        keepCalling(limit(Limit.MAX_OPERATION_BYTES), limit(Limit.SESSIONS_PER_CLIENT), 0);
+    }
+
+    /** The same with requests that are not quite very large. */
+    void sendMediumRequests() {
+        keepCalling(MEDIUM_BYTES, limit(Limit.SESSIONS_PER_CLIENT), 0);
+    }
+
+    /** Calls in a closed loop in so many sessions, without waiting for turns. Each new primary gets the open requests. */
+    void keepCalling(int bytes, int sessions, long pauseNanos) {
+        Bytes operation = Bytes.wrap(new byte[bytes]);
+        LongConsumer call = in -> ask(awaitedRequest(in, operation), this::isPrimary);
         onReply = reply -> {
-            if (reply.request().number() == numbers.get(reply.request().session())) {
-                next.accept(reply.request().session());
+            if (reply.request().session() <= sessions) {
+                testbed.after(pauseNanos, () -> call.accept(reply.request().session()));
             }
         };
-        testbed.after(
-                Testbed.WARM_NANOS,
-                () -> LongStream.rangeClosed(1, testbed.config().limits().get(Limit.SESSIONS_PER_CLIENT))
-                        .forEach(next));
+        testbed.every(5 * PERIOD_NANOS, () -> {
+            if (target != testbed.primary()) {
+                target = testbed.primary();
+                LongStream.rangeClosed(1, sessions).forEach(call);
+            }
+        });
+    }
+
+    /** Now and then sends one of these primaries a request of the largest size, of which its backups have not heard. */
+    void surprise(IntPredicate primaries) {
+        Bytes operation = Bytes.wrap(new byte[limit(Limit.MAX_OPERATION_BYTES)]);
+        testbed.every(SURPRISE_NANOS, () -> {
+            if (primaries.test(testbed.primary())) {
+                ask(awaitedRequest(1, operation), this::isPrimary);
+            }
+        });
+    }
+
+    /** Sends each of these primaries one request of the largest size when its view begins. */
+    void greet(IntPredicate primaries) {
+        Bytes operation = Bytes.wrap(new byte[limit(Limit.MAX_OPERATION_BYTES)]);
+        testbed.every(5 * PERIOD_NANOS, () -> {
+            if (greeted != testbed.primary() && primaries.test(testbed.primary())) {
+                ask(awaitedRequest(GREETING_SESSION, operation), this::isPrimary);
+            }
+            greeted = testbed.primary();
+        });
+    }
+
+    private Request awaitedRequest(long inSession, Bytes operation) {
+        return new Request(new RequestId(id, inSession, awaited.computeIfAbsent(inSession, first -> 1L)), operation);
     }
 
     /** Asks for checkpoints, as for proofs. */
@@ -186,6 +247,10 @@ final class FaultyClient implements SimNetwork.Node {
                 testbed.after(2 * Testbed.SECOND, replica::resumeService);
             }
         });
+    }
+
+    private int limit(Limit limit) {
+        return testbed.config().limits().get(limit);
     }
 
     private boolean isPrimary(int replica) {
@@ -211,7 +276,10 @@ final class FaultyClient implements SimNetwork.Node {
     public void receive(Packet packet, long sentAtNanos) {
         if (driver.validate(packet) instanceof Validation.Accepted accepted) {
             if (accepted.message().message() instanceof Reply reply) {
-                onReply.accept(reply);
+                long answered = reply.request().number();
+                if (awaited.replace(reply.request().session(), answered, answered + 1)) {
+                    onReply.accept(reply);
+                }
             } else {
                 driver.take(accepted.message());
             }

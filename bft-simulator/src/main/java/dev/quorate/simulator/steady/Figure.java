@@ -1,38 +1,36 @@
 package dev.quorate.simulator.steady;
 
-import dev.quorate.core.Protocol;
-import java.util.EnumSet;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
 
-/** A column of the table of {@code simulate sites}. docs/internals/simulator.md defines each. */
-enum Figure {
+/** What a run measures. docs/internals/simulator.md defines the columns. */
+public enum Figure {
+    // The deployment.
+    REPLICAS("n", 0),
+    MBIT("Mbit/s", 0),
+    DELAY("link ms", 0),
+    SECONDS("seconds", 0),
+
+    // The run.
     RATE("calls/s", 1),
     SHARE("share", 2),
     WAIT("median ms", 0),
+    LONGEST_WAIT("longest wait, ms", 0),
     GAP("gap ms", 0),
     FAILED("failed", 0),
     VIEWS("view changes", 0),
+    /** Without the first {@code f}. */
+    ROTATION("view changes a minute", 1),
+    /** Of correct clients, once per client and view. */
+    COMPLAINTS("complaints", 0),
+    /** How often the attack's least active part has acted. */
+    ACTS("acts", 0),
     MESSAGES("messages", 0),
     COPIES("copies", 2),
-    CATCH_UP("catch-up ms", 0);
+    CATCH_UP("catch-up ms", 0),
 
-    /** A goal. A figure that was not measured misses it. */
-    record Bound(Figure figure, boolean isUpper, double limit, Set<Protocol> protocols) {
-        Bound onlyIn(Protocol protocol) {
-            return new Bound(figure, isUpper, limit, EnumSet.of(protocol));
-        }
-
-        boolean isMet(Map<Figure, Double> measured) {
-            double value = measured.getOrDefault(figure, Double.NaN);
-            return isUpper ? value <= limit : value >= limit;
-        }
-
-        String words() {
-            return figure.label + (isUpper ? " <= " : " >= ") + figure.format(limit);
-        }
-    }
+    // The run against its control.
+    KEPT("kept, %", 1),
+    KEPT_BY_WORST("worst client, %", 1);
 
     private final String label;
     private final int decimals;
@@ -42,7 +40,7 @@ enum Figure {
         this.decimals = decimals;
     }
 
-    String label() {
+    public String label() {
         return label;
     }
 
@@ -50,11 +48,13 @@ enum Figure {
         return Double.isFinite(value) ? String.format(Locale.ROOT, "%." + decimals + "f", value) : "-";
     }
 
-    Bound atLeast(double limit) {
-        return new Bound(this, false, limit, EnumSet.allOf(Protocol.class));
+    /** A figure that was not measured misses this goal. */
+    Goal atLeast(double limit) {
+        return new Goal(label + " >= " + format(limit), run -> run.get(this) >= limit);
     }
 
-    Bound atMost(double limit) {
-        return new Bound(this, true, limit, EnumSet.allOf(Protocol.class));
+    /** A figure that was not measured misses this goal. */
+    Goal atMost(double limit) {
+        return new Goal(label + " <= " + format(limit), run -> run.get(this) <= limit);
     }
 }

@@ -1,28 +1,27 @@
 package dev.quorate.simulator.steady;
 
-import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
-/**
- * What a case has to show, besides that no call fails.
- *
- * @param isShown is given the case's measurement, and that of its reference
- */
-record Goal(String words, BiPredicate<Measurement, Measurement> isShown) {
+/** What a run has to show, once it has been {@linkplain Measurement#against compared with its control}. */
+record Goal(String words, Predicate<Measurement> isMet) {
     /** The figures are only stated. */
-    static final Goal NO_FAILURE = new Goal("no call fails", (run, reference) -> true);
+    static final Goal NO_FAILURE = withoutFailure("no call fails", run -> true);
 
-    static final Goal NO_VIEW_CHANGE = new Goal("no view change", (run, reference) -> run.viewChanges() == 0);
+    static final Goal NO_VIEW_CHANGE = withoutFailure("no view change", run -> run.get(Figure.VIEWS) == 0);
+
+    /** A cluster that is slow under every primary changes its view no more often than long tenures allow. */
+    static final Goal ONLY_ROTATION = withoutFailure("3 view changes a minute", run -> run.get(Figure.ROTATION) <= 3);
 
     /** Each correct client keeps so much of its calls. */
     static Goal keeps(int percent) {
-        return new Goal(percent + " %", (run, reference) -> run.leastPercentOf(reference) >= percent);
+        return withoutFailure(percent + " %", run -> run.get(Figure.KEPT_BY_WORST) >= percent);
     }
 
     static Goal waitsAtMost(int millis) {
-        return new Goal(millis + " ms", (run, reference) -> run.longestWaitMillis() <= millis);
+        return withoutFailure(millis + " ms", run -> run.get(Figure.LONGEST_WAIT) <= millis);
     }
 
-    boolean isMet(Measurement run, Measurement reference) {
-        return run.failed() == 0 && run.callsPerSecond() > 0 && isShown.test(run, reference);
+    private static Goal withoutFailure(String words, Predicate<Measurement> isShown) {
+        return new Goal(words, run -> run.get(Figure.FAILED) == 0 && run.get(Figure.RATE) > 0 && isShown.test(run));
     }
 }

@@ -1,44 +1,46 @@
 package dev.quorate.simulator.steady;
 
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
  * How correct clients were served in one run.
  *
- * @param calls how many each of them completed
- * @param failed how many calls of all of them ended without a result
- * @param viewChanges how many views a correct replica entered, in all epochs
+ * @param load the calls in flight and their size, in words
+ * @param rates each correct client's calls a second
  */
-public record Measurement(int seconds, List<Long> calls, long failed, long longestWaitMillis, int viewChanges) {
-    public Measurement {
-        calls = List.copyOf(calls);
+record Measurement(String load, Map<Figure, Double> figures, List<Double> rates) {
+    Measurement {
+        figures = Collections.unmodifiableMap(new EnumMap<>(figures));
+        rates = List.copyOf(rates);
     }
 
-    /** Of all correct clients together. */
-    public double callsPerSecond() {
-        return calls.stream().mapToLong(Long::longValue).sum() / (double) seconds;
+    /** NaN if the figure was not measured. */
+    double get(Figure figure) {
+        return figures.getOrDefault(figure, Double.NaN);
     }
 
-    /** How much of the reference's work was done. */
-    public double percentOf(Measurement reference) {
-        return percent(callsPerSecond(), reference.callsPerSecond());
+    /** Adds the shares of the control's calls. If the runs had different clients, the worst client's share is that of all together. */
+    Measurement against(Measurement control) {
+        double kept = percent(get(Figure.RATE), control.get(Figure.RATE));
+        Map<Figure, Double> all = new EnumMap<>(figures);
+        all.put(Figure.KEPT, kept);
+        all.put(Figure.KEPT_BY_WORST, rates.size() == control.rates.size() ? leastPercentOf(control) : kept);
+        return new Measurement(load, all, rates);
     }
 
-    /** How much of its work in the reference was done by the client that kept least. If the runs had different clients, for all together. */
-    public double leastPercentOf(Measurement reference) {
-        if (calls.size() != reference.calls.size()) {
-            return percentOf(reference);
-        }
-        return IntStream.range(0, calls.size())
-                .mapToDouble(client -> percent(
-                        calls.get(client) / (double) seconds, reference.calls.get(client) / (double) reference.seconds))
+    private double leastPercentOf(Measurement control) {
+        return IntStream.range(0, rates.size())
+                .mapToDouble(client -> percent(rates.get(client), control.rates.get(client)))
                 .min()
                 .orElseThrow();
     }
 
-    /** Zero if the reference did nothing: such a run must not meet a goal. */
-    private static double percent(double rate, double referenceRate) {
-        return referenceRate == 0 ? 0 : 100 * rate / referenceRate;
+    /** Zero if the control did nothing: such a run must not meet a goal. */
+    private static double percent(double rate, double controlRate) {
+        return controlRate == 0 ? 0 : 100 * rate / controlRate;
     }
 }

@@ -1,13 +1,14 @@
 package dev.quorate.simulator.steady;
 
+import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import java.util.OptionalInt;
 
 /**
- * What all cases of one column of the table share.
+ * The cluster in which a case is measured.
  *
- * @param f how many faulty replicas the cluster tolerates. It is the smallest one that does
+ * @param f how many faulty replicas the cluster tolerates. It is the smallest one that does, unless the case has its own size
  * @param seconds how long each case is measured; empty for its own length
  * @param limits of the cluster, unless a case names others
  */
@@ -19,6 +20,10 @@ public record Setting(Protocol protocol, int f, long seed, OptionalInt seconds, 
         if (seconds.orElse(1) < 1) {
             throw new IllegalArgumentException("a case must last at least 1 second, not " + seconds.getAsInt());
         }
+    }
+
+    Setting with(Limit limit, int value) {
+        return new Setting(protocol, f, seed, seconds, limits.with(limit, value));
     }
 
     int replicas() {

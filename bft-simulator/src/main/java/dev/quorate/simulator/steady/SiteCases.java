@@ -9,7 +9,7 @@ import static dev.quorate.simulator.steady.Figure.SHARE;
 import static dev.quorate.simulator.steady.Figure.VIEWS;
 import static dev.quorate.simulator.steady.Figure.WAIT;
 
-import dev.quorate.core.Protocol;
+import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicatedService;
 import java.util.List;
 import java.util.function.Consumer;
@@ -17,18 +17,18 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The cases of {@code simulate sites}. */
-public final class SiteCases {
+/** The scripted cases of {@code simulate sites}. Each has its own number of replicas, so it runs only where f is 1. */
+final class SiteCases {
     private static final int KIB = 1 << 10;
     private static final int BULK = 100 * KIB;
-    private static final Figure.Bound NO_FAILURE = FAILED.atMost(0);
+    private static final Goal NO_FAILURE = FAILED.atMost(0);
     /** Three seconds of work for the primary's uplink. */
     private static final Deployment FULL = Deployment.of(4, 24, BULK);
 
     private SiteCases() {}
 
     /** The cases that hold Quorate to its goals. */
-    public static List<SiteCase> standard() {
+    static List<Case> standard() {
         return Stream.of(
                         loads(),
                         changingLoads(),
@@ -42,13 +42,13 @@ public final class SiteCases {
     }
 
     /** The rate of a user's deployment, and its failover under the same load. */
-    public static List<SiteCase> of(Deployment deployment, int seconds) {
+    static List<Case> of(Deployment deployment, int seconds) {
         if (seconds < 1) {
             throw new IllegalArgumentException("a case must last at least 1 second, not " + seconds);
         }
         return List.of(
-                new SiteCase("load", deployment, steady(seconds), NO_FAILURE),
-                new SiteCase(
+                scripted("load", deployment, steady(seconds), NO_FAILURE),
+                scripted(
                         "failover",
                         deployment,
                         run -> {
@@ -58,7 +58,7 @@ public final class SiteCases {
                         NO_FAILURE));
     }
 
-    private static List<SiteCase> loads() {
+    private static List<Case> loads() {
         return List.of(
                 full("bulk-4-clients", Deployment.of(4, 4, BULK), 5, 0.9),
                 full("bulk-24-clients", FULL, 15, 0.9),
@@ -67,9 +67,9 @@ public final class SiteCases {
                 full("bulk-10-replicas", Deployment.of(10, 8, BULK), 15, 0.9),
                 full("small-calls", Deployment.of(10, 4, KIB).withDepth(64), 15, 0.75),
                 full("largest-calls", Deployment.of(4, 3, KIB * KIB), 30, 0.7),
-                full("bulk-thinnest-links", Deployment.of(4, 3, 1_000_000).withLinks(10, 25), 30, 0.9),
+                thinnest("bulk-thinnest-links", Deployment.of(4, 3, 1_000_000), 0.9),
                 full("large-results", Deployment.of(4, 32, 16).withResults(BULK), 10, 0.7),
-                new SiteCase(
+                scripted(
                         "small-beside-bulk",
                         FULL,
                         run -> {
@@ -79,25 +79,25 @@ public final class SiteCases {
                         NO_FAILURE,
                         SHARE.atLeast(0.85),
                         WAIT.atMost(1_000)),
-                new SiteCase(
+                scripted(
                         "long-links",
                         Deployment.of(10, 1, KIB).withLinks(200, 150),
                         steady(10),
                         NO_FAILURE,
                         MESSAGES.atMost(700)),
-                new SiteCase("overload-64-clients", Deployment.of(4, 64, BULK), steady(30), SHARE.atLeast(0.7)),
-                new SiteCase("overload-256-clients", Deployment.of(4, 256, BULK), steady(30), SHARE.atLeast(0.7)));
+                scripted("overload-64-clients", Deployment.of(4, 64, BULK), steady(30), SHARE.atLeast(0.7)),
+                scripted("overload-256-clients", Deployment.of(4, 256, BULK), steady(30), SHARE.atLeast(0.7)));
     }
 
-    private static List<SiteCase> changingLoads() {
+    private static List<Case> changingLoads() {
         return List.of(
-                new SiteCase(
+                scripted(
                         "overload-ends",
                         Deployment.of(4, 128, BULK),
                         SiteCases::endOverload,
                         NO_FAILURE,
                         SHARE.atLeast(0.9)),
-                new SiteCase(
+                scripted(
                         "links-narrow",
                         Deployment.of(4, 16, BULK).withLinks(100, 25),
                         run -> {
@@ -107,8 +107,8 @@ public final class SiteCases {
                         },
                         NO_FAILURE,
                         SHARE.atLeast(0.85)),
-                new SiteCase("trial-on-full-links", FULL, SiteCases::tryPrimaries, NO_FAILURE, SHARE.atLeast(0.7)),
-                new SiteCase(
+                scripted("trial-on-full-links", FULL, SiteCases::tryPrimaries, NO_FAILURE, SHARE.atLeast(0.7)),
+                scripted(
                         "complaints-on-full-links",
                         FULL,
                         run -> {
@@ -121,7 +121,7 @@ public final class SiteCases {
                 slowMachines("trial-on-overloaded-machines", 10, GAP.atMost(5_000)));
     }
 
-    private static List<SiteCase> failovers() {
+    private static List<Case> failovers() {
         return List.of(
                 failover(4, 20, 1_000),
                 failover(7, 20, 1_000),
@@ -130,9 +130,9 @@ public final class SiteCases {
                 failover(31, 200, 1_500));
     }
 
-    private static List<SiteCase> outages(Deployment full, String prefix) {
+    private static List<Case> outages(Deployment full, String prefix) {
         return List.of(
-                new SiteCase(
+                scripted(
                         prefix + "failover-on-full-links",
                         full,
                         run -> {
@@ -141,7 +141,7 @@ public final class SiteCases {
                         },
                         NO_FAILURE,
                         SHARE.atLeast(0.7)),
-                new SiteCase(
+                scripted(
                         prefix + "straggler-on-full-links",
                         full,
                         run -> {
@@ -155,7 +155,7 @@ public final class SiteCases {
                         NO_FAILURE,
                         SHARE.atLeast(0.7),
                         CATCH_UP.atMost(30_000)),
-                new SiteCase(
+                scripted(
                         prefix + "restart-on-full-links",
                         full,
                         SiteCases::restartBackup,
@@ -164,7 +164,7 @@ public final class SiteCases {
                         CATCH_UP.atMost(10_000)));
     }
 
-    private static List<SiteCase> stripes() {
+    private static List<Case> stripes() {
         return List.of(
                 striped("4-replicas", 4, run -> {}, 1.8, 1.8),
                 striped("7-replicas", 7, run -> {}, 3.4, 2.5),
@@ -177,40 +177,33 @@ public final class SiteCases {
                         Deployment.of(10, 4, KIB).withDepth(64).withStripes(),
                         5,
                         1.5),
-                full(
-                        "stripes-thinnest-links",
-                        Deployment.of(7, 2, 1_000_000).withLinks(10, 25).withStripes(),
-                        30,
-                        1.5),
-                new SiteCase(
-                        "stripes-overload", Deployment.of(4, 256, BULK).withStripes(), steady(20), SHARE.atLeast(1.4)));
+                thinnest(
+                        "stripes-thinnest-links", Deployment.of(7, 2, 1_000_000).withStripes(), 1.5),
+                scripted(
+                        "stripes-overload", Deployment.of(4, 256, BULK).withStripes(), steady(40), SHARE.atLeast(1.4)));
     }
 
-    private static SiteCase striped(
+    private static Case striped(
             String name, int replicas, Consumer<SiteRun> fault, double pbftShare, double minBftShare) {
-        return new SiteCase(
-                "stripes-" + name,
-                Deployment.of(replicas, 24, BULK).withStripes(),
-                run -> {
-                    run.pass(1);
-                    fault.accept(run);
-                    steady(8).accept(run);
-                },
-                NO_FAILURE,
-                VIEWS.atMost(0),
-                SHARE.atLeast(pbftShare).onlyIn(Protocol.PBFT),
-                SHARE.atLeast(minBftShare).onlyIn(Protocol.MINBFT));
+        Deployment deployment = Deployment.of(replicas, 24, BULK).withStripes();
+        Trial trial = new Trial.AtSites(deployment, run -> {
+            run.pass(1);
+            fault.accept(run);
+            steady(8).accept(run);
+        });
+        return scripted("stripes-" + name, withoutTrials(trial), NO_FAILURE)
+                .withGoals(SHARE.atLeast(pbftShare), SHARE.atLeast(minBftShare));
     }
 
-    private static List<SiteCase> transfers() {
+    private static List<Case> transfers() {
         return List.of(
                 transfer("transfer-idle", FilledState::new, 0), transfer("transfer-beside-writes", FilledState::new, 4),
                 transfer("transfer-map-idle", FilledState.OnMap::new, 0),
                         transfer("transfer-map-beside-writes", FilledState.OnMap::new, 4));
     }
 
-    private static SiteCase slowMachines(String name, int frameMillis, Figure.Bound goal) {
-        return new SiteCase(
+    private static Case slowMachines(String name, int frameMillis, Goal goal) {
+        return scripted(
                 name,
                 Deployment.of(4, 16, KIB).withDepth(4).withLinks(1_000, 1),
                 run -> {
@@ -221,12 +214,22 @@ public final class SiteCases {
                 VIEWS.atLeast(1));
     }
 
-    private static SiteCase full(String name, Deployment deployment, int seconds, double share) {
-        return new SiteCase(name, deployment, steady(seconds), NO_FAILURE, SHARE.atLeast(share));
+    private static Case full(String name, Deployment deployment, int seconds, double share) {
+        return scripted(name, deployment, steady(seconds), NO_FAILURE, SHARE.atLeast(share));
     }
 
-    private static SiteCase failover(int replicas, int mbit, int millis) {
-        return new SiteCase(
+    private static Case thinnest(String name, Deployment deployment, double share) {
+        Trial trial = new Trial.AtSites(deployment.withLinks(10, 25), steady(30));
+        return scripted(name, withoutTrials(trial), NO_FAILURE, SHARE.atLeast(share));
+    }
+
+    /** For a run that would end before the trials of {@code f} primaries do. The {@link Crossing} has such loads with rotation. */
+    private static Trial withoutTrials(Trial trial) {
+        return setting -> trial.measure(setting.with(Limit.PRIMARY_TRIAL_SECONDS, 0));
+    }
+
+    private static Case failover(int replicas, int mbit, int millis) {
+        return scripted(
                 "failover-" + replicas + "-replicas",
                 Deployment.of(replicas, 1, KIB).withLinks(mbit, 25),
                 run -> {
@@ -237,15 +240,22 @@ public final class SiteCases {
                 GAP.atMost(millis));
     }
 
-    private static SiteCase transfer(String name, Supplier<ReplicatedService> services, int writers) {
-        return new SiteCase(
+    private static Case transfer(String name, Supplier<ReplicatedService> services, int writers) {
+        return scripted(
                 name,
-                Deployment.of(4, 4, 10 * KIB).withLinks(10, 25),
-                services,
-                run -> fetchState(run, writers),
+                new Trial.AtSites(
+                        Deployment.of(4, 4, 10 * KIB).withLinks(10, 25), services, run -> fetchState(run, writers)),
                 NO_FAILURE,
                 COPIES.atMost(1.2),
                 CATCH_UP.atMost(20_000));
+    }
+
+    private static Case scripted(String name, Deployment deployment, Consumer<SiteRun> script, Goal... goals) {
+        return scripted(name, new Trial.AtSites(deployment, script), goals);
+    }
+
+    private static Case scripted(String name, Trial trial, Goal... goals) {
+        return new Case(name, trial, trial, (setting, control) -> List.of(goals), setting -> setting.f() == 1);
     }
 
     private static Consumer<SiteRun> steady(int seconds) {
@@ -268,7 +278,7 @@ public final class SiteCases {
         run.pass(11); // The calls that are under way end within the clients' timeout.
         run.forgetFailures();
         run.beginMeasurement();
-        run.pass(12);
+        run.pass(48); // Long enough to include the last view change that the overload has caused.
     }
 
     private static void tryPrimaries(SiteRun run) {

@@ -4,8 +4,6 @@ import static dev.quorate.simulator.steady.Testbed.MILLI;
 import static dev.quorate.simulator.steady.Testbed.SECOND;
 
 import dev.quorate.core.Limit;
-import dev.quorate.core.Limits;
-import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.message.StatePart;
 import dev.quorate.core.wire.Envelope;
@@ -23,18 +21,22 @@ import dev.quorate.simulator.node.Members;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 /** A {@link Testbed} whose replicas each have one uplink and one downlink, and the steps of which cases are made. */
 final class SiteRun {
     private static final int BYTES_PER_MILLI_OF_A_MBIT = 125;
+    private static final int SEGMENT_BYTES = 1_448;
     /** What the headers of TCP and IP leave of a link. */
-    private static final double PAYLOAD_SHARE = 1_448 / 1_500.0;
+    private static final double PAYLOAD_SHARE = SEGMENT_BYTES / 1_500.0;
 
     private static final int LEVEL_POSITIONS = 4;
     private static final int SETTLING_SECONDS = 5;
@@ -50,6 +52,7 @@ final class SiteRun {
 
     // Since the measurement began.
     private final List<Caller.Call> served = new ArrayList<>();
+    private final long[] servedByClient;
     private long beganNanos;
     private long lastResultNanos;
     private long gapNanos;
@@ -58,16 +61,18 @@ final class SiteRun {
     private long stateBytes;
     private long lastStatePartNanos;
 
-    SiteRun(Protocol protocol, Seed seed, Deployment deployment, Supplier<ReplicatedService> services) {
+    /** @param faults prepares the testbed before its start */
+    SiteRun(Setting setting, Deployment deployment, Supplier<ReplicatedService> services, Consumer<Testbed> faults) {
         this.deployment = deployment;
-        Limits limits = deployment.limits();
+        this.servedByClient = new long[deployment.clients()];
+        Seed seed = new Seed(setting.seed());
         Members members = Members.create(
                 seed,
-                protocol,
+                setting.protocol(),
                 SimulatedSignatures.Padded.PADDED_NAME,
                 deployment.replicas(),
-                deployment.clients() + 1,
-                limits);
+                deployment.clients() + Testbed.FAULTY_CLIENTS,
+                deployment.limits(setting.limits()));
         Workload calls = Workload.of(1, 0)
                 .withClients(deployment.clients(), 1)
                 .withCalls(Workload.Calls.WRITES, deployment.requestBytes(), deployment.resultBytes());
@@ -79,6 +84,7 @@ final class SiteRun {
         network.boundQueues(members.config());
         world.journal().listen(this::countState);
         setMbit(deployment.mbit());
+        faults.accept(testbed);
         testbed.start();
         for (Caller caller : testbed.callers()) {
             caller.onEnded(this::onEnded);
@@ -109,6 +115,7 @@ final class SiteRun {
     private void onEnded(Caller.Call call) {
         if (call.isOk()) {
             served.add(call);
+            servedByClient[call.client().value()]++;
             gapNanos = Math.max(gapNanos, world.now() - lastResultNanos);
             lastResultNanos = world.now();
         } else {
@@ -130,6 +137,12 @@ final class SiteRun {
 
     void setFrameMillis(int millis) {
         testbed.replicas().forEach(replica -> network.setFrameNanos(replica.peer(), millis * MILLI));
+    }
+
+    /** Under packet loss, TCP Reno carries only so much on each connection, however wide the link is (Mathis et al. 1997). */
+    void losePackets(double share) {
+        double bytesPerMilli = SEGMENT_BYTES * Math.sqrt(1.5 / share) / (2 * deployment.delayMillis());
+        testbed.replicas().forEach(replica -> network.limitConnections(replica.peer(), (int) bytesPerMilli));
     }
 
     /** All other clients stop. */
@@ -184,7 +197,7 @@ final class SiteRun {
 
     /** Waits until so many positions after the first checkpoint are executed, or before it if negative. */
     void awaitCheckpoint(int offset) {
-        int position = deployment.limits().get(Limit.CHECKPOINT_INTERVAL) + offset;
+        int position = testbed.config().limits().get(Limit.CHECKPOINT_INTERVAL) + offset;
         await(() -> testbed.witness().executed() >= position);
     }
 
@@ -206,7 +219,7 @@ final class SiteRun {
     private void awaitPosition(int id, LongSupplier position) {
         long since = world.now();
         if (await(() -> testbed.replicas().get(id).executed() >= position.getAsLong())) {
-            stated.put(Figure.CATCH_UP, (double) (world.now() - since) / MILLI);
+            state(Figure.CATCH_UP, (double) (world.now() - since) / MILLI);
         }
     }
 
@@ -221,12 +234,13 @@ final class SiteRun {
     /** Counts the copies of a fetched state, including those that are still in queues. */
     void measureCopiesOfState(int neededBytes) {
         await(() -> world.now() > lastStatePartNanos + 2 * SECOND);
-        stated.put(Figure.COPIES, stateBytes < neededBytes ? Double.NaN : (double) stateBytes / neededBytes);
+        state(Figure.COPIES, stateBytes < neededBytes ? Double.NaN : (double) stateBytes / neededBytes);
     }
 
     /** Earlier calls count only if they have failed. */
     void beginMeasurement() {
         served.clear();
+        Arrays.fill(servedByClient, 0);
         beganNanos = world.now();
         lastResultNanos = beganNanos;
         gapNanos = 0;
@@ -243,22 +257,32 @@ final class SiteRun {
         beginMeasurement();
     }
 
-    Map<Figure, Double> figures() {
+    /** Records a figure that only the script knows. */
+    void state(Figure figure, double value) {
+        stated.put(figure, value);
+    }
+
+    Measurement measurement() {
         double seconds = (double) (world.now() - beganNanos) / SECOND;
         double proposed = served.stream().mapToDouble(Caller.Call::bytes).sum() * (deployment.replicas() - 1);
         double replied = (double) served.size() * deployment.resultBytes();
         double uplink = seconds * 1_000 * mbit * BYTES_PER_MILLI_OF_A_MBIT * PAYLOAD_SHARE;
-        Map<Figure, Double> figures = new EnumMap<>(Figure.class);
+        Map<Figure, Double> figures = testbed.totals();
+        figures.put(Figure.MBIT, (double) deployment.mbit());
+        figures.put(Figure.DELAY, (double) deployment.delayMillis());
+        figures.put(Figure.SECONDS, seconds);
         figures.put(Figure.RATE, served.size() / seconds);
         figures.put(Figure.SHARE, (proposed + replied / deployment.replicas()) / uplink);
         figures.put(Figure.WAIT, medianMillis());
         figures.put(Figure.GAP, (double) Math.max(gapNanos, world.now() - lastResultNanos) / MILLI);
         figures.put(Figure.FAILED, (double) failed);
-        figures.put(Figure.VIEWS, (double) testbed.viewChanges());
         figures.put(Figure.MESSAGES, (double) frames / served.size());
         figures.put(Figure.COPIES, bytesOfReplicas / (proposed + replied));
         figures.putAll(stated);
-        return figures;
+        return new Measurement(
+                (deployment.clients() * deployment.depth()) + " x " + deployment.requestBytes() + " B",
+                figures,
+                LongStream.of(servedByClient).mapToObj(calls -> calls / seconds).toList());
     }
 
     /** Of the calls that are as large as those of the first client. */

@@ -6,11 +6,16 @@ import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.runtime.ReplicaCore;
+import dev.quorate.core.runtime.ReplicaUsig;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Validation;
 import dev.quorate.simulator.byzantine.Adversary;
 import dev.quorate.simulator.byzantine.Behaviour;
 import dev.quorate.simulator.byzantine.ByzantineKind;
+import dev.quorate.simulator.byzantine.Impatient;
 import dev.quorate.simulator.byzantine.Loot;
 import dev.quorate.simulator.byzantine.LyingOutboxes;
 import dev.quorate.simulator.check.Violation;
@@ -29,11 +34,13 @@ import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
 import dev.quorate.usig.UsigDurability;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Production's replicas and clients at the newest level, for one measurement. No checker watches them, which saves time. */
@@ -47,17 +54,33 @@ final class Testbed {
     /** All replicas have started by then, and the clients begin. */
     static final long STARTED_NANOS = 100 * MILLI;
 
+    /** A cluster has so many more clients than its workload. */
+    static final int FAULTY_CLIENTS = 2;
+
     private final World world;
     private final Workload workload;
     private final LinkModel links;
     private final List<SimReplica> replicas = new ArrayList<>();
     private final List<Caller> callers = new ArrayList<>();
     private final List<Peer> everybody = new ArrayList<>();
-    private final FaultyClient faultyClient;
+    private final List<FaultyClient> faultyClients = new ArrayList<>();
     private final Map<ReplicaId, LyingOutboxes> liars = new TreeMap<>();
 
-    /** How many views the last replica has entered. That one is correct in every case. */
-    private int viewChanges;
+    /** How many views each correct replica has entered. */
+    private final Map<ReplicaId, Integer> views = new TreeMap<>();
+    /** How many complaints of correct clients the {@link #witness} has accepted. */
+    private int complaints;
+
+    private boolean areLiarsImpatient;
+
+    private final class Cores implements CoreFactory {
+        @Override
+        public ReplicaCore replica(
+                ClusterConfig config, Identity identity, ReplicatedService service, ReplicaUsig usig) {
+            ReplicaCore core = PRODUCTION.replica(config, identity, service, usig);
+            return areLiarsImpatient && liars.containsKey(core.id()) ? Impatient.of(core) : core;
+        }
+    }
 
     Testbed(Setting setting, Workload workload) {
         this(
@@ -69,10 +92,9 @@ final class Testbed {
                         : () -> new BlankResults(workload.resultBytes()));
     }
 
-    /** The members include one more client than the workload has, which is the faulty one. */
     Testbed(Seed seed, Members members, Workload workload, Supplier<ReplicatedService> services) {
         this.workload = workload;
-        this.world = new World(seed, members, NodeTiming.usual(), CoreFactory.PRODUCTION, services, new Journal(1));
+        this.world = new World(seed, members, NodeTiming.usual(), new Cores(), services, new Journal(1));
         this.links = new LinkModel(world, workload);
         for (int i = 0; i < members.config().n(); i++) {
             addReplica(new ReplicaId(i));
@@ -81,21 +103,33 @@ final class Testbed {
             callers.add(new Caller(world, new ClientId(i), workload, links));
             attach(new Peer.OfClient(new ClientId(i)), callers.get(i));
         }
-        ClientId last = new ClientId(workload.clients());
-        this.faultyClient = new FaultyClient(this, world, last);
-        attach(new Peer.OfClient(last), faultyClient);
-        onNotice((replica, notice) ->
-                viewChanges += notice instanceof Notice.ViewEntered && replica.equals(witness()) ? 1 : 0);
+        for (int i = 0; i < FAULTY_CLIENTS; i++) {
+            ClientId id = new ClientId(workload.clients() + i);
+            faultyClients.add(new FaultyClient(this, world, id));
+            attach(new Peer.OfClient(id), faultyClients.get(i));
+        }
+        onNotice(this::count);
+    }
+
+    private void count(SimReplica replica, Notice notice) {
+        if (notice instanceof Notice.ViewEntered && !liars.containsKey(replica.id())) {
+            views.merge(replica.id(), 1, Integer::sum);
+        } else if (replica.equals(witness()) && notice instanceof Notice.ClientComplains complaint) {
+            complaints += isFaulty(complaint.client()) ? 0 : 1;
+        }
+    }
+
+    private boolean isFaulty(ClientId client) {
+        return client.value() >= callers.size();
     }
 
     private static Members members(Setting setting, Workload workload) {
-
         return Members.create(
                 new Seed(setting.seed()),
                 setting.protocol(),
                 SimulatedSignatures.NAME,
                 setting.replicas(),
-                workload.clients() + 1,
+                workload.clients() + FAULTY_CLIENTS,
                 workload.limits().apply(setting.limits()),
                 workload.calls() == Workload.Calls.FAST_READS || workload.calls() == Workload.Calls.ORDERED_READS);
     }
@@ -145,12 +179,29 @@ final class Testbed {
     Measurement measure(int seconds) {
         start();
         runUntil(WARM_NANOS + seconds * SECOND, () -> false);
-        return new Measurement(
-                seconds,
-                callers.stream().map(Caller::completed).toList(),
-                callers.stream().mapToLong(Caller::failed).sum(),
-                callers.stream().mapToLong(Caller::longestWaitNanos).max().orElseThrow() / MILLI,
-                viewChanges);
+        List<Double> rates = callers.stream()
+                .map(caller -> (double) caller.completed() / seconds)
+                .toList();
+        Map<Figure, Double> figures = totals();
+        figures.put(Figure.DELAY, (double) workload.linkMillis());
+        figures.put(Figure.SECONDS, (double) seconds);
+        figures.put(Figure.RATE, rates.stream().mapToDouble(rate -> rate).sum());
+        figures.put(Figure.FAILED, callers.stream().mapToDouble(Caller::failed).sum());
+        return new Measurement(callers.size() + " x " + workload.requestBytes() + " B", figures, rates);
+    }
+
+    /** The figures that cover the whole run, including its warm-up. */
+    Map<Figure, Double> totals() {
+        int viewChanges = views.values().stream().reduce(0, Math::max);
+        long longestWait =
+                callers.stream().mapToLong(Caller::longestWaitNanos).max().orElseThrow() / MILLI;
+        Map<Figure, Double> figures = new EnumMap<>(Figure.class);
+        figures.put(Figure.REPLICAS, (double) replicas.size());
+        figures.put(Figure.LONGEST_WAIT, (double) longestWait);
+        figures.put(Figure.VIEWS, (double) viewChanges);
+        figures.put(Figure.ROTATION, 60.0 * SECOND * Math.max(0, viewChanges - config().f()) / world.now());
+        figures.put(Figure.COMPLAINTS, (double) complaints);
+        return figures;
     }
 
     // --- what cases use, before the start
@@ -171,22 +222,34 @@ final class Testbed {
         return everybody.stream().filter(other -> !other.equals(one)).toList();
     }
 
-    int viewChanges() {
-        return viewChanges;
-    }
-
     LinkModel links() {
         return links;
     }
 
     FaultyClient faultyClient() {
-        return faultyClient;
+        return faultyClients.get(0);
+    }
+
+    /** For requests that must not evict the first one's sessions. */
+    FaultyClient secondFaultyClient() {
+        return faultyClients.get(1);
+    }
+
+    /** Replaces the faulty client with a correct one that sends requests of the largest size, and is not measured. */
+    void addBulkNeighbour(long pauseNanos) {
+        ClientId id = new ClientId(callers.size());
+        Caller neighbour = new Caller(world, id, workload, links);
+        neighbour.setRequestBytes(config().limits().get(Limit.MAX_OPERATION_BYTES));
+        neighbour.setPauseNanos(pauseNanos);
+        links.attach(new Peer.OfClient(id), neighbour);
+        after(WARM_NANOS, neighbour::callLater);
     }
 
     ClusterConfig config() {
         return world.members().config();
     }
 
+    /** The last replica, which no case corrupts. */
     SimReplica witness() {
         return replicas.get(replicas.size() - 1);
     }
@@ -210,6 +273,12 @@ final class Testbed {
                         config -> new Adversary(config, id, identity, world.usigs(), new Loot(), random),
                         List.of(behaviours),
                         false));
+    }
+
+    /** Rejoins in every epoch, and as the primary ignores the delay for repetitions. */
+    Behaviour spin() {
+        areLiarsImpatient = true;
+        return behaviour(ByzantineKind.REJOINS);
     }
 
     /** A behaviour of that kind. */
@@ -266,6 +335,17 @@ final class Testbed {
     private void repeat(long nanos, Runnable step) {
         step.run();
         after(nanos, () -> repeat(nanos, step));
+    }
+
+    void onAcceptedFromFaultyClient(Consumer<Message> listener) {
+        world.journal().listen(event -> {
+            if (event instanceof SimEvent.Delivered delivered
+                    && delivered.from() instanceof Peer.OfClient client
+                    && isFaulty(client.id())
+                    && delivered.validation() instanceof Validation.Accepted accepted) {
+                listener.accept(accepted.message().message());
+            }
+        });
     }
 
     void onNotice(BiConsumer<SimReplica, Notice> listener) {

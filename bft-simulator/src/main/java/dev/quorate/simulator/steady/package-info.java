@@ -1,6 +1,6 @@
 /**
- * Measures how much of their service correct clients keep while members misbehave or links are odd: the command {@code simulate
- * steady}.
+ * Measures how much service correct clients keep under attack, under load and on poor links: the commands {@code simulate steady} and
+ * {@code simulate sites}. Both print rows of one {@link dev.quorate.simulator.steady.Table}.
  *
  * <p>API level: internal.
  */

@@ -42,7 +42,7 @@ final class SteadyCommandTest {
         assertThat(run("primary-just-in-time$ --client-retry 200 --seconds 1 -f 1 --protocol minbft"))
                 .isOne();
 
-        assertThat(out.toString()).containsPattern("\\| 1[01]\\d \\| 0 \\| 0 \\| 85 %");
+        assertThat(out.toString()).containsPattern("\\| 1[01]\\d \\| 0 \\| 0 \\| - \\| 85 %");
     }
 
     @Test
@@ -59,6 +59,8 @@ final class SteadyCommandTest {
         "(, REGEX",
         "-f 0, f must be at least 1",
         "--seconds 0, at least 1 second",
+        "--search 0, at least 1 attempt",
+        "deaf --search 1, takes no REGEX",
         "--client-retry 1, clientRetryMillis",
         "--protocol raft, raft"
     })

@@ -1,0 +1,41 @@
+package dev.quorate.simulator.byzantine;
+
+import dev.quorate.core.runtime.ReplicaCore;
+import dev.quorate.core.smr.Carryover;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.ProtocolStatus;
+import dev.quorate.core.smr.ReplicaProtocol;
+import java.util.List;
+
+/** A protocol that forgets who has ended the last epochs. As the primary, it therefore orders its own REJOIN at once, again and again. */
+public record Impatient(ReplicaProtocol protocol) implements ReplicaProtocol {
+    /** The same replica with this fault. */
+    public static ReplicaCore of(ReplicaCore core) {
+        return new ReplicaCore(
+                core.id(), core.validator(), new Impatient(core.protocol()), core.service(), core.sealer());
+    }
+
+    @Override
+    public List<Effect> handle(Event event) {
+        return protocol.handle(event instanceof Event.Recovered memory ? withoutEnds(memory) : event);
+    }
+
+    private static Event withoutEnds(Event.Recovered memory) {
+        Carryover last = memory.carryover();
+        return new Event.Recovered(
+                memory.states(),
+                memory.records(),
+                memory.hasLostStore(),
+                memory.first(),
+                memory.metadata(),
+                new Carryover(last.timing(), last.chunks()),
+                memory.handovers(),
+                memory.beforeHandovers());
+    }
+
+    @Override
+    public ProtocolStatus status() {
+        return protocol.status();
+    }
+}
