@@ -84,9 +84,8 @@ public interface ReplicaListener {
     default void peerSuspected(ReplicaId peer, String reason) {}
 
     /**
-     * Called when a client complains that its calls are slow, and neither this replica's service nor the load of other clients
-     * explains that. The primary is replaced once its minimum term has passed. A complaint needs no proof, so the client may be
-     * faulty. Called once for each client in a view.
+     * Called when a client complains that its calls are slow. The primary is replaced once its minimum term has passed. A
+     * complaint needs no proof, so the client may be faulty. Called once for each client in a view.
      */
     default void clientComplained(ClientId client) {}
 

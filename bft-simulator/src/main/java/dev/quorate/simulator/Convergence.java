@@ -1,5 +1,7 @@
 package dev.quorate.simulator;
 
+import dev.quorate.core.Limit;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.simulator.check.Exemption;
@@ -12,7 +14,9 @@ import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 
@@ -21,11 +25,19 @@ final class Convergence {
     private static final long CATCH_UP_NANOS = 20_000_000_000L;
     private static final long DISK_POLL_NANOS = 500_000_000;
 
+    // A replica's second REJOIN waits for five idle status intervals, and each further one twice as long, up to a
+    // limit.
+    private static final int IDLE_INTERVALS_TO_REJOIN = 5;
+    private static final int MOST_DOUBLINGS = 4;
+
     private final World world;
     private final SimCluster cluster;
     private final FaultModel model;
     private final Stepper time;
     private final TruncationChecker stores;
+
+    /** How often each machine has started without its memory. */
+    private final Map<ReplicaId, Integer> losses = new TreeMap<>();
 
     /** The highest position at which a correct replica has ever executed a request. */
     private long farthestExecuted;
@@ -42,6 +54,8 @@ final class Convergence {
                     && !batch.requests().isEmpty()) {
                 farthestExecuted =
                         Math.max(farthestExecuted, batch.sequenceNumber().value());
+            } else if (observation instanceof Observation.Restarted restart && !restart.remembers()) {
+                losses.merge(restart.replica(), 1, Integer::sum);
             }
         });
     }
@@ -110,7 +124,7 @@ final class Convergence {
                 .max(Comparator.naturalOrder())
                 .orElse(SequenceNumber.ZERO);
         boolean recovered = time.runUntil(
-                world.now() + timeoutNanos,
+                world.now() + timeoutNanos + nanosForRepeatedRejoin(plan),
                 () -> cluster.recoveringReplicas().stream().allMatch(replica -> hasRecovered(replica, stable)));
         List<SimReplica> judged = cluster.recoveringReplicas();
         if (plan.faulty().stream().filter(faulty -> !faulty.nature().lies()).count() > judged.size()) {
@@ -118,6 +132,14 @@ final class Convergence {
         }
         return require(
                 recovered, "one of these has not repaired its state, rejoined or caught up: " + statuses(judged));
+    }
+
+    /** What the doublings add to the wait of the replica that has lost its memory most often. */
+    private long nanosForRepeatedRejoin(RunPlan plan) {
+        int doublings = Math.min(MOST_DOUBLINGS, losses.values().stream().reduce(2, Math::max) - 2);
+        long idle = cluster.config().limits().period(Limit.IDLE_STATUS_INTERVAL).toNanos();
+        long nanos = ((1L << doublings) - 1) * IDLE_INTERVALS_TO_REJOIN * idle;
+        return (long) (nanos * plan.clockRates().stream().reduce(1.0, Math::max));
     }
 
     private static boolean hasRecovered(SimReplica replica, SequenceNumber stable) {

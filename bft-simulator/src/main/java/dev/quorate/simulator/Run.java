@@ -8,6 +8,7 @@ import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.PrimaryReplacementChecker;
 import dev.quorate.simulator.check.RepeatsChecker;
 import dev.quorate.simulator.check.TenureChecker;
+import dev.quorate.simulator.check.Tenures;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.FaultInjector;
 import dev.quorate.simulator.fault.Feature;
@@ -48,7 +49,8 @@ final class Run {
     private final Convergence convergence;
     private final FaultInjector injector;
     private final Optional<Backups> backups;
-    private final TenureChecker tenures;
+    private final Tenures tenures = new Tenures();
+    private final TenureChecker keptTenures;
     private final RepeatsChecker repeats;
     private final TimerWatch timers;
 
@@ -70,10 +72,11 @@ final class Run {
         this.model = new FaultModel(world, plan, cluster, injector, capabilities);
         this.convergence = new Convergence(model, this::runUntil);
         this.backups = cluster.backupClient().map(client -> new Backups(world, cluster, client, this::runUntil));
-        this.tenures = new TenureChecker(world, plan, model);
+        this.keptTenures = new TenureChecker(world, plan, model, tenures);
         this.repeats = new RepeatsChecker(world, plan, model);
         this.timers = new TimerWatch(world);
-        world.observe(new PrimaryReplacementChecker(world, plan, model)::observe);
+        world.observe(new PrimaryReplacementChecker(world, plan, model, tenures)::observe);
+        world.observe(keptTenures::observe);
         world.observe(tenures::observe);
         world.journal().listen(repeats::journaled);
         world.observe(repeats::observe);
@@ -101,7 +104,7 @@ final class Run {
         // The final checks need all correct replicas up, so they precede the phases that stop some.
         convergence.sampleStatuses();
         world.finish();
-        tenures.stop();
+        keptTenures.stop();
         repeats.stop();
         model.exemption().ifPresentOrElse(world::exempt, () -> run(probesHealth ? operatingPhases(probes) : List.of()));
     }
@@ -121,7 +124,7 @@ final class Run {
                 || world.seed().stream("idle cluster").chance(SHARE_LEFT_IDLE);
         return List.of(
                 new Phase("last calls", true, this::serveClients),
-                new Phase("all tenures", plan.playsForTime(), this::outlastAllTenures),
+                new Phase("long tenures", plan.playsForTime(), this::outlastTenures),
                 new Phase("sustained load", plan.hasStrategies() && !plan.hasSlowdowns(), this::sustainLoad),
                 new Phase("liars stop", plan.hasStrategies(), this::serveWithoutLiars),
                 new Phase("timers", true, this::fireTimers),
@@ -178,10 +181,11 @@ final class Run {
         return requireServed(served);
     }
 
-    /** Clients keep calling until each replica could have been the primary, and the first one again. */
-    private Optional<Violation> outlastAllTenures() {
+    /** Clients keep calling until the short tenures and two long ones could have ended, and the next primary has begun. */
+    private Optional<Violation> outlastTenures() {
         long viewTimeout = plan.limits().period(Limit.VIEW_TIMEOUT).toNanos();
-        long end = (plan.replicas() + 2L) * TenureChecker.TIMEOUTS * viewTimeout;
+        int f = plan.protocol().maxFaulty(plan.replicas());
+        long end = ((f + 1L) * Tenures.SHORT_TIMEOUTS + 2 * Tenures.LONG_TIMEOUTS) * viewTimeout;
         boolean served = true;
         while (served && world.now() < end && world.violation().isEmpty()) {
             startLastRound(1);
@@ -192,7 +196,7 @@ final class Run {
     }
 
     private Optional<Violation> sustainLoad() {
-        return new SustainedLoadPhase(world, cluster, timeout()).run(this::runUntil);
+        return new SustainedLoadPhase(world, cluster, tenures, timeout()).run(this::runUntil);
     }
 
     /** A liar that keeps ending epochs may keep a replica behind until it is needed (docs/internals/epochs.md), so this precedes the catch-up. */
@@ -239,9 +243,16 @@ final class Run {
     private long timeout() {
         if (plan.faulty().stream().anyMatch(replica -> replica.kinds().contains(ByzantineKind.DAWDLES))) {
             world.exempt(Exemption.SLOW_PRIMARY);
-            return 3 * LIVENESS_NANOS;
+            return 3 * LIVENESS_NANOS + longTenuresNanos();
         }
-        return LIVENESS_NANOS;
+        return LIVENESS_NANOS + longTenuresNanos();
+    }
+
+    /** Each faulty replica may keep work waiting for a long tenure instead of a short one. */
+    private long longTenuresNanos() {
+        long timeout = cluster.config().limits().period(Limit.VIEW_TIMEOUT).toNanos();
+        long each = (Tenures.LONG_TIMEOUTS - Tenures.SHORT_TIMEOUTS) * timeout;
+        return (long) (plan.faulty().size() * each * plan.clockRates().stream().reduce(1.0, Math::max));
     }
 
     private void startLastRound(int operations) {

@@ -4,13 +4,17 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.check.Tenures;
 import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.node.Places;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.node.client.SimClient;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,7 +43,10 @@ final class SustainedLoadPhase {
      */
     private static final int WINDOWS_IN_STORE = 8;
 
-    /** A STARTS waits for at most three timeouts under each of two faulty primaries, and a clock may run at half speed. */
+    /**
+     * A STARTS waits for at most three timeouts under each of two faulty primaries, and a clock may run at half speed. A faulty primary's
+     * long tenure comes on top.
+     */
     private static final int TIMEOUTS_FOR_STORE = 16;
 
     /** A faulty replica can end an epoch every four windows. */
@@ -54,15 +61,17 @@ final class SustainedLoadPhase {
 
     private final World world;
     private final SimCluster cluster;
+    private final Tenures tenures;
     private final long timeoutNanos;
     private final Map<ClientId, Progress> clients = new TreeMap<>();
     /** The replicas whose stores have been within the bound since enough was ordered. */
     private final Set<ReplicaId> withinBound = new TreeSet<>();
 
     /** @param timeoutNanos how long a client may wait for a result */
-    SustainedLoadPhase(World world, SimCluster cluster, long timeoutNanos) {
+    SustainedLoadPhase(World world, SimCluster cluster, Tenures tenures, long timeoutNanos) {
         this.world = world;
         this.cluster = cluster;
+        this.tenures = tenures;
         this.timeoutNanos = timeoutNanos;
     }
 
@@ -92,7 +101,7 @@ final class SustainedLoadPhase {
             }
             Optional<Violation> found = starved();
             if (found.isEmpty() && world.now() >= enoughAt) {
-                orderingNanos += executed() > before ? STEP_NANOS : 0;
+                orderingNanos += executed() > before && !mayBeInLongTenureOfFaulty() ? STEP_NANOS : 0;
                 found = overgrown(orderingNanos);
             }
             if (found.isPresent()) {
@@ -100,6 +109,21 @@ final class SustainedLoadPhase {
             }
         }
         return Optional.empty();
+    }
+
+    private boolean mayBeInLongTenureOfFaulty() {
+        List<Peer> correct =
+                cluster.correctReplicas().stream().<Peer>map(SimReplica::peer).toList();
+        return cluster.correctReplicas().stream()
+                .filter(replica -> tenures.mayBeInLongTenure(replica.id()))
+                .flatMap(replica -> primaryOf(replica).stream())
+                .anyMatch(primary -> !correct.contains(primary));
+    }
+
+    private static Optional<Peer> primaryOf(SimReplica replica) {
+        return replica.config()
+                .flatMap(config -> replica.status()
+                        .map(status -> new Places(config).of(status.view().primary(config.n()))));
     }
 
     private boolean isDone() {

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * and stay ready (docs/operate/tpm.md). The cluster must be quiet before, and its liars gone.
  */
 final class UsigBudgetPhase {
-    /** Longer than the tenure of a primary, and than the grace period of a replica's health. */
+    /** Longer than a short tenure, and than the grace period of a replica's health. */
     private static final long DURATION_NANOS = 15_000_000_000L;
 
     /** A complaint of the last calls may still come, and stands for two retries. It may rightly replace the primary. */

@@ -67,7 +67,7 @@ final class SlowdownRunsTest {
 
     @ParameterizedTest(name = "{3}")
     @CsvSource({
-        "MINBFT, PADS_BEFORE_VIEW_CHANGE, TENURE_KEPT, a new primary does not name a padded stream",
+        "MINBFT, PADS_BEFORE_VIEW_CHANGE, LONG_TENURE_KEPT, a new primary does not name a padded stream",
         "PBFT, REJOINS KEEPS_ASKING, TENURE_SPANS_SLOW_END, nobody is blamed for the time of the last state of an epoch",
         "MINBFT, REPLAYS_BEGINS, TENURE_KEPT, an old BEGIN is taken only if a stream waits for it"
     })
@@ -78,6 +78,14 @@ final class SlowdownRunsTest {
                         (plan.timing().extraSnapshotNanos() > 0) == (situation == Situation.TENURE_SPANS_SLOW_END))
                 .withLiar(0, kinds(kinds))
                 .reach(situation);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void aPrimaryWindsItsLongTenureDown(Protocol protocol) {
+        Seeds.of(on(protocol).with(Feature.PLAYING_FOR_TIME, Feature.BULK_CALLS))
+                .reach(Situation.PRIMARY_WINDS_DOWN, Situation.LONG_TENURE_KEPT);
     }
 
     /** No view but the first can begin. */

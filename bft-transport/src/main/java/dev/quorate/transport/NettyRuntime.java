@@ -16,6 +16,7 @@ import dev.quorate.transport.driver.NettyReplica;
 import dev.quorate.transport.metrics.LoadMetrics;
 import dev.quorate.transport.metrics.ReplicaMetrics;
 import dev.quorate.transport.metrics.ServiceMetrics;
+import dev.quorate.transport.metrics.ViewMetrics;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Function;
@@ -65,6 +66,15 @@ public final class NettyRuntime implements RuntimeProvider {
      */
     public static LoadMetrics load(Replica replica) {
         return own(replica).load();
+    }
+
+    /**
+     * Returns a replica's view timeout, and whether its cluster rotates because every primary is slow. Never waits for the replica.
+     *
+     * @throws IllegalArgumentException if another runtime started it
+     */
+    public static ViewMetrics view(Replica replica) {
+        return own(replica).view();
     }
 
     /**

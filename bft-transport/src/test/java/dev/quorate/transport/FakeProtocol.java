@@ -48,6 +48,7 @@ public final class FakeProtocol implements ReplicaProtocol {
                 0,
                 0,
                 0,
+                ProtocolStatus.Patience.NONE,
                 Optional.empty());
     }
 

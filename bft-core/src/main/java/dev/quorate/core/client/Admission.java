@@ -4,16 +4,16 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.View;
-import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Reservation;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Decides whether a session may send new bulk, or has to {@linkplain Reservation reserve} a turn first. A request that was sent has to be
@@ -29,11 +29,12 @@ final class Admission {
 
     private static final int BULK_BYTES_AFTER_SLOW_CALL = 2 << 10;
     private static final int RETRIES_OF_SLOW_CALL = 2;
-    private static final int RETRIES_TO_COMPLAIN = 7;
     private static final ClientTimer TIMER = new ClientTimer(ClientTimer.Kind.ADMISSION, 0);
 
     private final CallTimes times;
-    private final Set<ReplicaId> answered = new TreeSet<>();
+    /** The replicas that have granted the turn, each with the view that it was in. */
+    private final Map<ReplicaId, View> answered = new TreeMap<>();
+
     private ClusterConfig config;
     private Sealer sealer;
 
@@ -43,6 +44,9 @@ final class Admission {
     /** What the next turn costs at least, after a slow answer; otherwise 0. */
     private int surcharge;
 
+    /** When the session reserved its last turn, and when it got that. */
+    private long admittedSince;
+
     private long admittedAt;
     private long usedAt;
 
@@ -50,7 +54,7 @@ final class Admission {
     private Reservation reservation;
 
     private long reservedAt;
-    /** The same, or when a channel has last opened since. */
+    /** The same, or when a channel has last opened or an epoch has begun since. */
     private long connectedAt;
 
     private boolean isTimerRunning;
@@ -61,11 +65,18 @@ final class Admission {
         this.times = times;
     }
 
-    /** The replicas of a new epoch hold no reservation. */
+    /** The replicas of a new epoch hold no reservation. The wait goes on, because a faulty replica can end epochs. */
     void configure(ClusterConfig inForce, Sealer by) {
         config = inForce;
         sealer = by;
-        reservation = null;
+        isTimerRunning = false;
+        askAfresh();
+    }
+
+    private void askAfresh() {
+        connectedAt = times.now();
+        answered.clear();
+        backOff = times.configuredRetry();
     }
 
     private boolean isBulk(long bytes) {
@@ -105,13 +116,11 @@ final class Admission {
     }
 
     /** A call waits for the session's turn. Asks for that, unless it has just done so. */
-    void reserve(Reservation wanted, View view, List<ClientEffect> effects) {
+    void reserve(Reservation wanted, List<ClientEffect> effects) {
         if (reservation == null || !reservation.request().equals(wanted.request())) {
             reservedAt = times.now();
-            connectedAt = reservedAt;
             reservation = new Reservation(wanted.request(), Math.max(wanted.bytes(), surcharge));
-            answered.clear();
-            backOff = times.configuredRetry();
+            askAfresh();
         } else if (isTimerRunning) {
             return;
         }
@@ -120,22 +129,25 @@ final class Admission {
         effects.add(new ClientEffect.SendToAll(sealer.seal(Question.ADMISSION.of(reservation))));
         effects.add(new ClientEffect.StartTimer(TIMER, Duration.ofNanos(backOff)));
         backOff = Math.min(2 * backOff, times.longestBackOff());
-        if (times.now() - reservedAt >= RETRIES_TO_COMPLAIN * times.configuredRetry()
-                && !answered.contains(view.primary(config.n()))) {
-            effects.add(new ClientEffect.SendToAll(sealer.seal(complaint())));
-        }
     }
 
-    /**
-     * The primary may be withholding the turn. Under overload any wait is normal, so this claims no more than a crowd excuses, and counts
-     * the client's other sessions, which share its turns.
-     */
-    private Complaint complaint() {
-        long millis = Duration.ofNanos(times.now() - reservedAt).toMillis();
-        return new Complaint(
-                reservation.request().client(),
-                Math.min(millis, config.limits().get(Limit.CLIENT_TIMEOUT) / 2),
-                (long) reservation.bytes() * config.limits().get(Limit.SESSIONS_PER_CLIENT));
+    /** The bytes for which the session awaits a turn; 0 if it awaits none. */
+    int awaitedBytes() {
+        return reservation == null ? 0 : reservation.bytes();
+    }
+
+    /** For how long it has awaited that turn. */
+    long waited() {
+        return reservation == null ? 0 : times.now() - reservedAt;
+    }
+
+    /** A request is sent for the first time. Returns since when it has waited for its turn. */
+    long onSent(RequestId request) {
+        if (reservation != null && reservation.request().equals(request)) {
+            reservation = null; // A call that needs no turn has taken the place of the one that did.
+            return reservedAt;
+        }
+        return admittedAt == times.now() ? admittedSince : times.now();
     }
 
     /** Whether the replicas made the session wait for its last turn. After an outage they do not, however old its calls are. */
@@ -162,12 +174,15 @@ final class Admission {
             return false;
         }
         if (answer.request().equals(Question.ADMISSION.beside(reservation.request()))) {
-            answered.add(answer.replica());
+            answered.put(answer.replica(), answer.view());
         }
-        if (answered.size() > config.f() || (surcharge == 0 && answered.contains(view.primary(config.n())))) {
+        // A primary that has moved on would get the request in vain.
+        View ofPrimary = answered.get(view.primary(config.n()));
+        if (answered.size() > config.f() || (surcharge == 0 && ofPrimary != null && ofPrimary.compareTo(view) <= 0)) {
             surcharge = 0;
             reservation = null;
             isAdmitted = true;
+            admittedSince = reservedAt;
             admittedAt = times.now();
             usedAt = admittedAt;
         } else if (answer.view().compareTo(view) > 0 && !hasAskedForView) {

@@ -11,7 +11,6 @@ import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
-import dev.quorate.core.message.Reservation;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.smr.CongestionWindow;
@@ -94,8 +93,8 @@ public final class ClientProtocol {
     /** Creates a client with some parts replaced, for simulations. */
     public ClientProtocol(ClusterConfig config, ClientId self, long session, Sealer sealer, ClientParts parts) {
         this.self = self;
-        this.session =
-                new ClientSession(self, session, times, probes, outstanding, results, disconnected, new Invocations());
+        this.session = new ClientSession(
+                self, session, times, probes, outstanding, admission, results, disconnected, new Invocations());
         this.parts = parts;
         this.watches = new PendingWatches(self, session, times, probes, disconnected);
 
@@ -318,10 +317,7 @@ public final class ClientProtocol {
             } else {
                 long expected =
                         Math.min(CongestionWindow.MIN_BYTES, (size + 1L) * Math.min(waiting.size(), maxOutstanding));
-                admission.reserve(
-                        new Reservation(session.nextRequest(), (int) Math.max(size, expected)),
-                        session.view(),
-                        effects);
+                session.reserve((int) Math.max(size, expected), effects);
                 return;
             }
         }

@@ -10,6 +10,7 @@ import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Reservation;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
@@ -50,6 +51,7 @@ final class ClientSession {
     private final ClientId self;
     private final CallTimes times;
     private final OutstandingRequests outstanding;
+    private final Admission admission;
     private final ResultWindow results;
     private final Set<ReplicaId> disconnected;
     private final Caller caller;
@@ -85,6 +87,7 @@ final class ClientSession {
             CallTimes times,
             Probes probes,
             OutstandingRequests outstanding,
+            Admission admission,
             ResultWindow results,
             Set<ReplicaId> disconnected,
             Caller caller) {
@@ -92,11 +95,12 @@ final class ClientSession {
         this.session = session;
         this.times = times;
         this.outstanding = outstanding;
+        this.admission = admission;
         this.results = results;
         this.disconnected = disconnected;
         this.caller = caller;
         this.wholes = new WholeResults(times, probes, disconnected, this::forget);
-        this.complaints = new Complaints(self, times, outstanding);
+        this.complaints = new Complaints(self, times, outstanding, admission);
     }
 
     void configure(ClusterConfig config, Sealer by, int quorum) {
@@ -134,7 +138,7 @@ final class ClientSession {
         return open && lastNumber > 0;
     }
 
-    RequestId nextRequest() {
+    private RequestId nextRequest() {
         return new RequestId(self, session, lastNumber + 1);
     }
 
@@ -174,6 +178,12 @@ final class ClientSession {
     long room() {
         long underWay = outstanding.isEmpty() ? started.size() : lastNumber - outstanding.oldest() + 1;
         return maxOutstanding - underWay;
+    }
+
+    /** The next request needs a turn for so many bytes. */
+    void reserve(int bytes, List<ClientEffect> effects) {
+        admission.reserve(new Reservation(nextRequest(), bytes), effects);
+        complaints.watch(effects);
     }
 
     /** Makes an invocation the next request, and returns its number. */

@@ -17,12 +17,12 @@ import java.util.TreeSet;
 /**
  * Complains to all replicas while a session's calls are slow (docs/internals/replication.md, "Replacing a primary"). All times are in nanoseconds.
  *
- * <p>Each call has an {@linkplain CallTimes allowance}. Slower calls add to a debt, and faster ones pay it off. Calls that are under
+ * <p>Each call has an {@linkplain CallTimes allowance}, which includes its wait for {@link Admission}. Slower calls add to a debt, and faster ones pay it off. Calls that are under
  * way together share their time. Once in a retry, the session complains if the debt exceeds {@value #GRACE_RETRIES} retries. So one
  * pause of a healthy primary is forgiven, but on average its calls must keep the allowance.
  *
  * <p>It sends a comparison if its calls take longer than the links explain, and twice as long as under
- * {@linkplain PrimaryTimes earlier primaries}. That also goes beside a complaint, which a primary could excuse by feigning a thin uplink.
+ * {@linkplain PrimaryTimes earlier primaries}. That also goes beside a complaint, which replicas may excuse if the call is very large.
  *
  * <p>Before either, the session measures the round trip again, with a question that replicas answer at once.
  */
@@ -36,6 +36,7 @@ final class Complaints {
     private final ClientId self;
     private final CallTimes times;
     private final OutstandingRequests outstanding;
+    private final Admission admission;
     private final PrimaryTimes primaries = new PrimaryTimes();
     private Sealer sealer;
     private int available;
@@ -59,7 +60,8 @@ final class Complaints {
 
     private final Set<ReplicaId> answered = new TreeSet<>();
 
-    Complaints(ClientId self, CallTimes times, OutstandingRequests outstanding) {
+    Complaints(ClientId self, CallTimes times, OutstandingRequests outstanding, Admission admission) {
+        this.admission = admission;
         this.outstanding = outstanding;
         this.self = self;
         this.times = times;
@@ -73,7 +75,7 @@ final class Complaints {
         probe = null;
     }
 
-    /** A request was sent. */
+    /** A request was sent, or a turn reserved. */
     void watch(List<ClientEffect> effects) {
         reviewAfter(1, effects);
     }
@@ -89,7 +91,7 @@ final class Complaints {
 
     /** An outstanding request has been executed. */
     void onExecuted(Outstanding request, ReplicaId primary) {
-        primaries.onCall(primary, times.now() - request.firstSentAt, times.now());
+        primaries.onCall(primary, times.now() - request.beganAt, times.now());
         mostUnderWay = Math.max(mostUnderWay, outstanding.size());
         heaviest = Math.max(heaviest, outstanding.weight());
         long over = excessOf(request);
@@ -99,7 +101,7 @@ final class Complaints {
     }
 
     private long excessOf(Outstanding request) {
-        return times.now() - request.firstSentAt - request.allowance;
+        return times.now() - request.beganAt - request.allowance;
     }
 
     /** Time for a review. {@code session} is the session's present id. */
@@ -113,15 +115,14 @@ final class Complaints {
         } else {
             probe(session, effects);
         }
-        if (oldest != null) {
+        if (oldest != null || admission.awaitedBytes() > 0) {
+            long waited = Math.max(admission.waited(), oldest == null ? 0 : times.now() - oldest.beganAt);
             // On slow machines, the probes and complaints of all sessions would crowd out the votes.
-            long retries = (times.now() - oldest.firstSentAt) / times.configuredRetry() / REVIEWS_IN_A_WAIT;
-            reviewAfter(retries, effects);
+            reviewAfter(waited / times.configuredRetry() / REVIEWS_IN_A_WAIT, effects);
         }
     }
 
     private void probe(long session, List<ClientEffect> effects) {
-
         if (probe == null) {
             probe = new RequestId(
                     self, session + (1 + probes++ % PROBE_IDS) * RequestId.SESSION_STEP, RequestId.QUESTION);
@@ -151,8 +152,14 @@ final class Complaints {
         return Math.max(beyondLinks(worstExcess), latenessOf(oldest));
     }
 
+    /** By how much that request, or the call that waits for a turn, already exceeds its allowance. */
     private long latenessOf(Outstanding waiting) {
-        return waiting == null ? 0 : beyondLinks(excessOf(waiting));
+        long forTurn = admission.waited() - times.allowanceForWork(admission.awaitedBytes());
+        return beyondLinks(waiting == null ? forTurn : Math.max(forTurn, excessOf(waiting)));
+    }
+
+    private long bytes() {
+        return Math.max(heaviest, outstanding.weight() + admission.awaitedBytes());
     }
 
     private long beyondLinks(long nanos) {
@@ -164,8 +171,7 @@ final class Complaints {
         long best = primaries.best(times.now());
         long late = usual - Math.max(times.allowanceForLinks(), 2 * best);
         return late > 0
-                ? Optional.of(new Complaint(
-                        self, millis(late), Math.max(heaviest, outstanding.weight()), millis(usual), millis(best)))
+                ? Optional.of(new Complaint(self, millis(late), bytes(), millis(usual), millis(best)))
                 : Optional.empty();
     }
 
@@ -179,8 +185,7 @@ final class Complaints {
         long late = lateness(oldest);
         debt = Math.max(0, Math.min(2 * grace, debt + (excess - calls * times.allowanceForLinks()) / mostUnderWay));
         if (late > 0 && debt + latenessOf(oldest) > grace) {
-            Complaint complaint =
-                    new Complaint(self, Duration.ofNanos(late).toMillis(), Math.max(heaviest, outstanding.weight()));
+            Complaint complaint = new Complaint(self, Duration.ofNanos(late).toMillis(), bytes());
             effects.add(new ClientEffect.SendToAll(sealer.seal(complaint)));
         }
         comparison().ifPresent(slower -> effects.add(new ClientEffect.SendToAll(sealer.seal(slower))));

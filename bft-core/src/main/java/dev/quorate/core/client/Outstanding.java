@@ -44,7 +44,9 @@ final class Outstanding {
     /** The replicas that get another copy when they have room for it. */
     final Set<ReplicaId> owed = new TreeSet<>();
 
-    // When it was sent first and last, and how long the replicas may work on it; in nanoseconds.
+    // When it began to wait for its turn, when it was sent first and last, and how long the replicas may work on it; in
+    // nanoseconds.
+    long beganAt;
     long firstSentAt;
     long sentAt;
     long allowance;

@@ -149,6 +149,7 @@ final class OutstandingRequests {
             expireIn(timeout, effects);
         }
         request.allowance = times.allowanceForWork(weight);
+        request.beganAt = admission.onSent(request.id());
         request.firstSentAt = times.now();
         request.sentAt = times.now();
         byNumber.put(request.id().number(), request);

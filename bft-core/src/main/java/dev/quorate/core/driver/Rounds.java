@@ -149,9 +149,9 @@ public final class Rounds {
         return describe(lastStatus);
     }
 
-    /** Returns a recent count of the waiting reservations. May be called from any thread. */
-    public int waitingReservations() {
-        return lastStatus.waitingReservations();
+    /** Returns a recent status of the protocol. May be called from any thread. */
+    public ProtocolStatus recentProtocolStatus() {
+        return lastStatus;
     }
 
     private void post(Work work) {

@@ -104,10 +104,15 @@ final class StatusHandler implements Retransmission.Progress {
         long executed = needsView
                 ? 0
                 : Math.min(peer.executed().value(), state.execution.executed().value());
+        // A large proposal may have arrived just before the probe. Its COMMITs then need a round trip of their own.
+        boolean isPrepared = !needsView
+                && state.log.after(new SequenceNumber(executed)).stream()
+                        .limit(1)
+                        .anyMatch(slot -> slot.prepared);
         return state.parts.inTransit.isLost(
                 peer.replica(),
                 InTransit.Topic.PEER_PROGRESS,
-                List.of(state.view(), state.synchronizer.isActive(), needsView, executed));
+                List.of(state.view(), state.synchronizer.isActive(), needsView, executed, isPrepared));
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.quorate.core.runtime;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.Decision;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.Trouble;
@@ -166,6 +167,7 @@ final class DecidedEnd implements ReplicaProtocol {
                 0,
                 0,
                 0,
+                ProtocolStatus.Patience.NONE,
                 Optional.empty());
     }
 

@@ -48,12 +48,8 @@ public record Carryover(
         }
     }
 
-    /** The recent lag of the service, the ages of the last trials, and what each replica has used of its excuse of a full uplink, in status intervals. */
-    public record Judging(long lagTicks, List<Long> trialAges, Map<ReplicaId, Long> linkExcuses) {
-        public Judging(long lagTicks, List<Long> trialAges) {
-            this(lagTicks, trialAges, Collections.emptyMap());
-        }
-    }
+    /** The recent lag of the service and the ages of the last trials, in status intervals. */
+    public record Judging(long lagTicks, List<Long> trialAges) {}
 
     /** What is left of the cool-down after the last checkpoint: here, and at most at any correct replica. */
     public record CoolDown(long ticks, long mostTicks) {}
@@ -68,8 +64,15 @@ public record Carryover(
         this(timing, new Judging(0, List.of()), new CoolDown(0, 0), Ends.NONE, 0, chunks);
     }
 
-    /** A replica's tenure as the primary, how many status intervals of it have passed, and whether the epoch had complaints. */
-    public record Tenure(ReplicaId holder, long ticks, boolean hadComplaints) {}
+    /**
+     * A replica's tenure as the primary.
+     *
+     * @param predecessors how many primaries have come before it, up to {@code f}
+     * @param age how many status intervals of it have passed
+     * @param ticks the same without grace periods
+     * @param hadComplaints whether the epoch had complaints
+     */
+    public record Tenure(ReplicaId holder, int predecessors, long age, long ticks, boolean hadComplaints) {}
 
     public Carryover {
         chunks = Collections.unmodifiableSortedMap(new TreeMap<>(chunks));

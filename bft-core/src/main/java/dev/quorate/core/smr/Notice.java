@@ -32,8 +32,11 @@ public sealed interface Notice {
     /** This replica suspects the primary, and asks for the next view. */
     record PrimarySuspected(View view, ReplicaId primary, Suspicion cause, String reason) implements Notice {}
 
-    /** A client complains that its calls are slow, and this replica's service does not explain that. Once in a view. */
+    /** A client complains that its calls are slow. Once in a view. */
     record ClientComplains(ClientId client, ReplicaId primary) implements Notice {}
+
+    /** Complaints have replaced more than {@code f} primaries in a row, so no primary is to blame. Once in a view. */
+    record PrimariesRotate() implements Notice {}
 
     /** This replica has left its view, and waits for the NEW-VIEW of {@code target}. */
     record ViewLeft(View target) implements Notice {}

@@ -12,8 +12,9 @@ public enum Suspicion {
     NO_NEW_VIEW(When.AT_ONCE, "its NEW-VIEW did not arrive"),
     SILENCE(When.AT_ONCE, "it has ordered nothing for %s ms"),
 
-    // The primary gives up its view. Only the primary itself finds the last three.
+    // The primary gives up its view. Only the primary itself finds the last four.
     RESIGNS(When.AT_ONCE, "it has requested a view change itself"),
+    TENURE_ENDS(When.AT_ONCE, "clients complain, and its tenure is about to end"),
     LEFT_BEHIND(When.AT_ONCE, "the others have moved on without it"),
     LACKS_VOTERS(When.AT_ONCE, "too many of its backups are disconnected or ask for another view"),
     LACKS_FIRST_STATE(When.AT_ONCE, "this replica must first fetch the epoch's initial state"),

@@ -92,13 +92,22 @@ class AdmissionTest {
         assertThat(sent(client.epochBegins())).containsExactly("reserve 2");
     }
 
-    @ParameterizedTest
-    @CsvSource({"699, 0", "700, 700", "9000, 5000"})
-    void aLongWaitIsAComplaintThatACrowdExcuses(long millis, long late) {
-        assertThat(ClientSteps.messagesIn(repeatsAfter(millis).take(), Complaint.class).stream()
-                        .mapToLong(Complaint::lateMillis)
-                        .sum())
-                .isEqualTo(late);
+    @Test
+    void aPrimaryThatIsInALaterViewDoesNotAdmit() {
+        assertThat(sent(answers(0, 1, Question.ADMISSION))).containsExactly("ask");
+        answers(1, 1, Question.ADMISSION).sends(1, 2, BULK);
+    }
+
+    @Test
+    void anAnswerOfTheLastEpochDoesNotCount() {
+        admits(3).nothingElse().epochBegins().whatever();
+        admits(2).nothingElse();
+    }
+
+    @Test
+    void aRepeatedReservationComesWithoutAComplaint() {
+        assertThat(ClientSteps.messagesIn(repeatsAfter(9_000).take(), Complaint.class))
+                .isEmpty();
     }
 
     @Test
@@ -153,8 +162,10 @@ class AdmissionTest {
         client.timerFires(-2).whatever();
         repeatsAfter(100).nothingElse();
 
-        client.waits(60_000).invokes(3, BULK);
+        client.waits(60_000).invokes(3, BULK).whatever();
 
-        assertThat(ClientSteps.messagesIn(client.take(), Complaint.class)).isEmpty();
+        assertThat(sent(client.reviewsIfDue()))
+                .as("a late call would cause a probe")
+                .isEmpty();
     }
 }

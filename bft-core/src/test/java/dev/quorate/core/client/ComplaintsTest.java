@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Reservation;
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
@@ -16,6 +17,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** When a client complains. Its retry is 100 ms, so a small call may take 50 ms, and the grace is 200 ms. */
 class ComplaintsTest {
+    /** Needs a turn, and may take 100 ms. */
+    private static final String BULK = "a".repeat(Admission.BULK_BYTES + 1);
+
     private ClientSteps client = ClientSteps.withManyOutstanding();
     private final List<Complaint> complaints = new ArrayList<>();
     /** The complaints, and the comparisons of primaries that travel in the same message type. */
@@ -39,7 +43,7 @@ class ComplaintsTest {
         reports.addAll(sent);
         sent.stream().filter(report -> !report.isComparison()).forEach(complaints::add);
         for (Request request : ClientSteps.messagesIn(taken, Request.class)) {
-            if (request.id().isQuestion() && !request.equals(unanswered)) {
+            if (request.id().isQuestion() && Reservation.in(request).isEmpty() && !request.equals(unanswered)) {
                 probes.add(request);
                 unanswered = request;
                 probeAge = 0;
@@ -123,6 +127,48 @@ class ComplaintsTest {
         pass(601);
 
         assertThat(complaints).extracting(Complaint::lateMillis).containsExactly(247L, 347L, 447L, 547L);
+    }
+
+    /** A replica grants the turn of the next request. */
+    private void admits(int replica) {
+        RequestId next = new RequestId(ClientSteps.SELF, ClientSteps.SESSION, lastNumber + 1);
+        note(client.repliesTo(replica, view, Question.ADMISSION.beside(next), Result.ok(Bytes.EMPTY)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "false, true", "true, true"})
+    void theWaitForATurnCountsInAComplaintAlsoAcrossEpochs(boolean endsEpoch, boolean getsTurn) {
+        calls(1, 0); // A session that has made no call would confirm its id after the wait.
+        note(client.showsReservations().invokes(2, BULK));
+        pass(250);
+        if (endsEpoch) {
+            note(client.epochBegins());
+        }
+        if (getsTurn) {
+            IntStream.of(0, 1).forEach(this::admits);
+        }
+
+        pass(351);
+
+        assertThat(complaints).extracting(Complaint::lateMillis).containsExactly(297L, 397L, 497L);
+        assertThat(complaints).allMatch(complaint -> complaint.bytes() >= BULK.length());
+    }
+
+    @Test
+    void theWaitForATurnCountsInAComparison() {
+        client.showsReservations();
+        calls(1, 0);
+        while (lastNumber < 6) {
+            note(client.invokes(lastNumber + 1, BULK));
+            pass(60);
+            admits(0);
+            pass(1);
+            lastNumber++;
+            IntStream.of(1, 2).forEach(replica -> note(client.replies(replica, lastNumber, "A")));
+            pass(800); // The turn ends.
+        }
+
+        assertThat(reports).extracting(Complaint::callMillis).last().isEqualTo(61L);
     }
 
     @ParameterizedTest

@@ -70,6 +70,7 @@ class HealthJudgeTest {
                         0,
                         0,
                         0,
+                        ProtocolStatus.Patience.NONE,
                         rejoining),
                 new Voting(hasDiverged, 0, 0),
                 now);

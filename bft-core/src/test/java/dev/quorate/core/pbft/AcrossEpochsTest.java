@@ -25,8 +25,8 @@ class AcrossEpochsTest extends FourReplicas {
     private void endEpoch() {
         long before = cluster.epoch(0).renewals();
         if (before > 0) {
-            // A replica that has rejoined before has to wait, and longer after four epochs with a laggard.
-            cluster.tick(50 << Math.max(0, before - 3));
+            // A replica that has rejoined before has to wait: twice as long each time, and after epochs with a laggard.
+            cluster.tick(50 << Math.max(Math.min(4, before - 1), before - 3));
         }
         Bytes nonce = Digest.sha256(Steps.bytes("nonce " + before)).toBytes();
         Rejoin rejoin = new Rejoin(new ReplicaId(2), 1, 0, nonce, Bytes.EMPTY);

@@ -327,7 +327,7 @@ final class CheckpointOnDemandTest {
 
         for (int round = 1; round <= 12; round++) {
             cluster.restartAmnesic(2);
-            for (int ticks = 0; ticks < 300 && cluster.epoch(2).renewals() < round; ticks++) {
+            for (int ticks = 0; ticks < 1_050 && cluster.epoch(2).renewals() < round; ticks++) {
                 cluster.tick(1);
             }
             cluster.tick(5);

@@ -80,7 +80,7 @@ class FaultyRejoinTest extends FourReplicas {
     void c6ARejoinThatThePrimaryIsNotShown() {
         cluster.cutOff(3);
         for (int epochs = 1; epochs <= 3; epochs++) {
-            cluster.tick(50); // A replica that has rejoined before has to wait.
+            cluster.tick(50 << Math.max(0, epochs - 2)); // Each repetition waits twice as long as the last.
             int primary = cluster.status(0).primary().value();
             show(rejoin(), (primary + 1) % 3, (primary + 2) % 3);
             for (int ticks = 0; ticks < 14 && renewals() < epochs; ticks++) {

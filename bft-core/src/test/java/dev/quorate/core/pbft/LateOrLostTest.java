@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.RejectionReason;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.FetchCommitted;
@@ -15,6 +17,7 @@ import dev.quorate.core.message.Reservation;
 import dev.quorate.core.message.Status;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Step;
+import dev.quorate.core.wire.Forwarded;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
@@ -86,6 +89,36 @@ class LateOrLostTest {
             last = peerIsAt(0);
             assertThat(last.sent(PrePrepare.class)).hasSize(1);
         }
+    }
+
+    @Test
+    void aProposalThatHasJustBeenPreparedGetsAnotherRoundTrip() {
+        propose();
+        Step last = peerIsAt(0);
+        backup.after(Steps.prepare(3, 0, 1, Steps.batch(request)));
+        answer(last);
+
+        last = peerIsAt(0);
+        assertThat(last.sent(PrePrepare.class)).isEmpty();
+
+        answer(last);
+        assertThat(peerIsAt(0).sent(PrePrepare.class)).hasSize(1);
+    }
+
+    @Test
+    void anAnnouncementGetsNoAnswer() {
+        backup.on(FetchCommitted.announcing(new ReplicaId(0), 1 << 20)).nothingElse();
+        backup.on(FetchCommitted.announcing(new ReplicaId(2), 1 << 20)).nothingElse();
+
+        assertThat(backup.on(FetchCommitted.probe(new ReplicaId(0), 1)).sent(Committed.class))
+                .hasSize(1);
+    }
+
+    @Test
+    void aForwardedQuestionIsRejected() {
+        backup.on(Forwarded.of(backup.request(0, 9, RequestId.QUESTION, "")))
+                .rejects(RejectionReason.UNEXPECTED)
+                .nothingElse();
     }
 
     @Test

@@ -95,6 +95,10 @@ class RejoinHistoriesTest extends FourReplicas {
 
         cluster.lose((from, to, message) -> false);
         cluster.tick(60);
+        // A replica that has rejoined again and again has to wait.
+        for (int ticks = 0; ticks < 800 && isRejoining(); ticks++) {
+            cluster.tick(1);
+        }
         for (int away = 0; away < 4; away++) {
             ask();
             cluster.tick(1);

@@ -218,7 +218,7 @@ class StatusTest {
     }
 
     @Test
-    void aReplicaThatWaitsForItsOwnServiceBlamesNobody() {
+    void aReplicaBlamesNobodyWhileItWaitsForItsOwnService() {
         Steps backup = backup(2);
         Verified<Request> first = backup.request(0, 1, "a");
         Verified<Request> second = backup.request(0, 2, "b");
@@ -234,7 +234,9 @@ class StatusTest {
         assertThat(broadcasts(backup, 40)).containsExactly("10 STATUS", "20 STATUS", "30 STATUS", "40 STATUS");
 
         backup.executed(1, "").whatever();
-        assertThat(broadcasts(backup, 2)).containsExactly("2 STATUS");
+        assertThat(broadcasts(backup, 2))
+                .as("its service is no excuse for a request that has waited for a tenure")
+                .containsExactly("1 REQ_VIEW_CHANGE", "2 REQ_VIEW_CHANGE", "2 STATUS");
     }
 
     @Test

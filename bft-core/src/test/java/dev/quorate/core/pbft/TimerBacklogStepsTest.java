@@ -47,9 +47,10 @@ class TimerBacklogStepsTest {
     }
 
     @Test
-    void aTimerThatTheOwnServiceIsStillRunningDoesNotWaitForThePrimary() {
+    void aTimerThatTheOwnServiceIsStillRunningIsNoSilenceButCountsAfterATenure() {
         commitPulse(2);
-        assertThat(suspectsWithin(8 * TIMEOUT_TICKS)).isFalse();
+        assertThat(suspectsWithin(3 * TIMEOUT_TICKS - 1)).isFalse();
+        assertThat(suspectsWithin(1)).isTrue();
     }
 
     @Test

@@ -14,6 +14,7 @@ import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Verified;
+import dev.quorate.simulator.check.Tenures;
 import dev.quorate.simulator.node.Places;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +42,8 @@ public final class HidePadding implements Behaviour {
     /** Of a view timeout with the default limits. Outlasting a longer one costs a run too much. */
     private static final int MOST_TICKS = 10;
 
-    private static final double TIMEOUTS_TO_LEAVE = 2.5;
+    /** It leaves so many timeouts before a tenure ends. */
+    private static final double TIMEOUTS_AHEAD = 0.5;
 
     private static final double TIMEOUTS_TO_HIDE = 2;
 
@@ -152,7 +154,8 @@ public final class HidePadding implements Behaviour {
                     ? adversary.toOthers(adversary.sealer().seal(new ReqViewChange(adversary.self(), view.next())))
                     : List.of();
         }
-        return havePassed(TIMEOUTS_TO_LEAVE, seenNanos) ? leaveFor(view.next()) : List.of();
+        int tenure = view.number() < adversary.config().f() ? Tenures.SHORT_TIMEOUTS : Tenures.LONG_TIMEOUTS;
+        return havePassed(tenure - TIMEOUTS_AHEAD, seenNanos) ? leaveFor(view.next()) : List.of();
     }
 
     private boolean isReady(Adversary adversary) {

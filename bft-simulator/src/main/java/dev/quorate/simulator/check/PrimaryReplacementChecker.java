@@ -1,5 +1,6 @@
 package dev.quorate.simulator.check;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
@@ -26,7 +27,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Checks {@code replaces-primary}: on a timely network, a correct client sends one request again and again only for a bounded time.
+ * Checks {@code replaces-primary}: on a timely network, a correct client repeats one request or reservation only for a bounded time.
  * Then {@code f+1} correct replicas must have asked for a higher view, and so have left for it. docs/internals/invariants.md derives the bound.
  */
 public final class PrimaryReplacementChecker {
@@ -47,23 +48,31 @@ public final class PrimaryReplacementChecker {
 
     /** Replicas allow one retry for so many bytes on the primary's uplink. */
     private static final long UPLINK_BYTES_PER_RETRY = 500_000;
-    /** On a full uplink, a call waits for two batches and its own. */
+    /** A very large call is allowed the time for two batches and its own. */
     private static final int BATCHES_AHEAD = 3;
+    /** Each of them gets at most so many view timeouts. */
+    private static final int TIMEOUTS_FOR_BATCH = 5;
 
     private final World world;
     private final RunPlan plan;
     private final ClusterView cluster;
+    private final Tenures tenures;
 
     /** When each request of a correct client was sent first. Looked up only, never iterated over. */
     private final Map<RequestId, Long> sent = new HashMap<>();
 
+    /** When it first reserved a turn for each new request, since it last gave up a call. Looked up only. */
+    private final Map<ClientId, Map<RequestId, Long>> reserved = new HashMap<>();
+
     /** How long each replica's last UIs took. */
     private final Map<ReplicaId, Deque<Long>> uiNanos = new TreeMap<>();
 
-    /** Of the requests of correct clients. */
-    private long heaviestBytes;
-    /** The largest request or reservation that a correct replica has received from anybody. */
-    private long announcedBytes;
+    // The largest request and the largest reservation of each correct client.
+    private final Map<ClientId, Long> heaviestBytes = new TreeMap<>();
+    private final Map<ClientId, Long> reservedBytes = new TreeMap<>();
+
+    /** When a long tenure may last have been running at a correct replica. */
+    private long longTenureNanos;
 
     /** The highest view that {@code f+1} correct replicas have reached. */
     private View view = View.ZERO;
@@ -71,10 +80,11 @@ public final class PrimaryReplacementChecker {
     /** When that changed last, or a replica began a life or an epoch, or a client followed to an epoch. */
     private long sinceNanos;
 
-    public PrimaryReplacementChecker(World world, RunPlan plan, ClusterView cluster) {
+    public PrimaryReplacementChecker(World world, RunPlan plan, ClusterView cluster, Tenures tenures) {
         this.world = world;
         this.plan = plan;
         this.cluster = cluster;
+        this.tenures = tenures;
     }
 
     public void observe(Observation observation) {
@@ -90,13 +100,10 @@ public final class PrimaryReplacementChecker {
             if (last.size() > UIS_IN_ESTIMATE) {
                 last.remove();
             }
-        } else if (observation instanceof Observation.Handled handled
-                && handled.event() instanceof Event.Received received
-                && received.message().message() instanceof Request request) {
-            int reserved = request.id().isQuestion()
-                    ? Reservation.in(request).map(Reservation::bytes).orElse(0)
-                    : 0;
-            announcedBytes = Math.max(announcedBytes, Math.max(reserved, request.weight()));
+        } else if (observation instanceof Observation.Handled handled && handled.event() instanceof Event.TimerFired) {
+            onTimer(handled.replica());
+        } else if (observation instanceof Observation.GaveUp gaveUp) {
+            reserved.remove(gaveUp.client());
         } else if (observation instanceof Observation.Applied applied
                 && applied.effect() instanceof Effect.Report report
                 && (report.notice() instanceof Notice.ViewLeft || report.notice() instanceof Notice.ViewEntered)) {
@@ -118,24 +125,38 @@ public final class PrimaryReplacementChecker {
                 });
     }
 
+    private void onTimer(ReplicaId machine) {
+        if (tenures.mayBeInLongTenure(machine)
+                && cluster.correctReplicas().stream()
+                        .anyMatch(replica -> replica.id().equals(machine))) {
+            longTenureNanos = world.now();
+        }
+    }
+
     private void onEffect(ClientEffect effect, ClusterConfig known) {
         Message message = effect instanceof ClientEffect.SendToAll all
                 ? all.message().message()
                 : effect instanceof ClientEffect.Send one ? one.message().message() : null;
         if (message instanceof Request question && question.id().isQuestion()) {
-            // A client repeats bulk by a reservation.
-            Reservation.in(question)
-                    .map(Reservation::request)
-                    .filter(sent::containsKey)
-                    .ifPresent(id -> onSent(id, known));
+            Reservation.in(question).ifPresent(reservation -> onReserved(reservation, known));
         } else if (message instanceof Request request) {
-            heaviestBytes = Math.max(heaviestBytes, request.weight());
-            onSent(request.id(), known);
+            heaviestBytes.merge(request.client(), request.weight(), Math::max);
+            judge(request.id(), sent.computeIfAbsent(request.id(), id -> world.now()), known);
         }
     }
 
-    private void onSent(RequestId request, ClusterConfig known) {
-        long first = sent.computeIfAbsent(request, id -> world.now());
+    /** A client needs a turn to send bulk, and another one to repeat it. */
+    private void onReserved(Reservation reservation, ClusterConfig known) {
+        RequestId request = reservation.request();
+        reservedBytes.merge(request.client(), (long) reservation.bytes(), Math::max);
+        long first = sent.containsKey(request)
+                ? sent.get(request)
+                : reserved.computeIfAbsent(request.client(), client -> new HashMap<>())
+                        .computeIfAbsent(request, id -> world.now());
+        judge(request, first, known);
+    }
+
+    private void judge(RequestId request, long first, ClusterConfig known) {
         long waited = world.now() - Math.max(first, Math.max(sinceNanos, cluster.calmSinceNanos()));
         if (waited <= 0) {
             return;
@@ -147,12 +168,12 @@ public final class PrimaryReplacementChecker {
             return;
         }
         world.judged(Invariant.REPLACES_PRIMARY);
-        if (waited > boundNanos(known)) {
+        long bound = boundNanos(known, request.client(), longTenureNanos - (world.now() - waited));
+        if (waited > bound) {
             cluster.failUnlessExempt(Invariant.REPLACES_PRIMARY.violated("A correct client still sends " + request
-                    + ". It has waited for " + waited / 1_000_000
-                    + " ms on a timely network, and the bound is "
-                    + boundNanos(known) / 1_000_000 + " ms. But no " + (known.f() + 1) + " correct replicas have left "
-                    + view + "."));
+                    + ". It has waited for " + waited / 1_000_000 + " ms on a timely network, and the bound is "
+                    + bound / 1_000_000 + " ms. But no " + (known.f() + 1) + " correct replicas have left " + view
+                    + "."));
         }
     }
 
@@ -164,7 +185,8 @@ public final class PrimaryReplacementChecker {
                         .isPresent());
     }
 
-    private long boundNanos(ClusterConfig config) {
+    /** @param protectedNanos for how long after the wait began a long tenure may have been running */
+    private long boundNanos(ClusterConfig config, ClientId client, long protectedNanos) {
         Limits limits = config.limits();
         long ui = uiNanos.values().stream()
                 .flatMap(Deque::stream)
@@ -175,21 +197,30 @@ public final class PrimaryReplacementChecker {
         long timeout = cluster.correctReplicas().stream()
                 .mapToLong(replica -> 2 * replica.viewTimeout().toNanos())
                 .reduce(configured, Math::max);
-        long tenure = TenureChecker.TIMEOUTS * timeout;
-        long inFlight = heaviestBytes * limits.get(Limit.REQUESTS_PER_SESSION);
+        long inFlight = heaviestBytes.getOrDefault(client, 0L) * limits.get(Limit.REQUESTS_PER_SESSION)
+                + reservedBytes.getOrDefault(client, 0L);
         long halfRetries = 2 * RETRIES_TO_COMPLAIN + inFlight / BYTES_PER_HALF_RETRY;
         long complaint = halfRetries * limits.period(Limit.CLIENT_RETRY).toNanos() / 2;
-        long nanosPerByte = limits.period(Limit.CLIENT_RETRY).toNanos() * (config.n() - 1) / UPLINK_BYTES_PER_RETRY;
-        long turns = config.clients().size() * inFlight * nanosPerByte;
-        long largest = Math.min(announcedBytes, limits.get(Limit.MAX_OPERATION_BYTES));
-        long uplink = largest > BYTES_PER_HALF_RETRY ? configured / 2 + BATCHES_AHEAD * largest * nanosPerByte : 0;
         long ticks = 2 * limits.period(Limit.STATUS_INTERVAL).toNanos();
         long links = HOPS * (plan.healed().minDelayNanos() + plan.healed().spreadNanos() + cluster.queueNanos());
         double slowestClock = plan.clockRates().stream().reduce(1.0, Math::max);
-        return (long) (slowestClock * (tenure + timeout + complaint + ticks + uplink))
+        long tenure = Math.max(protectedNanos, (long) (slowestClock * (Tenures.SHORT_TIMEOUTS * timeout)));
+        long notice =
+                Tenures.NOTICE_TIMEOUTS * limits.period(Limit.VIEW_TIMEOUT).toNanos();
+        return tenure
+                + (long) (slowestClock * (notice + timeout + complaint + ticks + nanosForSize(config, inFlight)))
                 + links
-                + 2 * ownWorkNanos(limits)
-                + turns;
+                + 2 * ownWorkNanos(limits);
+    }
+
+    /** What replicas allow a client whose own calls are very large. */
+    private static long nanosForSize(ClusterConfig config, long bytes) {
+        Limits limits = config.limits();
+        long timeout = limits.period(Limit.VIEW_TIMEOUT).toNanos();
+        long nanosPerByte = limits.period(Limit.CLIENT_RETRY).toNanos() * (config.n() - 1) / UPLINK_BYTES_PER_RETRY;
+        // Replicas round half a timeout down to status intervals.
+        long unexcused = timeout / 2 - limits.period(Limit.STATUS_INTERVAL).toNanos();
+        return BATCHES_AHEAD * Math.max(0, Math.min(TIMEOUTS_FOR_BATCH * timeout, bytes * nanosPerByte - unexcused));
     }
 
     /** The longest that a replica's service and disk need for a window of batches and a checkpoint. */

@@ -23,9 +23,6 @@ import java.util.stream.Stream;
  * before the tenure is over. docs/internals/invariants.md says which views are judged.
  */
 public final class TenureChecker {
-    /** A tenure lasts for so many view timeouts. */
-    public static final int TIMEOUTS = 3;
-
     /** Noticing that a liar has withheld a message, and fetching that, takes so many status intervals. */
     private static final int TICKS_TO_FETCH = 3;
 
@@ -38,6 +35,7 @@ public final class TenureChecker {
     private final World world;
     private final RunPlan plan;
     private final ClusterView cluster;
+    private final Tenures tenures;
 
     /** By machine. */
     private final Map<ReplicaId, Place> places = new TreeMap<>();
@@ -56,10 +54,12 @@ public final class TenureChecker {
 
     private boolean isStopped;
 
-    public TenureChecker(World world, RunPlan plan, ClusterView cluster) {
+    /** @param tenures has to see each observation after this checker, which judges a view as it was before a replica left it */
+    public TenureChecker(World world, RunPlan plan, ClusterView cluster, Tenures tenures) {
         this.world = world;
         this.plan = plan;
         this.cluster = cluster;
+        this.tenures = tenures;
         this.config = world.members().config();
     }
 
@@ -124,19 +124,28 @@ public final class TenureChecker {
         }
         for (View lost = view; lost.compareTo(target) < 0; lost = lost.next()) {
             long had = lost.equals(view) ? world.now() - sinceNanos : 0;
-            if (hasCorrectPrimary(lost) && had < tenureNanos()) {
+            boolean isLong = isLong(lost);
+            if (hasCorrectPrimary(lost) && had < tenureNanos(isLong)) {
                 cluster.failUnlessExempt(Invariant.KEEPS_TENURE.violated(machine + " leaves for " + target
                         + " although messages arrive in time. The correct primary of " + lost + " has had "
-                        + had / 1_000_000 + " ms, and its tenure is at least " + tenureNanos() / 1_000_000 + " ms."));
+                        + had / 1_000_000 + " ms, and its tenure is at least " + tenureNanos(isLong) / 1_000_000
+                        + " ms."));
                 return;
             } else if (hasCorrectPrimary(lost)) {
                 world.situations().reached(Situation.TENURE_KEPT);
+                if (isLong) {
+                    world.situations().reached(Situation.LONG_TENURE_KEPT);
+                }
                 if (hasBadRelay()) {
                     world.situations().reached(Situation.TENURE_WITH_BAD_RELAY);
                 }
                 world.judged(Invariant.KEEPS_TENURE);
             }
         }
+    }
+
+    private boolean isLong(View some) {
+        return correctMembers().allMatch(machine -> tenures.owesLongTenure(machine, some));
     }
 
     private boolean hasBadRelay() {
@@ -148,10 +157,13 @@ public final class TenureChecker {
         return hasCorrectPrimary(view) && isTimely() && !isInterrupted();
     }
 
-    /** After a renewal, the first primary has no tenure, and the second may have only the rest of one. */
+    /**
+     * After a renewal, the first primary has no tenure. Nor have up to {@code f} earlier holders that some replicas bring back, and the
+     * next one may have only the rest of one.
+     */
     private boolean isInterrupted() {
         return config.epoch().renewals() > 0
-                && correctMembers().map(places::get).anyMatch(place -> place.moves() < 2);
+                && correctMembers().map(places::get).anyMatch(place -> place.moves() < config.f() + 2);
     }
 
     /** Whether all correct members are in the epoch, no fault can have left its mark on this view, and the timeout is long enough. */
@@ -199,8 +211,9 @@ public final class TenureChecker {
     }
 
     /** Replicas count status intervals, and the first one may end at once. */
-    private long tenureNanos() {
-        return atFastestClock(TIMEOUTS * nanos(Limit.VIEW_TIMEOUT) - nanos(Limit.STATUS_INTERVAL))
+    private long tenureNanos(boolean isLong) {
+        int timeouts = isLong ? Tenures.LONG_TIMEOUTS - Tenures.WIND_DOWN_TIMEOUTS : Tenures.SHORT_TIMEOUTS;
+        return atFastestClock(timeouts * nanos(Limit.VIEW_TIMEOUT) - nanos(Limit.STATUS_INTERVAL))
                 - 2 * plan.timing().maxSyncNanos()
                 - plan.timing().maxDrainNanos();
     }

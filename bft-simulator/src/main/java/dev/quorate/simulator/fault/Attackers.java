@@ -33,6 +33,9 @@ final class Attackers {
 
     private static final int OPERATIONS_DURING_STALL = 60;
 
+    /** With so long a retry interval, replicas expect 64 KiB to take four to six timeouts, so a primary has to wind its tenure down. */
+    private static final int TIMEOUTS_IN_SLOW_RETRY = 16;
+
     private Attackers() {}
 
     static int maxReplicas(Set<Feature> features) {
@@ -108,6 +111,14 @@ final class Attackers {
                     plan.timing.withSlowSnapshots(random.between(MILLI * timeoutMillis, 4 * MILLI * timeoutMillis));
         }
         liars(plan, random, () -> Repertoire.PLAYING_FOR_TIME.draw(plan.protocol, random));
+        // A long retry interval also narrows the share of padding, which would then take minutes to pass on.
+        boolean hidesPadding = plan.faulty.stream()
+                .flatMap(liar -> liar.kinds().stream())
+                .anyMatch(kind ->
+                        kind == ByzantineKind.PADS_BEFORE_VOTES || kind == ByzantineKind.PADS_BEFORE_VIEW_CHANGE);
+        if (!hidesPadding && (plan.has(Feature.LARGE_REQUESTS) || plan.has(Feature.BULK_CALLS))) {
+            plan.limit(Limit.CLIENT_RETRY, TIMEOUTS_IN_SLOW_RETRY * timeoutMillis);
+        }
         accomplice(plan);
     }
 

@@ -1,6 +1,5 @@
 package dev.quorate.simulator.node;
 
-import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.ReplicatedService;
@@ -20,7 +19,6 @@ import dev.quorate.core.smr.view.PrimaryJudge;
 import dev.quorate.core.smr.view.Synchronizer;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Seed;
-import java.util.function.ToLongFunction;
 
 /**
  * Production's replicas, whose heuristics give arbitrary answers (docs/internals/liveness.md). They ignore complaints and invent others, and draw
@@ -47,24 +45,16 @@ public final class ArbitraryHeuristics implements CoreFactory {
                         new PbftReplica(config, core.id(), core.sealer(), predicts, new PbftParts() {
                             @Override
                             public PrimaryJudge judge(
-                                    ClusterConfig of,
-                                    Readings readings,
-                                    Synchronizer views,
-                                    ToLongFunction<ClientId> held,
-                                    Effects effects) {
-                                return new Judge(of, readings, views, held, effects);
+                                    ClusterConfig of, Readings readings, Synchronizer views, Effects effects) {
+                                return new Judge(of, readings, views, effects);
                             }
                         });
                     case MINBFT ->
                         new MinBftReplica(config, core.id(), core.sealer(), predicts, new MinBftParts() {
                             @Override
                             public PrimaryJudge judge(
-                                    ClusterConfig of,
-                                    Readings readings,
-                                    Synchronizer views,
-                                    ToLongFunction<ClientId> held,
-                                    Effects effects) {
-                                return new Judge(of, readings, views, held, effects);
+                                    ClusterConfig of, Readings readings, Synchronizer views, Effects effects) {
+                                return new Judge(of, readings, views, effects);
                             }
                         });
                 };
@@ -79,13 +69,8 @@ public final class ArbitraryHeuristics implements CoreFactory {
         private SequenceNumber scheduled = SequenceNumber.ZERO;
         private long allowance;
 
-        private Judge(
-                ClusterConfig config,
-                Readings readings,
-                Synchronizer views,
-                ToLongFunction<ClientId> held,
-                Effects effects) {
-            super(config, readings, views, held, effects);
+        private Judge(ClusterConfig config, Readings readings, Synchronizer views, Effects effects) {
+            super(config, readings, views, effects);
             this.views = views;
             this.longestTicks = LONGEST_ALLOWANCE * views.timeoutTicks();
         }
@@ -117,12 +102,7 @@ public final class ArbitraryHeuristics implements CoreFactory {
         }
 
         @Override
-        protected long ticksForService() {
-            return allowance;
-        }
-
-        @Override
-        protected long ticksForOthers(ClientId client, long bytes) {
+        protected long allowanceTicks(long bytes) {
             return allowance;
         }
     }

@@ -152,7 +152,14 @@ final class EpochRun implements Network {
     }
 
     private void take(Verified<? extends Message> valid, Inbox inbox) {
-        outbox.received(valid).forEach(inbox::add);
+        for (Verified<? extends Message> message : outbox.received(valid)) {
+            try {
+                inbox.add(message); // A stripe is decoded here.
+            } catch (RuntimeException e) {
+                world.violated(
+                        Invariant.SURVIVES_INPUT.violated(id() + " throws " + e + " when it receives " + message));
+            }
+        }
         process.wake();
     }
 

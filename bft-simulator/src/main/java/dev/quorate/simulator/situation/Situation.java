@@ -13,6 +13,7 @@ public enum Situation {
     // --- why a primary is suspected
     PRIMARY_DISCONNECTED("replica suspects a primary whose connection is lost"),
     PRIMARY_SLOW("replica suspects a primary of which a client complains"),
+    PRIMARY_WINDS_DOWN("primary holds requests back, and resigns before its long tenure ends"),
     PRIMARY_RESIGNS("replica suspects a primary that asks for another view itself"),
     NEW_VIEW_OVERDUE("replica suspects a primary whose NEW-VIEW does not come"),
     VALUES_REFUSED("replica refuses a proposed time or prediction"),
@@ -40,6 +41,7 @@ public enum Situation {
     // --- views that keeps-tenure judges
     TENURE_BEGUN("correct primary has to begin its view in time, and does"),
     TENURE_KEPT("correct primary has to keep its view, and loses it only after its tenure"),
+    LONG_TENURE_KEPT("correct primary has to keep its view, and loses it only after a long tenure"),
     TENURE_SPANS_SLOW_END(
             "correct primary has to keep its view while an epoch's last state takes longer than a timeout"),
 

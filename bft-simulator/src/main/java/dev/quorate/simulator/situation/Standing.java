@@ -26,6 +26,8 @@ final class Standing {
 
     /** For how many views it has left since it last entered one. */
     int viewsLeft;
+    /** Whether it has suspected a primary since it last entered a view. */
+    boolean hasAskedToLeave;
 
     boolean transfers;
     boolean diverged;

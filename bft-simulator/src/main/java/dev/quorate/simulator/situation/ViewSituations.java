@@ -60,6 +60,11 @@ final class ViewSituations {
     void noticed(Standing replica, Notice notice) {
         if (notice instanceof Notice.PrimarySuspected suspected) {
             Optional.ofNullable(SUSPICIONS.get(suspected.cause())).ifPresent(replica::reaches);
+            // Once the tenure is over, the primary has already followed the complaints.
+            replica.reaches(
+                    Situation.PRIMARY_WINDS_DOWN,
+                    suspected.cause() == Suspicion.TENURE_ENDS && !replica.hasAskedToLeave);
+            replica.hasAskedToLeave = true;
         } else if (notice instanceof Notice.ViewLeft left) {
             replica.reaches(Situation.VIEW_CHANGES_FAIL, ++replica.viewsLeft == 3);
             replica.reaches(
@@ -71,6 +76,7 @@ final class ViewSituations {
             replica.reaches(Situation.PRIMARIES_WRAP, entered.view().number() >= replica.config.n());
             replica.view = entered.view();
             replica.viewsLeft = 0;
+            replica.hasAskedToLeave = false;
         } else if (notice instanceof Notice.Committed committed) {
             View first = commits.computeIfAbsent(position(replica, committed.sequenceNumber()), at -> committed.view());
             replica.reaches(Situation.COMMITTED_IN_TWO_VIEWS, !first.equals(committed.view()));

@@ -6,7 +6,7 @@ import dev.quorate.core.Epoch;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.simulator.check.TenureChecker;
+import dev.quorate.simulator.check.Tenures;
 import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.journal.Journal;
 import dev.quorate.simulator.journal.SimEvent;
@@ -107,7 +107,7 @@ final class Attempt {
             LongSummaryStatistics before = timeoutsNanos();
             step();
             // A tenure begins a round trip after the last one.
-            tenures += (double) STEP_NANOS / (double) (TenureChecker.TIMEOUTS * before.getMax() + 2 * linkNanos);
+            tenures += (double) STEP_NANOS / (double) (tenureNanos(before.getMax()) + 2 * linkNanos);
             if (timeoutsNanos().getSum() > before.getSum()) {
                 tenuresAtGrowth = tenures;
             } else if (tenures - tenuresAtGrowth > TENURES_EACH * setup.n()) {
@@ -115,6 +115,15 @@ final class Attempt {
             }
         }
         return outcome(tenures, replicaFailure());
+    }
+
+    /** After {@code f} view changes or a renewal, a tenure may be long. */
+    private long tenureNanos(long timeoutNanos) {
+        boolean mayBeLong = !coalition.epoch().isFirst()
+                || targets.values().stream().anyMatch(target -> target.view().number() >= liars.size());
+        return Math.max(
+                Tenures.SHORT_TIMEOUTS * timeoutNanos,
+                mayBeLong ? Tenures.LONG_TIMEOUTS * Target.FIRST_TIMEOUT_NANOS : 0);
     }
 
     private Outcome outcome(double tenures, Optional<String> failure) {

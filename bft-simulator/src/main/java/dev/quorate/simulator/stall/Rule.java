@@ -11,8 +11,8 @@ import java.util.Locale;
  * @param delay in the recipient's view timeouts
  */
 record Rule(Move move, List<Role> roles, Trigger trigger, double delay) {
-    /** The last two end just before a timeout and a tenure do. */
-    private static final List<Double> DELAYS = List.of(0.05, 0.3, 0.6, 1.5, 0.9, 2.8);
+    /** The last three end just before a timeout, a short tenure and a long one do. */
+    private static final List<Double> DELAYS = List.of(0.05, 0.3, 0.6, 1.5, 0.9, 2.8, 19.8);
 
     /** What the liars send. It concerns the recipient's view, unless its name says otherwise. */
     enum Move {

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 
 /** What the adversary knows of a correct replica: its view, what has happened there, and its timeout. */
 final class Target {
-    private static final long FIRST_TIMEOUT_NANOS = Limit.VIEW_TIMEOUT.defaultValue() * 1_000_000L;
+    static final long FIRST_TIMEOUT_NANOS = Limit.VIEW_TIMEOUT.defaultValue() * 1_000_000L;
 
     private final World world;
     private final SimReplica replica;

@@ -109,6 +109,7 @@ final class Observations {
                         pendingBytes,
                         logBytes,
                         0,
+                        ProtocolStatus.Patience.NONE,
                         Optional.empty()));
     }
 

@@ -24,6 +24,7 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
+import dev.quorate.simulator.check.Tenures;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.usig.UsigDurability;
 import java.time.Duration;
@@ -101,16 +102,18 @@ final class PlayingForTimeTest {
                         1)
                 .sealer()
                 .seal(new Complaint(new ClientId(1), Limit.CLIENT_TIMEOUT.max(), 0));
-        for (int i = 0; i < 200 && scenario.status(replica).view().number() < view; i++) {
+        long moments = TIMEOUT.multipliedBy(Tenures.LONG_TIMEOUTS + 10).dividedBy(MOMENT);
+        for (int i = 0; i < moments && scenario.status(replica).view().number() < view; i++) {
             scenario.client(1).send(complaint, 0, 1, 2);
             scenario.runFor(MOMENT);
         }
         assertThat(scenario.status(replica).view()).isEqualTo(new View(view));
     }
 
+    /** The client complains of the wait, which ends the short tenure but not the long one. */
     @ParameterizedTest
     @EnumSource(Protocol.class)
-    void nobodyIsSuspectedWhileAllWriteTheLastStateOfAnEpoch(Protocol protocol) {
+    void nobodyIsTakenForSilentWhileAllWriteTheLastStateOfAnEpoch(Protocol protocol) {
         Scenario scenario = (protocol == Protocol.PBFT ? Scenario.pbft(4) : Scenario.minbft(3))
                 .snapshotsTakeUpTo(MOMENT)
                 .start();
@@ -132,13 +135,16 @@ final class PlayingForTimeTest {
 
         all.forEach(SimReplica::hangService);
         scenario.client(0).invoke("put x 1");
-        scenario.runFor(TIMEOUT.multipliedBy(6));
+        scenario.runFor(TIMEOUT.multipliedBy(2));
+        assertThat(scenario.count("notice: PrimarySuspected")).isZero();
+        scenario.runFor(TIMEOUT.multipliedBy(4));
+        assertThat(all)
+                .allMatch(replica -> replica.status().orElseThrow().view().number() <= 1);
         assertThat(scenario.count("epoch ends")).isZero();
         all.forEach(SimReplica::resumeService);
         scenario.runUntil(scenario.client(0)::isIdle, TIMEOUT.multipliedBy(3));
 
         assertThat(scenario.count("epoch ends")).isEqualTo(config.n());
-        assertThat(scenario.count("notice: PrimarySuspected")).isZero();
     }
 
     @Test

@@ -23,6 +23,7 @@ import dev.quorate.core.service.LogText;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
+import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
@@ -31,6 +32,7 @@ import dev.quorate.transport.metrics.DiskMetrics;
 import dev.quorate.transport.metrics.LoadMetrics;
 import dev.quorate.transport.metrics.ReplicaMetrics;
 import dev.quorate.transport.metrics.UsigMetrics;
+import dev.quorate.transport.metrics.ViewMetrics;
 import dev.quorate.transport.report.ReplicaReports;
 import dev.quorate.transport.thread.Ticker;
 import dev.quorate.transport.thread.Waiter;
@@ -462,7 +464,14 @@ public final class NettyReplica implements ControlledReplica {
     }
 
     public LoadMetrics load() {
-        return new LoadMetrics(epoch.network().linkBusyRatios(), epoch.rounds().waitingReservations());
+        return new LoadMetrics(
+                epoch.network().linkBusyRatios(),
+                epoch.rounds().recentProtocolStatus().waitingReservations());
+    }
+
+    public ViewMetrics view() {
+        ProtocolStatus.Patience patience = epoch.rounds().recentProtocolStatus().patience();
+        return new ViewMetrics(patience.viewTimeout(), patience.isRotating());
     }
 
     @Override

@@ -116,6 +116,13 @@ final class NoticeLog implements Consumer<Notice> {
                     notice,
                     "hears from " + complaint.client() + " that its calls are slow under "
                             + nameOf(complaint.primary()));
+        } else if (notice instanceof Notice.PrimariesRotate) {
+            log(
+                    Level.WARN,
+                    notice,
+                    "hears complaints under every primary, so the replicas take turns to lead. If calls really are"
+                            + " slow, reduce the load, or raise clientRetryMillis to four times their latency. If only one"
+                            + " client complains, check its network, or revoke it");
         } else if (notice instanceof Notice.ViewEntered entered) {
             log(Level.INFO, notice, "entered " + entered.view() + "; the primary is " + nameOf(entered.primary()));
         } else {

@@ -98,13 +98,30 @@ class NoticeLogTest {
                 .containsExactly("replica 2 (id 1) misses replica 0 and replica 4 (id 3)");
     }
 
+    @Test
+    void aRotationIsAWarningThatSaysWhatToDo() throws IOException {
+        NoticeLog notices = new NoticeLog(
+                Membership.of(ClusterKeys.of(4, 1).config(), new ReplicaId(0)),
+                new Rejections("replica 0"),
+                new FaultyPeers(() -> 0));
+
+        assertThat(logged(NoticeLog.class, Level.WARN, () -> notices.accept(new Notice.PrimariesRotate())))
+                .singleElement()
+                .asString()
+                .contains("complaints under every primary", "raise clientRetryMillis");
+    }
+
     private static List<String> logged(Class<?> source, Runnable action) {
+        return logged(source, Level.INFO, action);
+    }
+
+    private static List<String> logged(Class<?> source, Level least, Runnable action) {
         Logger logger = (Logger) LoggerFactory.getLogger(source);
         Level before = logger.getLevel();
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
         logger.addAppender(lines);
-        logger.setLevel(Level.INFO);
+        logger.setLevel(least);
         try {
             action.run();
         } finally {

@@ -56,6 +56,7 @@ final class StatusMeters {
         disk();
         traffic();
         load();
+        view();
         service();
         usig();
     }
@@ -254,6 +255,17 @@ final class StatusMeters {
                 "quorate.reservations.waiting",
                 "Client reservations waiting to send large requests",
                 () -> NettyRuntime.load(replica).waitingReservations());
+    }
+
+    private void view() {
+        gauge(
+                "quorate.view.timeout.seconds",
+                "For how long the primary may be silent",
+                () -> NettyRuntime.view(replica).timeout().toMillis() / 1_000.0);
+        gauge(
+                "quorate.primaries.rotating",
+                "1 while replicas take turns to lead because clients complain under every primary",
+                () -> NettyRuntime.view(replica).isRotating() ? 1 : 0);
     }
 
     private Optional<Map.Entry<ReplicaId, Double>> busiestLink() {

@@ -12,7 +12,8 @@ import java.util.List;
 /**
  * Keeps a member from ending one epoch after another. A replica can do that by rejoining, and a client by replaying a signed change whose
  * migration fails. So a repetition of either waits for {@value #IDLE_INTERVALS} idle status intervals and {@value #COOL_DOWNS} cool-downs:
- * a renewal can cost a second snapshot, which has its own.
+ * a renewal can cost a second snapshot, which has its own. The idle intervals double with each further REJOIN of the same replica, up to
+ * {@value #MOST_DOUBLINGS} times, so that it can neither keep large calls from finishing nor hurry the primaries along.
  *
  * <p>A faulty primary can end each epoch before that delay is over. So a REJOIN is a repetition only within n² epochs of the last.
  * That leaves a whole rotation of first primaries in which no Byzantine replica skips the delay.
@@ -20,6 +21,7 @@ import java.util.List;
 public final class RenewalDelay {
     private static final int IDLE_INTERVALS = 5;
     private static final int COOL_DOWNS = 3;
+    private static final int MOST_DOUBLINGS = 4;
 
     private final ClusterConfig config;
 
@@ -61,17 +63,24 @@ public final class RenewalDelay {
 
     /** Whether this replica would order another REJOIN of {@code replica} now. */
     boolean permits(ReplicaId replica) {
-        return isOver() || !hasRejoined(replica);
+        return rejoinsOf(replica) == 0 || hasLasted(idleTicksFor(replica), coolDown.ticks());
     }
 
-    /** Whether every correct primary would, also one that remembers more epochs. */
+    /** Whether every correct primary would, unless it has counted more of that replica's repetitions. */
     boolean permitsEverywhere(ReplicaId replica) {
-        return isOverEverywhere() || (ends.rejoined().size() >= epochs() && !hasRejoined(replica));
+        return (ends.rejoined().size() >= epochs() && rejoinsOf(replica) == 0)
+                || hasLasted(idleTicksFor(replica), coolDown.mostTicks());
     }
 
-    private boolean hasRejoined(ReplicaId replica) {
+    private long idleTicksFor(ReplicaId replica) {
+        return idleTicks << Math.max(doublings, Math.min(MOST_DOUBLINGS, rejoinsOf(replica) - 1));
+    }
+
+    private long rejoinsOf(ReplicaId replica) {
         int number = config.replica(replica).number();
-        return ends.rejoined().stream().anyMatch(numbers -> numbers.contains(number));
+        return ends.rejoined().stream()
+                .filter(numbers -> numbers.contains(number))
+                .count();
     }
 
     /** Whether the last epoch ended for this replica's REJOIN. */
@@ -96,7 +105,7 @@ public final class RenewalDelay {
         return hasLasted(idleTicks, coolDown.ticks());
     }
 
-    /** Whether this replica would order a repetition now. */
+    /** Whether this replica would order the retry of a migration now. */
     boolean isOver() {
         return hasLasted(idleTicks << doublings, coolDown.ticks());
     }

@@ -1,6 +1,5 @@
 package dev.quorate.core.smr.replica;
 
-import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
@@ -19,7 +18,6 @@ import dev.quorate.core.smr.view.PrimaryJudge;
 import dev.quorate.core.smr.view.Synchronizer;
 import dev.quorate.core.wire.Sealer;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 
 /**
  * Makes the parts that both protocols share. Only simulations override this: they put in a broken part, and see whether their
@@ -58,13 +56,8 @@ public class CommonParts {
         return new Checkpoints(self, quorum, sealer, window, end, effects, mode);
     }
 
-    public PrimaryJudge judge(
-            ClusterConfig config,
-            Readings readings,
-            Synchronizer views,
-            ToLongFunction<ClientId> held,
-            Effects effects) {
-        return new PrimaryJudge(config, readings, views, held, effects);
+    public PrimaryJudge judge(ClusterConfig config, Readings readings, Synchronizer views, Effects effects) {
+        return new PrimaryJudge(config, readings, views, effects);
     }
 
     public InTransit inTransit(Limits limits, Readings readings) {

@@ -49,9 +49,24 @@ final class Pipeline {
         return window.hasRoom() || open.size() < 2;
     }
 
+    /** Whether a request of this size alone fills the window. */
+    boolean exceedsWindow(long bytes) {
+        return bytes > window.bytes();
+    }
+
+    /** The size of an open proposal that alone fills the window, and whose copies all cross the primary's uplink; otherwise 0. */
+    long blockingBytes() {
+        long largest = open.stream().mapToLong(Open::bytes).reduce(0, Math::max);
+        return hops == 1 && exceedsWindow(largest) ? largest : 0;
+    }
+
     /** How many proposals with a time are open. */
     int open() {
         return open.size();
+    }
+
+    long openBytes() {
+        return open.stream().mapToLong(Open::bytes).sum();
     }
 
     /** The size at which a batch is full, if so many are to fit into the window. A shallower pipeline needs larger ones to fill it. */

@@ -7,6 +7,7 @@ import dev.quorate.core.Operation;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.smr.Effect;
@@ -160,8 +161,13 @@ public final class Proposer {
                 && !respite.isRunning()
                 && reachCapacity(pipeline.deepest())
                 && (mayPropose(depth) || (mayFill() && fullBytes < maxBytes && parts.pool.hasReady(fullBytes)))) {
-            List<Verified<Request>> requests = parts.pool.nextBatch(maxRequests, fullBytes, this::holdsBack);
+            long room = parts.windDown.room();
+            List<Verified<Request>> requests = parts.pool.nextBatch(
+                    maxRequests,
+                    (int) Math.min(fullBytes, room),
+                    (client, bytes) -> bytes > room || holdsBack(client, bytes));
             if (requests.isEmpty()) {
+                parts.windDown.onHeldBack();
                 return;
             }
             ask(requests);
@@ -190,7 +196,16 @@ public final class Proposer {
         }
     }
 
-    private boolean holdsBack(ClientId client) {
+    private boolean holdsBack(ClientId client, long bytes) {
+        // Otherwise others' calls would wait behind two of its requests, and it would get twice a correct client's
+        // share.
+        if (pipeline.exceedsWindow(bytes) && parts.pool.hasProposed(client)) {
+            return true;
+        }
+        // The primary's vote for the open one would wait behind this one, and backups allow for the time of only one.
+        if (parts.judge.isVeryLarge(bytes) && parts.judge.isVeryLarge(pipeline.blockingBytes())) {
+            return true;
+        }
         SequenceNumber at = lastProposed.next();
         return proposed.isHalfUsed(parts.view(), at) && parts.checkpointPolicy.holdsBack(client, at);
     }
@@ -263,6 +278,13 @@ public final class Proposer {
     }
 
     private void propose(List<Verified<Request>> requests, Bytes prediction) {
+        long largest = requests.stream()
+                .mapToLong(request -> request.message().weight())
+                .reduce(0, Math::max);
+        // Otherwise a faulty client could make this primary seem silent, with a request that its backups do not expect.
+        if (parts.judge.isVeryLarge(largest)) {
+            parts.effects.add(new Effect.Broadcast(parts.sealer.seal(FetchCommitted.announcing(parts.self, largest))));
+        }
         propose(Batches.of(requests, parts.readings.wallClockMillis(), parts.readings.secret(), prediction));
     }
 

@@ -41,9 +41,7 @@ final class RequestHandler {
     private void onReservation(Verified<Request> question, Reservation wish) {
         RequestId id = question.message().id();
         Optional<Request> held = parts.pool.orderable(wish.request());
-        if (question.isForwarded()) {
-            parts.effects.reject(RejectionReason.UNEXPECTED, question);
-        } else if (held.isPresent()) {
+        if (held.isPresent()) {
             waits.onRepeated(held.get(), false);
             parts.replies.onNeeded();
         } else if (parts.sessions.scheduled(wish.request()) >= wish.request().number()) {
@@ -51,7 +49,7 @@ final class RequestHandler {
         } else if (!parts.admissions.add(id, wish)) {
             parts.effects.reject(RejectionReason.QUOTA_EXCEEDED, question);
         } else {
-            parts.judge.onReserved(wish.bytes());
+            parts.judge.onAnnounced(wish.bytes());
         }
     }
 
@@ -69,7 +67,11 @@ final class RequestHandler {
     /** Answers a request, or has it ordered. */
     void onRequest(Verified<Request> request) {
         RequestId id = request.message().id();
-        if (id.isQuestion()) {
+        if (id.isQuestion() && request.isForwarded()) {
+            // A faulty replica could fill the client's link with answers.
+            parts.effects.reject(RejectionReason.UNEXPECTED, request);
+            return;
+        } else if (id.isQuestion()) {
             Reservation.in(request.message())
                     .ifPresentOrElse(wish -> onReservation(request, wish), () -> answerQuestion(id));
             return;

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 
 /**
  * Decides whose bytes go next, by weighted fair queueing (Demers, Keshav and Shenker 1989). Clients that have
@@ -72,15 +72,20 @@ final class FairQueue<S> {
         }
     }
 
+    /** How many clients wait. */
+    int clients() {
+        return queue.size();
+    }
+
     /** How many sessions of a client wait. */
     int sessionsOf(ClientId id) {
         return clients.containsKey(id) ? clients.get(id).sessions.size() : 0;
     }
 
-    /** The session whose turn it is, if these clients are passed over; null if there is none. */
-    S first(Predicate<ClientId> isHeldBack) {
+    /** The session whose turn it is, if clients are passed over by their id and their next bytes; null if there is none. */
+    S first(BiPredicate<ClientId, Long> isHeldBack) {
         for (Client client : queue) {
-            if (!isHeldBack.test(client.id)) {
+            if (!isHeldBack.test(client.id, client.finish - client.start)) {
                 return client.sessions.keySet().iterator().next();
             }
         }

@@ -10,12 +10,14 @@ import java.util.TreeMap;
 
 /**
  * How long this replica's own service has recently taken to finish a batch, including the wait for earlier ones. No other primary
- * would save clients that time.
+ * would save clients that time, unless it is that of a snapshot.
  *
  * <p>Bound: one entry for each position of the window.
  */
 final class ServiceLag {
     private record Given(SequenceNumber upTo, long tick) {}
+
+    private static final long NOT_COMPARED = -1;
 
     private final Deque<Given> unfinished = new ArrayDeque<>();
     private final Recent longest;
@@ -38,13 +40,15 @@ final class ServiceLag {
         longest.add(lagTicks, tick);
     }
 
-    void onGiven(long nowMillis) {
-        givenMillis.add(nowMillis);
+    /** @param isCompared whether its lag counts in {@link #millis} */
+    void onGiven(long nowMillis, boolean isCompared) {
+        givenMillis.add(isCompared ? nowMillis : NOT_COMPARED);
     }
 
     void onFinished(long nowMillis) {
-        if (!givenMillis.isEmpty()) {
-            recentMillis.merge(tick, Math.max(0, nowMillis - givenMillis.remove()), Math::max);
+        long given = givenMillis.isEmpty() ? NOT_COMPARED : givenMillis.remove();
+        if (given != NOT_COMPARED) {
+            recentMillis.merge(tick, Math.max(0, nowMillis - given), Math::max);
         }
     }
 

@@ -10,7 +10,7 @@ import java.util.Optional;
  * The view timeout: for how long a primary may be silent.
  *
  * <p>It follows from this replica's {@link Backlog} alone (docs/internals/liveness.md). It doubles at the end of a tenure if work is stuck.
- * It halves after a tenure and {@value #BATCHES} batches in which no work was stuck and no silence lasted a quarter of the timeout.
+ * It halves after a short tenure and {@value #BATCHES} batches in which no work was stuck and no silence lasted a quarter of the timeout.
  *
  * <p>In MinBFT, the time includes that of {@value #UIS} UIs. A request waits for four in a row: primary and backup each finish the
  * one that they have begun, and then make that for its batch. The rest allows for batches before it, and for slower devices.
@@ -78,6 +78,11 @@ final class ViewTimeout {
     /** The timeout in status intervals: at least two, since the first may end as soon as a request arrives. */
     long ticks() {
         return Math.max(2, (millis() + intervalMillis - 1) / intervalMillis);
+    }
+
+    /** The same without doublings and UIs. */
+    long configuredTicks() {
+        return Math.max(2, (timeoutMillis + intervalMillis - 1) / intervalMillis);
     }
 
     static long longestTicks(Limits limits) {

@@ -93,11 +93,11 @@ class ExecutionTest extends TestParts {
     void aRequestThatWasSkippedIsProposedAgain() {
         waits(request(0, 1, 1));
         waits(request(0, 1, 2));
-        parts.pool.nextBatch(2, 1000, held -> false);
+        parts.pool.nextBatch(2, 1000, (held, size) -> false);
 
         schedule(batch(2));
 
-        assertThat(parts.pool.nextBatch(2, 1000, held -> false)).hasSize(2);
+        assertThat(parts.pool.nextBatch(2, 1000, (held, size) -> false)).hasSize(2);
     }
 
     @Test

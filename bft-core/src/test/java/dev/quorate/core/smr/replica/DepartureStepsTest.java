@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** How replica 1 leaves an epoch that ends at 4. */
 class DepartureStepsTest extends TestParts {
-    private static final Optional<Carryover.Tenure> TENURE = Optional.of(new Carryover.Tenure(id(2), 7, false));
+    private static final Optional<Carryover.Tenure> TENURE = Optional.of(new Carryover.Tenure(id(2), 0, 7, 7, false));
 
     private final Bytes renewal =
             Renewal.of(keys.config()).with(id(2), ROOT.toBytes(), Bytes.EMPTY).encode();
@@ -85,7 +85,7 @@ class DepartureStepsTest extends TestParts {
                         true,
                         Map.of(),
                         new Carryover(
-                                new Carryover.Timing(2, 0, Optional.of(new Carryover.Tenure(id(2), 8, false))),
+                                new Carryover.Timing(2, 0, Optional.of(new Carryover.Tenure(id(2), 0, 8, 8, false))),
                                 learned.judging(),
                                 learned.coolDown(),
                                 new Carryover.Ends(List.of(List.of(2)), false),

@@ -12,7 +12,6 @@ import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Step;
 import dev.quorate.core.smr.TestParts;
-import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,17 +76,28 @@ class ForwardingTest extends TestParts {
         assertThat(IntStream.range(0, 6).map(this::flood).sum()).isEqualTo(4 * 64);
     }
 
+    /** Enters the next view, and returns what has gone out once the hand-over has had time. */
+    private List<Long> handOver() {
+        return sessionsIn(step(() -> {
+            bare.enter();
+            repeat(8, () -> bare.forwarding.onTick(true));
+        }));
+    }
+
     @Test
-    void aPrimaryThatIsReplacedPassesOnFourMibOfAClient() {
+    void aPrimaryThatIsReplacedPassesOnASecondsThroughputAQuarterAtATime() {
         parts.synchronizer.resume(new View(1), true);
-        arrive(8, 1 << 20);
+        arrive(12, 1 << 20);
         repeat(
-                2,
+                16,
                 () -> parts.admissions.onScheduled(
-                        parts.pool.all().stream().map(Verified::message).toList()));
+                        List.of(parts.pool.all().get(0).message())));
         parts.synchronizer.resume(new View(2), true);
 
-        assertThat(sessionsIn(step(bare::enter))).hasSize(4);
+        assertThat(sessionsIn(step(bare::enter))).hasSize(2);
+        assertThat(sessionsIn(step(() -> bare.forwarding.onTick(true)))).hasSize(2);
+        assertThat(sessionsIn(step(() -> repeat(8, () -> bare.forwarding.onTick(true)))))
+                .hasSize(4);
     }
 
     @Test
@@ -115,7 +125,7 @@ class ForwardingTest extends TestParts {
         assertThat(arrive(4, 100_000)).isEmpty();
 
         parts.synchronizer.resume(new View(2), true);
-        assertThat(sessionsIn(step(bare::enter))).containsExactly(1L, 2L, 3L, 4L);
+        assertThat(handOver()).containsExactly(1L, 2L, 3L, 4L);
 
         parts.synchronizer.resume(new View(3), true);
         assertThat(sessionsIn(step(bare::enter))).isEmpty();
@@ -140,7 +150,7 @@ class ForwardingTest extends TestParts {
     void aVeryLargeRequestWaitsWhileThePrimarysLinkMayBeFullOfIt() {
         use(keys, new CommonParts());
         requests = new RequestHandler(parts, bare.waits, bare.forwarding, () -> {}, false);
-        parts.judge.onReserved(1_000_000);
+        parts.judge.onAnnounced(1_000_000);
         Runnable unanswered = () -> {
             bare.passInterval(false);
             parts.inTransit.probe((peer, name) -> {});
@@ -153,13 +163,52 @@ class ForwardingTest extends TestParts {
     }
 
     @Test
-    void aPrimaryThatHasOrderedLittlePassesOnLittleAndSmallRequestsFirst() {
+    void aPrimaryThatHasOrderedLittlePassesOnTwoMibAndSmallRequestsFirst() {
         parts.synchronizer.resume(new View(1), true);
-        arrive(12, 100_000);
+        arrive(6, 600_000);
         requests.onRequest(request(1, 99, 1));
         parts.synchronizer.resume(new View(2), true);
 
-        assertThat(sessionsIn(step(bare::enter))).containsExactly(99L, 1L, 2L, 3L, 4L);
+        assertThat(handOver()).containsExactly(99L, 1L, 2L, 3L, 4L);
+    }
+
+    @Test
+    void aPrimaryThatIsReplacedPassesOnOlderBulkFirstUnlessItIsMuchLarger() {
+        parts.synchronizer.resume(new View(1), true);
+        for (int session = 4; session >= 1; session--) {
+            int bytes = session == 4 ? 40_000 : 10_000 + session;
+            Request large = new Request(request(0, session, 1).message().id(), Bytes.wrap(new byte[bytes]));
+            requests.onRequest(keys.clientSealer(0).seal(large));
+            bare.passInterval(true);
+        }
+        requests.onRequest(request(1, 99, 1));
+        parts.synchronizer.resume(new View(2), true);
+
+        assertThat(sessionsIn(step(bare::enter))).containsExactly(99L, 3L, 2L, 1L, 4L);
+    }
+
+    /** Its own votes wait behind that request. */
+    @Test
+    void aReplicaThatPassesOnAVeryLargeRequestAllowsThePrimaryTheTimeForIt() {
+        parts.synchronizer.resume(new View(1), true);
+        arrive(1, 1_000_000);
+        parts.synchronizer.resume(new View(2), true);
+        assertThat(parts.judge.ticksForProposal()).isZero();
+
+        assertThat(handOver()).containsExactly(1L);
+
+        assertThat(parts.judge.ticksForProposal()).isEqualTo(25);
+    }
+
+    @Test
+    void aPrimaryThatIsReplacedPassesOnNothingBeforeTheNextViewBegins() {
+        parts.synchronizer.resume(new View(1), true);
+        arrive(1, 100_000);
+        parts.synchronizer.resume(new View(2), false);
+        assertThat(ticks(5)).isEmpty();
+
+        parts.synchronizer.enter(new View(2));
+        assertThat(sessionsIn(step(bare::enter))).containsExactly(1L);
     }
 
     private void useProbes() {

@@ -16,7 +16,9 @@ import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Mode;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Step;
+import dev.quorate.core.smr.Suspicion;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.wire.Batches;
@@ -93,22 +95,30 @@ class ModeStepsTest extends TestParts {
         assertThat(step(send).sent(ReqViewChange.class)).hasSize(1);
     }
 
-    @Test
-    void aReplicaThatIsStillWritingItsStateAtTheEndOfTheWindowBlamesNobody() {
-        parts.pool.offer(request(0, 1, 1), 0);
-        executeUpTo(8);
-
-        assertThat(ticks(200).sent(ReqViewChange.class)).isEmpty();
+    /** A snapshot is no excuse for work that waits for a tenure. */
+    private void assertThatOnlyTheWaitCounts() {
+        assertThat(ticks(29).sent(ReqViewChange.class)).isEmpty();
+        assertThat(ticks(171).notices(Notice.PrimarySuspected.class))
+                .extracting(Notice.PrimarySuspected::cause)
+                .containsExactly(Suspicion.WORK_WAITS);
     }
 
     @Test
-    void aReplicaThatIsStillWritingTheLastStateOfItsEpochBlamesNobody() {
+    void aReplicaThatIsStillWritingItsStateAtTheEndOfTheWindowFindsNoSilence() {
+        parts.pool.offer(request(0, 1, 1), 0);
+        executeUpTo(8);
+
+        assertThatOnlyTheWaitCounts();
+    }
+
+    @Test
+    void aReplicaThatIsStillWritingTheLastStateOfItsEpochFindsNoSilence() {
         parts.pool.offer(request(0, 1, 1), 0);
         schedule(Batches.of(sealed(new Rejoin(id(2), 1, 0, ROOT.toBytes(), Bytes.EMPTY))));
         bare.complete(new Event.Executed(seq(1), List.of()));
         executeUpTo(4);
 
-        assertThat(ticks(200).sent(ReqViewChange.class)).isEmpty();
+        assertThatOnlyTheWaitCounts();
     }
 
     @Test

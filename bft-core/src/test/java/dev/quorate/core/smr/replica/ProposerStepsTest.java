@@ -9,8 +9,10 @@ import dev.quorate.core.Unsigned;
 import dev.quorate.core.View;
 import dev.quorate.core.map.ChangedKeys;
 import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Step;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.crypto.Bytes;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What a primary proposes when bytes or UIs are scarce, or its protocol has a batch of its own. */
@@ -92,6 +95,44 @@ class ProposerStepsTest extends TestParts {
         }
 
         assertThat(requestsInEachProposal()).containsExactly(3, 2);
+    }
+
+    private Request offer(int client, long session, int size) {
+        Request large = new Request(request(client, session, 1).message().id(), Bytes.wrap(new byte[size]));
+        primary.pool.offer(keys.clientSealer(client).seal(large), 0);
+        return large;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "2, 2"})
+    void aClientHasOnlyOneRequestOpenThatFillsTheWindow(int secondClient, int proposals) {
+        offer(1, 1, 100_000);
+        offer(secondClient, 2, 100_000);
+
+        assertThat(requestsInEachProposal()).hasSize(proposals);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"190000, 2", "200000, 1"})
+    void onlyOneVeryLargeRequestIsOpenWhileItFillsTheWindow(int size, int proposals) {
+        offer(1, 1, size);
+        offer(2, 2, size);
+
+        assertThat(requestsInEachProposal()).hasSize(proposals);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"190000, false", "200000, true"})
+    void aVeryLargeRequestIsAnnouncedBeforeItsProposal(int size, boolean isAnnounced) {
+        FetchCommitted announcement =
+                FetchCommitted.announcing(id(0), offer(1, 1, size).weight());
+        List<FetchCommitted> sentBefore = new ArrayList<>();
+        Proposer.Ordering watching =
+                (at, batch) -> sentBefore.addAll(new Step(primary.effects.take()).sent(FetchCommitted.class));
+
+        new Proposer(primary, false, bytes, watching).proposeWaiting();
+
+        assertThat(sentBefore).isEqualTo(isAnnounced ? List.of(announcement) : List.of());
     }
 
     /** Each proposal takes one status interval, and a timer is always due. */

@@ -7,14 +7,12 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.Unsigned;
-import dev.quorate.core.map.ChangedKeys;
 import dev.quorate.core.message.Complaint;
+import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Result;
-import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Mode;
-import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Step;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.core.wire.Batches;
@@ -24,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Rules that need an event to reach several parts of a backup. A tenure has thirty status intervals. */
+/** Rules that need an event to reach several parts of a backup. A short tenure has thirty status intervals. */
 class ReplicaEventsTest extends TestParts {
     private static final ClientId CLIENT = new ClientId(0);
     private static final List<Result> ONE_RESULT = List.of(Result.ok(Bytes.EMPTY));
@@ -45,11 +43,6 @@ class ReplicaEventsTest extends TestParts {
         repeat(ticks, () -> bare.passInterval(false));
     }
 
-    private void execute(long at, List<Result> timers) {
-        schedule(Batches.pulse(seq(at), 5, Bytes.EMPTY));
-        bare.complete(new Event.Executed(seq(at), List.of(), ChangedKeys.NONE, false, timers, Event.NO_DEADLINE));
-    }
-
     @ParameterizedTest
     @CsvSource({"42, false", "43, true"})
     void aComparisonCountsOnlyBeyondTwiceTheTimeFromSchedulingToResults(long callMillis, boolean counts) {
@@ -62,15 +55,28 @@ class ReplicaEventsTest extends TestParts {
         assertThat(parts.synchronizer.suspectsAlone()).isEqualTo(counts);
     }
 
+    /** Position 5 follows a checkpoint that is not stable. */
     @ParameterizedTest
-    @CsvSource({"true, 0", "false, 1"})
-    void pulsesThatFireNothingCostThePrimaryTheExcuseOfASlowService(boolean fire, int complaints) {
-        parts.judge.inherit(new Carryover.Judging(5, List.of()));
-        for (long at = 1; at <= 10; at++) {
-            execute(at, fire ? ONE_RESULT : List.of());
+    @CsvSource({"3, false", "5, true"})
+    void aLagBehindASnapshotIsNotDeductedFromAComparison(long at, boolean counts) {
+        pass(30);
+        for (long before = 1; before < at; before++) {
+            schedule(Batches.nullBatch());
+            on(new Event.Executed(seq(before), List.of()));
         }
-        assertThat(complain(new Complaint(CLIENT, 500, 0)).notices(Notice.ClientComplains.class))
-                .hasSize(complaints);
+        schedule(batch(1));
+        on(new Event.ClockRead(20));
+        on(new Event.Executed(seq(at), ONE_RESULT));
+        complain(new Complaint(CLIENT, 42, 0, 42, 0));
+        pass(1);
+        assertThat(parts.synchronizer.suspectsAlone()).isEqualTo(counts);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 25", "2, 0"})
+    void onlyThePrimarysAnnouncementExcusesItsSilence(int sender, long ticks) {
+        on(new Event.Received(sealed(FetchCommitted.announcing(id(sender), 1_000_000))));
+        assertThat(parts.judge.ticksForProposal()).isEqualTo(ticks);
     }
 
     @Test

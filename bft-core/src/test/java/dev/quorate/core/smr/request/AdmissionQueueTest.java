@@ -11,6 +11,7 @@ import dev.quorate.core.smr.TestParts;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -84,6 +85,23 @@ class AdmissionQueueTest extends TestParts {
     }
 
     @Test
+    void aPrimaryWithEnoughToProposeAdmitsOnlyWhatItOrders() {
+        offerLarge(1);
+        offerLarge(2);
+        admittedAfter(1, true);
+        crowd();
+        assertThat(admittedAfterOrdering()).isOne();
+    }
+
+    @Test
+    void aPrimaryThatIsReplacedLosesItsSavings() {
+        admittedAfter(1, true);
+        queue.onTick(false);
+        reserve(3, 1, 1, BYTES);
+        assertThat(admitted()).isEmpty();
+    }
+
+    @Test
     void unusedTurnsDoubleThePrimarysRate() {
         parts.pool.offer(request(1, 1, 1), 0);
         crowd();
@@ -98,18 +116,31 @@ class AdmissionQueueTest extends TestParts {
     void aPrimaryWithSomethingToProposeDoesNotDoubleItsRate() {
         offerLarge(1);
         crowd();
+        repeat(15, () -> queue.onTick(true)); // The request stays young, so it is no queue.
 
-        assertThat(admittedAfter(15, true)).hasSize(3);
+        assertThat(admitted()).hasSize(3);
     }
 
     private void offerLarge(long session) {
-        Request large = new Request(request(1, session, 1).message().id(), Bytes.wrap(new byte[100_000]));
-        parts.pool.offer(keys.clientSealer(1).seal(large), 0);
+        parts.pool.offer(keys.clientSealer(1).seal(large(1, session, 100_000)), 0);
+    }
+
+    private static Request large(int client, long session, int bytes) {
+        return new Request(new RequestId(new ClientId(client), session, 1), Bytes.wrap(new byte[bytes]));
+    }
+
+    /** A client sends three megabytes without a turn. */
+    private void hoard(int client) {
+        for (long session = 1; session <= 3; session++) {
+            parts.pool.offer(keys.clientSealer(client).seal(large(client, session, 1_000_000)), 0);
+        }
     }
 
     @Test
-    void oneRequestDoesNotFillThePrimarysPool() {
+    void proposalsInFlightDoNotFillThePrimarysPool() {
         offerLarge(1);
+        offerLarge(2);
+        parts.pool.nextBatch(2, Integer.MAX_VALUE, (held, size) -> false);
         admittedAfter(6, true);
         crowd();
 
@@ -117,21 +148,46 @@ class AdmissionQueueTest extends TestParts {
     }
 
     @Test
-    void aPrimaryWithALongPoolLeavesAdmissionToItsBackups() {
-        offerLarge(1);
-        offerLarge(2);
+    void aPrimaryWithALongPoolAdmitsOnlyAShareOfWhatItOrders() {
+        LongStream.rangeClosed(1, 4).forEach(this::offerLarge);
         admittedAfter(6, true);
-        reserve(3, 1, 1, BYTES);
+        crowd();
 
         assertThat(admittedAfter(50, true)).isEmpty();
-        assertThat(admittedAfterOrdering()).isZero();
+        assertThat(IntStream.range(0, 4).map(request -> admittedAfterOrdering()))
+                .containsExactly(0, 0, 0, 1);
+    }
+
+    @Test
+    void theBacklogOfOneClientClosesOnlyItsOwnTurns() {
+        hoard(1);
+        admittedAfter(6, true);
+        queue.onScheduled(List.of(large(1, 8, 1_000_000), large(1, 9, 1_000_000)));
+        for (long session = 11; session <= 26; session++) {
+            reserve(1, session, 1, BYTES);
+            reserve(3, session, 1, BYTES);
+        }
+
+        assertThat(admitted()).extracting(RequestId::client).hasSize(16).containsOnly(new ClientId(3));
+    }
+
+    @Test
+    void besideTwoClientsWithABacklogAThirdGetsASixthOfWhatIsOrdered() {
+        hoard(0);
+        hoard(1);
+        admittedAfter(6, true);
+        crowd();
+
+        assertThat(IntStream.range(0, 6).map(request -> admittedAfterOrdering()))
+                .containsExactly(0, 0, 0, 0, 0, 1);
     }
 
     @Test
     void aClientThatFloodsIsBoundedAndDelaysNoOther() {
         crowd();
         assertThat(LongStream.range(100, 200).filter(session -> reserve(3, session, 1, BYTES)))
-                .hasSize(4);
+                .as("twelve of its 32 still wait")
+                .hasSize(20);
         assertThat(reserve(3, 100, 1, BYTES)).as("a repetition needs no room").isTrue();
         reserve(0, 1, 1, BYTES - 1);
 
@@ -150,13 +206,22 @@ class AdmissionQueueTest extends TestParts {
     }
 
     @Test
-    void repetitionsGoFirstButDoNotStarveNewRequests() {
+    void aTurnLapsesWhenItsRequestArrives() {
+        crowd();
+        reserve(0, 1, 1, BYTES - 1);
+        parts.pool.offer(request(0, 1, 1), 0);
+
+        assertThat(admittedAfter(10, false)).extracting(RequestId::client).containsExactly(new ClientId(3));
+    }
+
+    @Test
+    void aRepetitionGoesFirstButIsChargedInFull() {
         crowd();
         LongStream.rangeClosed(1, 16).forEach(session -> reserve(REPEATER, session, 1, BYTES));
 
         assertThat(admittedAfter(50, false))
                 .extracting(id -> id.client().value())
-                .containsExactly(2, 3, 2, 2, 2, 2, 2, 2, 2, 3);
+                .containsExactly(2, 3, 2, 3, 2, 3, 2, 3, 2, 3);
     }
 
     @Test

@@ -15,7 +15,7 @@ class FairQueueTest {
         List<Integer> served = new ArrayList<>();
         for (int newcomer = 1; newcomer <= 6; newcomer++) {
             queue.add(new ClientId(newcomer), newcomer, 100);
-            int next = queue.first(client -> false);
+            int next = queue.first((client, bytes) -> false);
             queue.take(new ClientId(next), next, 100);
             queue.add(new ClientId(0), 0, 100);
             served.add(next);

@@ -16,91 +16,82 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * What a backup deducts from a client's wait. UIs take 200 ms, the turn of another client takes 100 ms, and the client may have been held
- * back for 300 ms. A tenure has 36 status intervals of 100 ms, and the primary has had one.
+ * What a backup deducts from a client's wait: 200 ms for UIs, and the time for a very large request. A short tenure has 36 status intervals
+ * of 100 ms, and the primary has had one. The service lags by half a second, and three other clients have just had a megabyte ordered.
  */
 class ExcusedWaitsTest extends TestParts {
     private static final ClientId CLIENT = new ClientId(0);
-    private static final int BYTES = 33_333;
     private static final int TENURE = 36;
 
-    private final Request call = new Request(new RequestId(CLIENT, 1, 1), Bytes.wrap(new byte[BYTES]));
+    private final Request call = request(0);
     private final PrimaryJudge judge;
 
     ExcusedWaitsTest() {
         use(keys, new CommonParts());
-        judge = new PrimaryJudge(keys.config(), parts.readings, parts.synchronizer, client -> 3, parts.effects);
+        judge = parts.judge;
         parts.synchronizer.allowForUis(25);
         pass(TENURE);
-        judge.onScheduled(List.of(new Request(new RequestId(new ClientId(1), 1, 1), call.operation())));
+        judge.inherit(new Carryover.Judging(5, List.of()));
+        for (int other = 1; other <= 3; other++) {
+            RequestId id = new RequestId(new ClientId(other), 1, 1);
+            judge.onScheduled(List.of(new Request(id, Bytes.wrap(new byte[1_000_000]))), false);
+        }
+    }
+
+    private static Request request(int bytes) {
+        return new Request(new RequestId(CLIENT, 1, 1), Bytes.wrap(new byte[bytes]));
     }
 
     private void pass(int ticks) {
         repeat(ticks, () -> judge.onTick(new PrimaryJudge.Progress(seq(0), seq(0), true, 0)));
     }
 
-    private void lagForHalfASecond() {
-        judge.inherit(new Carryover.Judging(5, List.of()));
-    }
-
-    private void waste(int positions) {
-        repeat(positions, () -> judge.onScheduled(List.of()));
-    }
-
+    /** A busy primary gets notice first. */
     private boolean suspects() {
-        return parts.synchronizer.suspectsAlone();
+        return parts.synchronizer.suspectsAlone()
+                || parts.synchronizer.ticksLeftInTenure().isPresent();
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 1600", "20, 300"})
-    void lagAndHoldingBackExcuseAComplaintUnlessPositionsWereWasted(int wasted, long excusedMillis) {
-        lagForHalfASecond();
-        waste(wasted);
-        judge.onComplaint(new Complaint(CLIENT, excusedMillis, BYTES));
+    @CsvSource({"0, 200", "190000, 200", "1000000, 6800"})
+    void onlyUisAndItsOwnSizeExcuseAComplaint(int bytes, long excusedMillis) {
+        judge.onComplaint(new Complaint(CLIENT, excusedMillis, bytes));
         assertThat(suspects()).isFalse();
-        judge.onComplaint(new Complaint(CLIENT, excusedMillis + 1, BYTES));
+        judge.onComplaint(new Complaint(CLIENT, excusedMillis + 1, bytes));
         assertThat(suspects()).isTrue();
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 14", "20, 1"})
-    void lagAndHoldingBackExcuseAWaitingRequestUnlessPositionsWereWasted(int wasted, long excusedTicks) {
-        lagForHalfASecond();
-        waste(wasted);
-        judge.onWaited(TENURE + excusedTicks - 1, call);
+    @CsvSource({"0, 0", "190000, 0", "1000000, 66"})
+    void onlyItsOwnSizeExcusesARequestThatWaitsForATenure(int bytes, long excusedTicks) {
+        judge.onWaited(TENURE + excusedTicks - 1, request(bytes));
         assertThat(suspects()).isFalse();
-        judge.onWaited(TENURE + excusedTicks, call);
-        assertThat(suspects()).isTrue();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"0, 600", "20, 300"})
-    void holdingBackExcusesAComparisonUnlessPositionsWereWasted(int wasted, long excusedMillis) {
-        waste(wasted);
-        judge.onComplaint(new Complaint(CLIENT, excusedMillis, BYTES, excusedMillis, 0));
-        pass(1);
-        assertThat(suspects()).isFalse();
-        judge.onComplaint(new Complaint(CLIENT, excusedMillis + 1, BYTES, excusedMillis + 1, 0));
-        pass(1);
+        judge.onWaited(TENURE + excusedTicks, request(bytes));
         assertThat(suspects()).isTrue();
     }
 
     @Test
-    void aRequestWithoutAnExcuseMayWaitForLessThanATenure() {
-        waste(20);
-        Request small = new Request(call.id(), Bytes.EMPTY);
-        judge.onWaited(TENURE - 1, small);
+    void nothingExcusesOtherWorkThatWaitsForATenure() {
+        judge.onWaited(TENURE, "a checkpoint");
+        assertThat(suspects()).isTrue();
+    }
+
+    @Test
+    void otherClientsDoNotExcuseAComparison() {
+        judge.onComplaint(new Complaint(CLIENT, 200, 33_333, 200, 0));
+        pass(1);
         assertThat(suspects()).isFalse();
-        judge.onWaited(TENURE, small);
+        judge.onComplaint(new Complaint(CLIENT, 201, 33_333, 201, 0));
+        pass(1);
         assertThat(suspects()).isTrue();
     }
 
     @ParameterizedTest
-    @CsvSource({"39, false", "40, true"})
-    void aRepeatedRequestCountsAfterATenureAndItsExcuses(int ticks, boolean counts) {
-        judge.onRepeated(call, false);
+    @CsvSource({"0, 35, false", "0, 36, true", "1000000, 101, false", "1000000, 102, true"})
+    void aRepeatedRequestCountsAfterATenureAndTheTimeForItsSize(int bytes, int ticks, boolean counts) {
+        judge.onRepeated(request(bytes), false);
         pass(ticks);
-        judge.onRepeated(call, false);
+        judge.onRepeated(request(bytes), false);
         assertThat(suspects()).isEqualTo(counts);
     }
 
@@ -126,32 +117,7 @@ class ExcusedWaitsTest extends TestParts {
     }
 
     @Test
-    void aCallMayTakeHalfARetryAndItsUisAndTwiceTheLag() {
+    void aCallMayTakeHalfARetryAndItsUis() {
         assertThat(judge.ticksForCall()).as("450 ms, rounded up").isEqualTo(5);
-        lagForHalfASecond();
-        assertThat(judge.ticksForCall()).isEqualTo(15);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"1, true", "4, false"})
-    void aSmallCallPaysForItsOwnPositionButNotForAWholeSection(int positionsPerCall, boolean isExcused) {
-        lagForHalfASecond();
-        repeat(20, () -> {
-            judge.onScheduled(List.of(new Request(call.id(), Bytes.EMPTY)));
-            waste(positionsPerCall - 1);
-        });
-        judge.onComplaint(new Complaint(CLIENT, 1_000, 0));
-        assertThat(suspects()).isEqualTo(!isExcused);
-    }
-
-    @Test
-    void aPositionAtWhichTimersFireIsNotWasted() {
-        lagForHalfASecond();
-        repeat(20, () -> {
-            judge.onScheduled(List.of());
-            judge.onTimersFired();
-        });
-        judge.onComplaint(new Complaint(CLIENT, 1_000, 0));
-        assertThat(suspects()).isFalse();
     }
 }

@@ -2,7 +2,9 @@ package dev.quorate.core.smr.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.smr.Suspicion;
@@ -18,20 +20,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Replica 1 has left for view 2, and a quorum is there. The timeout is ten status intervals, and a tenure thirty. */
+/** Replica 1 has left for view 2, and a quorum is there. The timeout is ten status intervals, and a short tenure thirty. */
 class GracePeriodTest extends TestParts {
     private static final View NEXT = new View(2);
 
     private record Probe(ReplicaId peer, long tick) {}
 
     private final List<Probe> probes = new ArrayList<>();
-    private final long[] roundTrips = new long[4];
+    private final long[] roundTrips = new long[7];
     private long tickMillis = 100;
 
     GracePeriodTest() {
-        use(keys, new CommonParts());
-        parts.synchronizer.onPeerView(id(2), NEXT);
-        parts.synchronizer.onPeerView(id(3), NEXT);
+        leave(4);
+    }
+
+    /** Of seven replicas, the next primary has a short tenure. Of four, it has a long one. */
+    private void leave(int n) {
+        use(TestCluster.of(Protocol.PBFT, n, 4, SMALL), new CommonParts());
+        IntStream.range(2, n).forEach(peer -> parts.synchronizer.onPeerView(id(peer), NEXT));
     }
 
     private void tick(long silentTicks) {
@@ -79,19 +85,30 @@ class GracePeriodTest extends TestParts {
     }
 
     @Test
-    void theTenureStandsStill() {
+    void aLongTenureKeepsRunning() {
         enterSlowly();
 
-        assertThat(ticksUntilItAsks(tick -> {
-                    tick(0);
-                    parts.synchronizer.suspect(Suspicion.CLIENT_COMPLAINS, "a client");
-                }))
+        assertThat(ticksUntilItAsks(this::complain)).isEqualTo(200 - 20);
+    }
+
+    private void complain(int tick) {
+        tick(0);
+        parts.synchronizer.suspect(Suspicion.CLIENT_COMPLAINS, "a client");
+    }
+
+    @Test
+    void aShortTenureStandsStill() {
+        leave(7);
+        enterSlowly();
+
+        assertThat(ticksUntilItAsks(this::complain))
                 .as("two ticks passed before the round trip showed")
                 .isEqualTo(24 + 30 - 2);
     }
 
     @Test
     void aPrimaryCannotStretchItsTenureByRepeatedSilences() {
+        leave(7);
         enterSlowly();
 
         assertThat(ticksUntilItAsks(tick -> {

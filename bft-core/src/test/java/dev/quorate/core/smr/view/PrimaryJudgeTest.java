@@ -3,15 +3,11 @@ package dev.quorate.core.smr.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
-import dev.quorate.core.Limit;
-import dev.quorate.core.Limits;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
-import dev.quorate.core.smr.Carryover;
-import dev.quorate.core.smr.InstantLinks;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.crypto.Bytes;
@@ -20,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What replica 1 holds against the primary. The timeout is ten status intervals of 100 ms, and a tenure thirty. */
+/** What replica 1 holds against the primary. The timeout is ten status intervals of 100 ms, and a short tenure thirty. */
 class PrimaryJudgeTest extends TestParts {
     private static final ClientId CLIENT = new ClientId(0);
     private static final int TENURE = 30;
@@ -66,7 +62,7 @@ class PrimaryJudgeTest extends TestParts {
     @CsvSource({"4, 100000, 10", "4, 1000000, 35", "4, 2000000000, 36", "10, 1000000, 60"})
     void aReservationExcusesTheSilenceInWhichItsCopiesCrossAThinLink(int n, long bytes, int ticks) {
         use(n, SMALL);
-        parts.judge.onReserved(bytes);
+        parts.judge.onAnnounced(bytes);
         Runnable silence = () -> parts.judge.onTick(new PrimaryJudge.Progress(seq(0), seq(0), true, 99));
 
         assertThat(asks(() -> repeat(ticks - 1, silence))).isFalse();
@@ -74,13 +70,25 @@ class PrimaryJudgeTest extends TestParts {
     }
 
     @Test
-    void besideVeryLargeRequestsAViewOutlastsTheRoundHoweverOldTheComplaintIs() {
-        judge.onReserved(1_000_000);
-        asksWithin(50);
-        assertThat(asksAfterComplaint(60_000, 0)).isFalse();
+    void aBusyPrimaryGetsOneNoticeOfThreeTimeoutsInWhichAComplaintDoesNotLapse() {
+        judge.onAnnounced(1_000_000);
+        asksWithin(TENURE);
+        assertThat(asksAfterComplaint(1, 0)).isFalse();
+        assertThat(asksWithin(29)).isFalse();
 
+        assertThat(asksWithin(1)).isTrue();
+    }
+
+    /** The second primary has a long tenure of two hundred status intervals. */
+    @ParameterizedTest
+    @CsvSource({"200, true", "230, true", "231, false"})
+    void aBusyPrimaryGetsNoNoticeIfItCouldSeeTheEndOfItsLongTenureComing(int age, boolean asksAtOnce) {
+        parts.synchronizer.enter(new View(2));
+        asksWithin(age - 1);
+        judge.onAnnounced(1_000_000);
         asksWithin(1);
-        assertThat(asksAfterComplaint(60_000, 0)).isTrue();
+
+        assertThat(asksAfterComplaint(1, 0)).isEqualTo(asksAtOnce);
     }
 
     @Test
@@ -123,61 +131,12 @@ class PrimaryJudgeTest extends TestParts {
     }
 
     @Test
-    void twiceTheLagOfTheOwnServiceIsDeductedUntilThatExpires() {
+    void theLagOfTheOwnServiceIsNoExcuse() {
         asksWithin(TENURE);
         scheduled++;
         repeat(11, () -> tick(false, 0));
-        asksWithin(1);
-        assertThat(asksAfterComplaint(2_000, 0)).isFalse();
-
-        asksWithin(44);
 
         assertThat(asksAfterComplaint(1, 0)).isTrue();
-    }
-
-    @Test
-    void aLongerWaitCountsAlthoughTheServiceLags() {
-        asksWithin(TENURE);
-        scheduled++;
-        repeat(11, () -> tick(false, 0));
-
-        assertThat(asksAfterComplaint(2_001, 0)).isTrue();
-    }
-
-    /** Between two checkpoints, so many positions hold one request each, and the others none. */
-    @ParameterizedTest
-    @CsvSource({
-        "2, 0, 0, OPERATION, true",
-        "3, 0, 0, OPERATION, false",
-        "99, 1, 0, OPERATION, false",
-        "99, 43, 0, OPERATION, true",
-        "99, 16, 530000, OPERATION, true",
-        "99, 1, 0, CHECKPOINT, true"
-    })
-    void theLagIsNoExcuseIfThePrimaryHasForcedTheSnapshots(
-            int checkpoints, int requests, int bytes, Request.Kind kind, boolean isExcused) {
-        Limits defaults = Limits.defaults();
-        PositionCredit credit = new PositionCredit(defaults);
-        Request request = new Request(new RequestId(CLIENT, 1, 1), Bytes.wrap(new byte[bytes]), kind);
-
-        repeat(checkpoints, () -> {
-            repeat(requests, () -> credit.onScheduled(List.of(request)));
-            repeat(defaults.get(Limit.CHECKPOINT_INTERVAL) - requests, () -> credit.onScheduled(List.of()));
-        });
-
-        assertThat(credit.isOverdrawn()).isNotEqualTo(isExcused);
-    }
-
-    @Test
-    void aNewPrimaryIsNotBlamedForThePaddingOfTheLast() {
-        asksWithin(TENURE);
-        scheduled++;
-        repeat(11, () -> tick(false, 0));
-        repeat(1_000, () -> judge.onScheduled(List.of()));
-
-        judge.onEntered();
-
-        assertThat(asksAfterComplaint(2_000, 0)).isFalse();
     }
 
     @Test
@@ -189,29 +148,15 @@ class PrimaryJudgeTest extends TestParts {
         assertThat(asksAfterComplaint(201, 0)).isTrue();
     }
 
-    /** A turn takes 100 ms at the least throughput. From half of that on, the uplink may be full, which excuses 800 ms more. */
-    @ParameterizedTest
-    @CsvSource({"9, 1, 900", "1, 9, 100", "10, 1, 1800", "200, 1, 5000"})
-    void aCrowdOfClientsExcusesItsTurnsButOneClientOnlyItsOwn(int clients, int requestsOfEach, long excused) {
-        asksWithin(TENURE);
-        for (int client = 0; client < clients; client++) {
-            Request large = new Request(new RequestId(new ClientId(client), 1, 1), Bytes.wrap(new byte[33_333]));
-            repeat(requestsOfEach, () -> judge.onScheduled(List.of(large)));
-        }
-
-        assertThat(asksAfterComplaint(excused, 33_333)).isFalse();
-        assertThat(asksAfterComplaint(excused + 1, 33_333)).isTrue();
-    }
-
     @Test
-    void theTurnsOfOtherClientsExpire() {
-        judge.onScheduled(List.of(new Request(new RequestId(CLIENT, 1, 1), Bytes.wrap(new byte[640_000]))));
-        asksWithin(119);
-        assertThat(asksAfterComplaint(1, 640_000)).isFalse();
+    void aCrowdOfClientsIsNoExcuse() {
+        for (int client = 0; client < 200; client++) {
+            RequestId id = new RequestId(new ClientId(client), 1, 1);
+            judge.onScheduled(List.of(new Request(id, Bytes.wrap(new byte[33_333]))), false);
+        }
+        asksWithin(TENURE);
 
-        asksWithin(1);
-
-        assertThat(asksAfterComplaint(1, 640_000)).isTrue();
+        assertThat(asksAfterComplaint(1, 33_333)).isTrue();
     }
 
     @Test
@@ -241,66 +186,5 @@ class PrimaryJudgeTest extends TestParts {
             assertThat(asksAfterRepeat(1, number)).isFalse();
             assertThat(asksWithin(10)).isFalse();
         }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"49, true", "50, false"})
-    void noComplaintCountsWhileARoundTakesHalfTheClientsTimeout(int clients, boolean counts) {
-        for (int client = 0; client < clients; client++) {
-            judge.onScheduled(
-                    List.of(new Request(new RequestId(new ClientId(client), 1, 1), Bytes.wrap(new byte[33_333]))));
-        }
-        asksWithin(TENURE);
-
-        assertThat(asksAfterComplaint(60_000, 33_333)).isEqualTo(counts);
-    }
-
-    @Test
-    void aFullUplinkAlsoExcusesTheWaitForACheckpoint() {
-        asksWithin(TENURE);
-        Request large = new Request(new RequestId(CLIENT, 1, 1), Bytes.wrap(new byte[100_000]));
-        repeat(5, () -> judge.onScheduled(List.of(large)));
-
-        assertThat(asks(() -> judge.onWaited(TENURE + 13, "a checkpoint"))).isFalse();
-        assertThat(asks(() -> judge.onWaited(TENURE + 14, "a checkpoint"))).isTrue();
-    }
-
-    /** For how many status intervals a primary that keeps ordering megabytes can hold small calls for two seconds; at most 9,999. */
-    private int ticksOnExcuses(int view) {
-        parts.synchronizer.enter(new View(view));
-        parts.judge.onEntered();
-        Request large = new Request(new RequestId(new ClientId(1), 1, 1), Bytes.wrap(new byte[1_000_000]));
-        int ticks = 0;
-        for (; ticks < 9_999 && !parts.synchronizer.suspectsAlone(); ticks++) {
-            if (ticks % 20 == 0) {
-                parts.judge.onScheduled(List.of(large));
-                parts.judge.onComplaint(new Complaint(CLIENT, 2_000, 0));
-            }
-            parts.judge.onTick(new PrimaryJudge.Progress(seq(0), seq(0), true, 0));
-        }
-        return ticks;
-    }
-
-    @Test
-    void aFullUplinkExcusesAPrimaryForAMinuteAndNotAgainInItsNextViewOrEpoch() {
-        assertThat(ticksOnExcuses(0)).isBetween(600, 640);
-        assertThat(ticksOnExcuses(4)).isEqualTo(TENURE);
-
-        Carryover.Judging last = parts.judge.carryover();
-        use(4, SMALL);
-        parts.judge.inherit(last);
-        assertThat(ticksOnExcuses(0)).isEqualTo(TENURE);
-    }
-
-    @Test
-    void onlyOnePrimaryOfFourLosesThatExcuseInAPeriodOfTrials() {
-        ticksOnExcuses(0);
-        assertThat(ticksOnExcuses(2)).isBetween(5_960, 6_040);
-    }
-
-    @Test
-    void withoutTrialsThatExcuseLasts() {
-        use(keys.in(keys.config().withLimits(SMALL.with(Limit.PRIMARY_TRIAL_SECONDS, 0))), InstantLinks.pbft());
-        assertThat(ticksOnExcuses(0)).isEqualTo(9_999);
     }
 }

@@ -17,7 +17,7 @@ class ServiceLagTest {
 
     @Test
     void aLagIsRoundedUpAndExpires() {
-        lag.onGiven(100);
+        lag.onGiven(100, true);
         lag.onFinished(120);
         pass(5, 1, 1);
         assertThat(lag.millis().getMax()).isEqualTo(21);
@@ -27,9 +27,9 @@ class ServiceLagTest {
 
     @Test
     void aDroppedBatchAddsNothingToTheLagOfTheNext() {
-        lag.onGiven(0);
+        lag.onGiven(0, true);
         pass(1, 0, 0);
-        lag.onGiven(100);
+        lag.onGiven(100, true);
         lag.onFinished(120);
         assertThat(lag.millis().getMax()).isEqualTo(21);
     }

@@ -138,7 +138,7 @@ class SynchronizerStepsTest extends TestParts {
         areIn(2, 2, 3);
         repeat(9, () -> tick(0));
         synchronizer.enter(new View(2));
-        repeat(20, () -> tick(0));
+        repeat(190, () -> tick(0));
         assertThat(complains().effects()).isEmpty();
 
         tick(0);
@@ -154,8 +154,8 @@ class SynchronizerStepsTest extends TestParts {
     private Step renewDuring(int holder, long ticks, boolean hadComplaints) {
         use(keys.renewedAt(seq(4)), new CommonParts());
         synchronizer = parts.synchronizer;
-        synchronizer.inherit(
-                new Carryover.Timing(0, 0, Optional.of(new Carryover.Tenure(id(holder), ticks, hadComplaints))));
+        synchronizer.inherit(new Carryover.Timing(
+                0, 0, Optional.of(new Carryover.Tenure(id(holder), 0, ticks, ticks, hadComplaints))));
         Step start = step(synchronizer::onStarted);
         synchronizer.enter(new View(1));
         return start;
@@ -172,7 +172,7 @@ class SynchronizerStepsTest extends TestParts {
     @Test
     void theFirstPrimaryAfterARenewalHasItsTenureIfItIsNextAnyway() {
         renewDuring(0, 30);
-        repeat(29, () -> tick(0));
+        repeat(199, () -> tick(0));
 
         assertThat(complains().effects()).isEmpty();
     }
@@ -398,7 +398,7 @@ class SynchronizerStepsTest extends TestParts {
         synchronizer.inherit(new Carryover.Timing(
                 0,
                 0,
-                Optional.of(new Carryover.Tenure(id(3), 5, false)),
+                Optional.of(new Carryover.Tenure(id(3), 0, 5, 5, false)),
                 0,
                 0,
                 List.of(Map.entry(Work.TIMERS, new Work.Age(99, outlived)))));

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How replica 1 judges comparisons. A tenure has thirty status intervals, and the period of trials two hundred. */
+/** How replica 1 judges comparisons. A short tenure has thirty status intervals, and the period of trials two hundred. */
 class TrialsTest extends TestParts {
     private static final ClientId CLIENT = new ClientId(0);
     private static final List<Request> CALL = List.of(new Request(new RequestId(CLIENT, 1, 1), Bytes.EMPTY));
@@ -42,7 +42,7 @@ class TrialsTest extends TestParts {
 
     private void serve(int ticks) {
         repeat(ticks, () -> {
-            parts.judge.onScheduled(CALL);
+            parts.judge.onScheduled(CALL, false);
             millis += serviceMillis;
             parts.readings.onClock(millis);
             parts.judge.onExecuted();
@@ -52,7 +52,7 @@ class TrialsTest extends TestParts {
 
     private void order(int client, int bytes) {
         parts.judge.onScheduled(
-                List.of(new Request(new RequestId(new ClientId(client), 1, 1), Bytes.wrap(new byte[bytes]))));
+                List.of(new Request(new RequestId(new ClientId(client), 1, 1), Bytes.wrap(new byte[bytes]))), false);
     }
 
     private void compare(long callMillis, long earlierMillis) {
@@ -68,9 +68,11 @@ class TrialsTest extends TestParts {
                 .toList();
     }
 
+    /** Only the synchronizer's clock runs on, so that no long tenure hides what the trials decide. */
     private void enter(int view) {
         parts.synchronizer.enter(new View(view));
         bare.enter();
+        repeat(170, () -> parts.synchronizer.onTick(0));
     }
 
     @Test
@@ -138,14 +140,24 @@ class TrialsTest extends TestParts {
         assertThat(parts.synchronizer.suspectsAlone()).isEqualTo(tries);
     }
 
-    @ParameterizedTest
-    @CsvSource({"1, 1000000, 1", "4, 100000, 1", "5, 100000, 0"})
-    void aCrowdWithLargeRequestsPreventsATrialButOneClientDoesNot(int clients, int bytes, int trials) {
-        for (int client = 0; client < clients; client++) {
-            order(client, bytes);
+    @Test
+    void aCrowdWithLargeRequestsDoesNotPreventATrial() {
+        for (int client = 0; client < 5; client++) {
+            order(client, 1_000_000);
         }
+        assertThat(reasons(100, 0)).as("a busy primary gets notice").isEmpty();
 
-        assertThat(reasons(100, 0)).hasSize(trials);
+        assertThat(step(() -> serve(30)).notices(Notice.PrimarySuspected.class)).hasSize(1);
+    }
+
+    @Test
+    void aComparisonDoesNotEndALongTenure() {
+        parts.synchronizer.enter(new View(2));
+        bare.enter();
+        serve(167);
+
+        assertThat(reasons(100, 1)).isEmpty();
+        assertThat(step(() -> serve(2)).notices(Notice.PrimarySuspected.class)).hasSize(1);
     }
 
     @ParameterizedTest
@@ -170,10 +182,18 @@ class TrialsTest extends TestParts {
     }
 
     @Test
-    void thePrimaryDoesNotJudgeItself() {
+    void aPrimaryThatIsNotBusyDoesNotJudgeItself() {
         enter(1);
 
         assertThat(reasons(100, 1)).isEmpty();
+    }
+
+    @Test
+    void aBusyPrimaryJudgesItselfToWindDownInTime() {
+        enter(1);
+        order(1, 1_000_000);
+
+        assertThat(reasons(100, 1)).hasSize(1);
     }
 
     @Test
@@ -239,26 +259,5 @@ class TrialsTest extends TestParts {
         compare(100, 0);
         enter(3);
         assertThat(parts.judge.carryover().trialAges()).containsExactly(10L);
-    }
-
-    @Test
-    void aCrowdThatAppearsAfterAComparisonPreventsTheTrial() {
-        serve(30);
-        compare(100, 0);
-        order(1, 1_000_000);
-        order(2, 1_000_000);
-        tick();
-
-        assertThat(parts.synchronizer.suspectsAlone()).isFalse();
-    }
-
-    @Test
-    void aClientBelongsToTheCrowdForAsLongAsItsNextCallMayTake() {
-        serve(59);
-        order(1, 1_000_000);
-        serve(60);
-        order(2, 1_000_000);
-
-        assertThat(reasons(100, 0)).isEmpty();
     }
 }

@@ -53,7 +53,7 @@ class ViewTimeoutTest {
     }
 
     private void renew() {
-        Carryover.Timing carried = timeout.carryover(new Carryover.Tenure(new ReplicaId(2), 0, false));
+        Carryover.Timing carried = timeout.carryover(new Carryover.Tenure(new ReplicaId(2), 0, 0, 0, false));
         backlog = new Backlog(QUORUMS);
         timeout = new ViewTimeout(Limits.defaults(), backlog);
         timeout.inherit(carried);

@@ -155,7 +155,19 @@ final class Script {
 
     private Script begins(long view, long stable, Event.Recovered memory) {
         ProtocolStatus status = new ProtocolStatus(
-                new View(view), actor, at(0), at(0), at(stable), 0, false, 0, 0, 0, 0, Optional.empty());
+                new View(view),
+                actor,
+                at(0),
+                at(0),
+                at(stable),
+                0,
+                false,
+                0,
+                0,
+                0,
+                0,
+                ProtocolStatus.Patience.NONE,
+                Optional.empty());
         return shows(new Observation.Began(0, actor, actor, config, memory, status));
     }
 

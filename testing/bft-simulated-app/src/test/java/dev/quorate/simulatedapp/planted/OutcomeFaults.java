@@ -5,24 +5,19 @@ import static dev.quorate.simulatedapp.planted.Runs.minbft;
 import static dev.quorate.simulatedapp.planted.Runs.pbft;
 import static dev.quorate.simulator.byzantine.ByzantineKind.REPROPOSES;
 import static dev.quorate.simulator.fault.Feature.ABSENCE;
-import static dev.quorate.simulator.fault.Feature.ATTACKERS;
 import static dev.quorate.simulator.fault.Feature.BACKUPS;
 import static dev.quorate.simulator.fault.Feature.BULK_CALLS;
 import static dev.quorate.simulator.fault.Feature.CHANGES;
-import static dev.quorate.simulator.fault.Feature.FAULTY_CLIENTS;
 import static dev.quorate.simulator.fault.Feature.FAULTY_REPLICAS;
 import static dev.quorate.simulator.fault.Feature.FULL_RESTARTS;
 import static dev.quorate.simulator.fault.Feature.MAP;
 import static dev.quorate.simulator.fault.Feature.MISMATCHES;
 import static dev.quorate.simulator.fault.Feature.OPERATORS;
-import static dev.quorate.simulator.fault.Feature.PLAYING_FOR_TIME;
 import static dev.quorate.simulator.fault.Feature.PROOFS;
 import static dev.quorate.simulator.fault.Feature.RANDOM_FAULTS;
 import static dev.quorate.simulator.fault.Feature.RARE_LIMITS;
-import static dev.quorate.simulator.fault.Feature.SLOWDOWNS;
 import static dev.quorate.simulator.fault.Feature.THIN_LINKS;
 import static dev.quorate.simulator.fault.Feature.TIMERS_AND_RECEIPTS;
-import static dev.quorate.simulator.fault.Feature.UNDISTURBED;
 import static dev.quorate.simulator.fault.Feature.UPGRADES;
 import static dev.quorate.simulator.fault.Feature.USIG_BUDGETS;
 import static dev.quorate.simulator.fault.Feature.WATCHES;
@@ -307,16 +302,6 @@ final class OutcomeFaults {
                     "a client never repeats a request",
                     new Edit("client/ClientProtocol", "[[outstanding.onTimer(effects);]]", ""),
                     pbft(RANDOM_FAULTS)),
-            new PlantedFault(
-                    Invariant.REPLACES_PRIMARY,
-                    "a view change needs all replicas",
-                    new Edit("smr/view/Synchronizer", "peers.wantedBy([[quorums.weak()]])", "quorums.n()"),
-                    pbft(ATTACKERS, UNDISTURBED, SLOWDOWNS)),
-            new PlantedFault(
-                    Invariant.KEEPS_TENURE,
-                    "a complaint counts at once",
-                    new Edit("smr/view/Tenure", "[[ticks >= length()]]", "true"),
-                    pbft(ATTACKERS, UNDISTURBED, SLOWDOWNS, PLAYING_FOR_TIME, FAULTY_CLIENTS)),
             new PlantedFault(
                     Invariant.BOUNDED_STORE,
                     "the store is never truncated",

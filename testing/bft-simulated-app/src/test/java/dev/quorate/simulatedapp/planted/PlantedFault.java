@@ -7,7 +7,8 @@ import java.util.stream.Stream;
 /** A mistake in production code, and the runs that have to find it under an invariant. */
 record PlantedFault(Invariant invariant, String mistake, Edit edit, Runs runs) {
     static List<PlantedFault> all() {
-        return Stream.concat(LocalFaults.ALL.stream(), OutcomeFaults.ALL.stream())
+        return Stream.of(LocalFaults.ALL, OutcomeFaults.ALL, LivenessFaults.ALL, StripeFaults.ALL)
+                .flatMap(List::stream)
                 .toList();
     }
 
