@@ -17,9 +17,9 @@ import java.util.TreeSet;
 /**
  * Complains to all replicas while a session's calls are slow (docs/internals/replication.md, "Replacing a primary"). All times are in nanoseconds.
  *
- * <p>Each call has an {@linkplain CallTimes allowance}, which includes its wait for {@link Admission}. Slower calls add to a debt, and faster ones pay it off. Calls that are under
- * way together share their time. Once in a retry, the session complains if the debt exceeds {@value #GRACE_RETRIES} retries. So one
- * pause of a healthy primary is forgiven, but on average its calls must keep the allowance.
+ * <p>Each call has an {@linkplain CallTimes allowance}, which also has to cover its wait for {@link Admission}. Slower calls add to a debt,
+ * and faster ones pay it off. Calls that are under way together share their time. Once in a retry, the session complains if the debt
+ * exceeds {@value #GRACE_RETRIES} retries. So one pause of a healthy primary is forgiven, but on average its calls must keep the allowance.
  *
  * <p>It sends a comparison if its calls take longer than the links explain, and twice as long as under
  * {@linkplain PrimaryTimes earlier primaries}. That also goes beside a complaint, which replicas may excuse if the call is very large.

@@ -1,12 +1,16 @@
 package dev.quorate.simulator.byzantine;
 
+import dev.quorate.core.Trouble;
+import dev.quorate.core.message.Prepare;
 import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.smr.ReplicaProtocol;
+import dev.quorate.core.smr.Voting;
 import java.util.List;
+import java.util.Optional;
 
 /** A protocol that forgets who has ended the last epochs. As the primary, it therefore orders its own REJOIN at once, again and again. */
 public record Impatient(ReplicaProtocol protocol) implements ReplicaProtocol {
@@ -37,5 +41,25 @@ public record Impatient(ReplicaProtocol protocol) implements ReplicaProtocol {
     @Override
     public ProtocolStatus status() {
         return protocol.status();
+    }
+
+    @Override
+    public boolean isSurplus(Prepare claimed) {
+        return protocol.isSurplus(claimed);
+    }
+
+    @Override
+    public Voting voting() {
+        return protocol.voting();
+    }
+
+    @Override
+    public Optional<Trouble> trouble() {
+        return protocol.trouble();
+    }
+
+    @Override
+    public boolean hasResultsToReplay() {
+        return protocol.hasResultsToReplay();
     }
 }

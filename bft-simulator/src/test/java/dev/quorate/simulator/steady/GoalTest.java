@@ -50,7 +50,7 @@ final class GoalTest {
     @Test
     void aFigureThatWasNotMeasuredMissesItsGoal() {
         assertThat(meets(Figure.ACTS.atLeast(1), HEALTHY, HEALTHY)).isFalse();
-        assertThat(meets(Figure.CATCH_UP.atMost(1), HEALTHY, HEALTHY)).isFalse();
+        assertThat(meets(Goal.waitsAtMost(1), HEALTHY, HEALTHY)).isFalse();
     }
 
     @Test

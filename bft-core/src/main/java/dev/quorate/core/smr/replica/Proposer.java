@@ -197,8 +197,7 @@ public final class Proposer {
     }
 
     private boolean holdsBack(ClientId client, long bytes) {
-        // Otherwise others' calls would wait behind two of its requests, and it would get twice a correct client's
-        // share.
+        // With two such requests in flight, it would get twice a correct client's share.
         if (pipeline.exceedsWindow(bytes) && parts.pool.hasProposed(client)) {
             return true;
         }

@@ -11,8 +11,8 @@ import java.util.List;
 
 /**
  * Ends a tenure without wasting the proposals in flight (docs/internals/replication.md, "Winding down"). While clients complain, the
- * primary holds back the requests that it could not get ordered before the end. Once its links are idle, it resigns. Backups do not wait
- * for that, so a faulty primary gains no time.
+ * primary holds back the requests that it could not get ordered before the end. Once its links are idle, it resigns. Backups ask when the
+ * tenure or its notice ends, so a faulty primary gains no time by going on.
  */
 final class WindDown {
     /** On idle links the average rate is far too low, so an earlier start there could hold a large request back until it expires. */
