@@ -189,6 +189,17 @@ class ViewChangeStepsTest {
     }
 
     @Test
+    void theNextPrimaryKeepsNoBatchThatItHasNotAskedFor() {
+        next.after(viewChange(0, 1, prepared(0, 1, batch, 2, 3)), viewChange(3, 1));
+
+        next.on(body(0, 1, batch(next.request(0, 2, "b"))))
+                .rejects(RejectionReason.UNEXPECTED)
+                .nothingElse();
+
+        assertThat(next.status().logBytes()).isZero();
+    }
+
+    @Test
     void whatWasFetchedForAViewIsDroppedWithIt() {
         Batch other = batch(next.request(0, 2, "b"));
         next.after(viewChange(0, 1, prepared(0, 1, batch, 2, 3), prepared(0, 2, other, 2, 3)), viewChange(3, 1));

@@ -238,6 +238,16 @@ class BatchValidationTest {
     }
 
     @Test
+    void aFetchedBatchMustHaveTheDigestThatItNames() {
+        Envelope header = seal(new BatchBody(new ReplicaId(0), new SequenceNumber(9), batch(good)))
+                .envelope();
+        Bytes other = batch(request(1, 1, "transfer 5 to Eve")).encoded();
+
+        assertThat(rejected(MessageCodec.encode(header.beside(other)), fromReplica(0)))
+                .isEqualTo(RejectionReason.WRONG_DIGEST);
+    }
+
+    @Test
     void aBatchThatWasAskedForCostsNoVerification() {
         MessageValidator validator = WireFixture.validator(CONFIG);
         BatchBody asked = new BatchBody(new ReplicaId(0), new SequenceNumber(9), batch(good));

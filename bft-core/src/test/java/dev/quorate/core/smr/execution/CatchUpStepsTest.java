@@ -203,6 +203,17 @@ class CatchUpStepsTest extends TestParts {
     }
 
     @Test
+    void aProposalReplacesAFetchOnlyIfItHasTheCommittedBatch() {
+        twoReport(1, List.of(batch(1)));
+
+        parts.catchUp.onProposal(id(0), seq(1), batch(2));
+        assertThat(parts.catchUp.committed(seq(1))).isEmpty();
+
+        parts.catchUp.onProposal(id(0), seq(1), batch(1));
+        assertThat(parts.catchUp.committed(seq(1))).contains(batch(1));
+    }
+
+    @Test
     void aBatchThatTheProtocolWantsIsAskedOfEachPeerInTurn() {
         parts.catchUp.want(seq(1), batch(1).digest());
         repeat(6, () -> parts.catchUp.onTick(false));

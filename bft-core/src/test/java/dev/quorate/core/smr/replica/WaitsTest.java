@@ -106,6 +106,17 @@ class WaitsTest extends TestParts {
     }
 
     @ParameterizedTest
+    @CsvSource({"2, true", "3, false"})
+    void aRejoinDoesNotOvertakeAnOlderTimer(int timerTicks, boolean isNext) {
+        repeat(timerTicks - 2, () -> parts.synchronizer.backlog().onTick(List.of(Work.TIMERS)));
+        parts.rejoins.onRejoin(sealed(new Rejoin(id(2), 1, 0, Unsigned.ROOT.toBytes(), Bytes.EMPTY)));
+        List<Work> both = List.of(Work.TIMERS, new Work(Work.Kind.REJOIN, id(2)));
+        repeat(2, () -> parts.synchronizer.backlog().onTick(both));
+
+        assertThat(nextRejoin().isPresent()).isEqualTo(isNext);
+    }
+
+    @ParameterizedTest
     @CsvSource({"false, 20", "true, 10"})
     void viewsWithoutACheckpointDoubleTheTimeoutOfAReplicaThatHasNoOtherWork(boolean hasCheckpoint, long timeout) {
         for (int view = 1; view <= 5; view++) {

@@ -105,6 +105,20 @@ class ProposalAssemblerTest {
         assertThat(delivered).containsExactly("1/1", "2/1", "3/1");
     }
 
+    /** Views never go back. Here they do, to show what is still held. */
+    @Test
+    void theStripesOfOlderViewsAreDropped() {
+        receive(0, 1, 1);
+        receive(1, 1, 1);
+
+        assembler.onView(new View(2));
+
+        assembler.onView(View.ZERO);
+        receive(0, 1, 2);
+        receive(1, 1, 2);
+        assertThat(delivered).containsExactly("1/1");
+    }
+
     @Test
     void anEvictedProposalReleasesItsFollowers() {
         receive(0, 1, 0);

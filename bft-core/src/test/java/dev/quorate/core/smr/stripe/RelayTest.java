@@ -127,6 +127,21 @@ class RelayTest {
         assertThat(effects.take()).isEmpty();
     }
 
+    /** Views never go back. Here they do, to show what is still held. */
+    @Test
+    void theStripesOfEarlierViewsAreDropped() {
+        isConnected = false;
+        relay.onStripe(own(0, 1, SMALL));
+
+        view = view.next();
+        pass(1);
+
+        view = View.ZERO;
+        isConnected = true;
+        pass(1);
+        assertThat(sentToPeer()).isEmpty();
+    }
+
     @Test
     void aPeerThatConnectsGetsOnlyRecentStripes() {
         isConnected = false;
