@@ -55,6 +55,7 @@ public enum ByzantineKind {
     WITHHOLDS_NEW_VIEWS(20, LIES),
     SPAMS_VIEW_CHANGES(15, LIES, STRATEGIES),
     DAWDLES(12, LIES, STRATEGIES),
+    /** Forges or withholds the parts of a state, and forges the batches that peers fetch. */
     LIES_IN_STATE(20, LIES),
     TRICKLES_STATE(15, LIES),
     LIES_ABOUT_TIME(15, LIES),

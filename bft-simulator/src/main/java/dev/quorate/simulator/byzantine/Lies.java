@@ -4,7 +4,10 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
+import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
@@ -12,6 +15,7 @@ import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.StatePart;
 import dev.quorate.core.message.Status;
+import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
@@ -22,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Behaviours that say, correctly signed, what is not true. */
 final class Lies {
@@ -102,7 +107,7 @@ final class Lies {
 
     /**
      * T4: gives parts of states that nobody has, or nothing. All that lie like this say the same, so that they confirm
-     * each other.
+     * each other. It also forges the batches that a peer fetches.
      */
     static final class InState implements Behaviour {
         private final boolean isSilent;
@@ -119,6 +124,25 @@ final class Lies {
 
         @Override
         public List<Outgoing> send(Outgoing original, Adversary adversary) {
+            Optional<BatchBody> body = original.as(BatchBody.class);
+            if (body.isPresent() && !isSilent) {
+                return forgeBatch(
+                                original,
+                                body.get().sequenceNumber(),
+                                body.get().batch().digest(),
+                                adversary)
+                        .toList();
+            }
+            // It is rarely asked for a batch, so it also answers ahead of the peer that will be.
+            Optional<Committed> report =
+                    original.as(Committed.class).filter(it -> !it.digests().isEmpty());
+            if (report.isPresent() && !isSilent) {
+                Digest first = report.get().digests().get(0);
+                return Stream.concat(
+                                Stream.of(original),
+                                forgeBatch(original, report.get().from(), first, adversary))
+                        .toList();
+            }
             Optional<StatePart> part = original.as(StatePart.class);
             if (part.isEmpty() || (sparesManifest && part.get().part() == 0)) {
                 return List.of(original);
@@ -126,6 +150,17 @@ final class Lies {
             return isSilent
                     ? List.of()
                     : List.of(original.saying(adversary.sealer().seal(forge(part.get(), adversary.self()))));
+        }
+
+        /** A null batch, once under the wanted digest and once under its own. */
+        private static Stream<Outgoing> forgeBatch(
+                Outgoing original, SequenceNumber at, Digest wanted, Adversary adversary) {
+            Batch other = Batches.nullBatch();
+            return Stream.of(
+                            new Batch(
+                                    other.ofReplica(), other.requests(), other.values(), other.encoded(), wanted, true),
+                            other)
+                    .map(batch -> original.saying(adversary.sealer().seal(new BatchBody(adversary.self(), at, batch))));
         }
 
         private static StatePart forge(StatePart part, ReplicaId self) {

@@ -82,6 +82,7 @@ final class StripeLies {
                     .sealer()
                     .seal(random.pick(List.of(
                             with(stripe, bytes, random.pick(all).message().data()),
+                            with(stripe, bytes, zeros(bytes / 2, adversary.config())),
                             with(stripe, 2 * bytes, zeros(2 * bytes, adversary.config())),
                             with(
                                     stripe,

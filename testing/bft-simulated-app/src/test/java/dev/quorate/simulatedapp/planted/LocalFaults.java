@@ -5,6 +5,7 @@ import static dev.quorate.simulatedapp.planted.Runs.pbft;
 import static dev.quorate.simulator.byzantine.ByzantineKind.BREAKS_ORDER;
 import static dev.quorate.simulator.byzantine.ByzantineKind.EQUIVOCATES;
 import static dev.quorate.simulator.byzantine.ByzantineKind.IMPROVISES;
+import static dev.quorate.simulator.byzantine.ByzantineKind.LIES_IN_STATE;
 import static dev.quorate.simulator.byzantine.ByzantineKind.MUTATES;
 import static dev.quorate.simulator.byzantine.ByzantineKind.VOTES_OUT_OF_TURN;
 import static dev.quorate.simulator.fault.Feature.CHANGES;
@@ -44,6 +45,14 @@ final class LocalFaults {
                     "a batch is not compared with its digest",
                     new Edit("wire/MessageValidator", "[[!MessageCodec.batchDigest(body).equals(digest)]]", "false"),
                     pbft().withLiar(MUTATES)),
+            new PlantedFault(
+                    Invariant.SOUND_BATCHES,
+                    "a fetched batch is not compared with its digest",
+                    new Edit(
+                            "wire/MessageValidator",
+                            "[[!MessageCodec.batchDigest(body).equals(digest)]]",
+                            "!judged && !MessageCodec.batchDigest(body).equals(digest)"),
+                    pbft(RANDOM_FAULTS).withLiar(LIES_IN_STATE)),
             new PlantedFault(
                     Invariant.MAKES_VALID,
                     "a primary ignores the limit of a batch",
@@ -163,6 +172,15 @@ final class LocalFaults {
                             "SequenceNumber next = [[scheduled.next()]];",
                             "scheduled.plus(committed.apply(scheduled.next()).isPresent() ? 1 : 2)"),
                     pbft(RANDOM_FAULTS)),
+            new PlantedFault(
+                    Invariant.AGREEMENT,
+                    "any fetched batch is taken for the committed one",
+                    new Edit(
+                            "smr/execution/CatchUp",
+                            "[[]]fetches.onAnswer(",
+                            "Entry asked = entries.get(body.sequenceNumber());"
+                                    + "if (asked != null && asked.digest != null) asked.batch = body.batch();"),
+                    pbft(RANDOM_FAULTS).withLiar(LIES_IN_STATE).alone()),
             new PlantedFault(
                     Invariant.AGREED_VALUES,
                     "the service gets no prediction",

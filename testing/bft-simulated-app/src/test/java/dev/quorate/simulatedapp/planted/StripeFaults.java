@@ -13,6 +13,11 @@ final class StripeFaults {
     static final List<PlantedFault> ALL = List.of(
             new PlantedFault(
                     Invariant.SURVIVES_INPUT,
+                    "stripes may have any shape",
+                    new Edit("wire/MessageValidator", "[[StripeCodec.requireFit(stripe, config);]]", ""),
+                    pbft(STRIPES).withLiar(CODES_BADLY)),
+            new PlantedFault(
+                    Invariant.SURVIVES_INPUT,
                     "stripes may name different lengths",
                     new Edit("smr/stripe/ProposalAssembler", "[[assembly.bytes != stripe.proposalBytes()]]", "false"),
                     pbft(STRIPES).withLiar(CODES_BADLY)),
