@@ -25,7 +25,7 @@ final class Pipeline {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    private record Open(SequenceNumber at, long sinceMillis, int bytes) {}
+    private record Open(SequenceNumber at, long sinceMillis, int bytes, long mostBaseMillis) {}
 
     private final int deepest;
     /** How many uplinks a proposal crosses: the primary's and, with stripes, a relay's. The allowed queueing time scales with it. */
@@ -60,6 +60,11 @@ final class Pipeline {
         return hops == 1 && exceedsWindow(largest) ? largest : 0;
     }
 
+    /** Whether open proposals that are each smaller than this would fill the smallest window. */
+    boolean isBusyWithLessThan(long bytes) {
+        return open.stream().mapToLong(Open::bytes).filter(its -> its < bytes).sum() >= CongestionWindow.MIN_BYTES;
+    }
+
     /** How many proposals with a time are open. */
     int open() {
         return open.size();
@@ -85,8 +90,9 @@ final class Pipeline {
         return waits <= 0 ? deepest : (int) Math.max(1, Math.min(deepest, usualMillis / waits));
     }
 
-    void onProposed(SequenceNumber at, long nowMillis, int bytes) {
-        open.add(new Open(at, nowMillis, bytes));
+    /** @param mostBaseMillis any time beyond this counts as spent in queues, even if no proposal was faster */
+    void onProposed(SequenceNumber at, long nowMillis, int bytes, long mostBaseMillis) {
+        open.add(new Open(at, nowMillis, bytes, mostBaseMillis));
         window.onSent(bytes);
     }
 
@@ -98,7 +104,8 @@ final class Pipeline {
             // If the clock was set back, this would be the best time of all.
             if (nowMillis >= done.sinceMillis()) {
                 add(millis, nowMillis);
-                window.onMeasured(millis * NANOS_PER_MILLI, nowMillis * NANOS_PER_MILLI);
+                window.onMeasured(
+                        Math.min(millis, done.mostBaseMillis()) * NANOS_PER_MILLI, nowMillis * NANOS_PER_MILLI);
             }
             window.onResult(done.bytes(), millis * NANOS_PER_MILLI);
         }

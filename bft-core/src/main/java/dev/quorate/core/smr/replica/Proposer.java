@@ -197,12 +197,11 @@ public final class Proposer {
     }
 
     private boolean holdsBack(ClientId client, long bytes) {
-        // With two such requests in flight, it would get twice a correct client's share.
-        if (pipeline.exceedsWindow(bytes) && parts.pool.hasProposed(client)) {
+        if (parts.blocking.holdsBack(client, bytes)) {
             return true;
         }
         // The primary's vote for the open one would wait behind this one, and backups allow for the time of only one.
-        if (parts.judge.isVeryLarge(bytes) && parts.judge.isVeryLarge(pipeline.blockingBytes())) {
+        if (parts.judge.takesLong(bytes) && parts.judge.takesLong(pipeline.blockingBytes())) {
             return true;
         }
         SequenceNumber at = lastProposed.next();
@@ -277,14 +276,14 @@ public final class Proposer {
     }
 
     private void propose(List<Verified<Request>> requests, Bytes prediction) {
-        long largest = requests.stream()
-                .mapToLong(request -> request.message().weight())
-                .reduce(0, Math::max);
+        Batch batch = Batches.of(requests, parts.readings.wallClockMillis(), parts.readings.secret(), prediction);
+        long largest = largestRequest(batch);
         // Otherwise a faulty client could make this primary seem silent, with a request that its backups do not expect.
         if (parts.judge.isVeryLarge(largest)) {
             parts.effects.add(new Effect.Broadcast(parts.sealer.seal(FetchCommitted.announcing(parts.self, largest))));
         }
-        propose(Batches.of(requests, parts.readings.wallClockMillis(), parts.readings.secret(), prediction));
+        batch.requests().forEach(parts.blocking::onProposed);
+        propose(batch);
     }
 
     private void propose(Batch batch) {
@@ -295,10 +294,21 @@ public final class Proposer {
             voided = lastProposed.value() - at.value();
         } else if (batch.hasTime()) {
             lastTimed = batch.runsService() ? at : lastTimed;
-            pipeline.onProposed(
-                    at, parts.readings.wallClockMillis(), batch.encoded().length());
+            int bytes = batch.encoded().length();
+            pipeline.onProposed(at, parts.readings.wallClockMillis(), bytes, mostBaseMillis(batch));
         }
         ordering.propose(at, batch);
+    }
+
+    /** Very large requests must not pass for long links, or a faulty client could open the window for a queue of them. */
+    private long mostBaseMillis(Batch batch) {
+        return parts.judge.isVeryLarge(largestRequest(batch))
+                ? parts.synchronizer.timeoutTicks() * parts.limits.get(Limit.STATUS_INTERVAL) / 2
+                : Long.MAX_VALUE;
+    }
+
+    private static long largestRequest(Batch batch) {
+        return batch.requests().stream().mapToLong(Request::weight).reduce(0, Math::max);
     }
 
     /** Void positions do not count, so that requests need not wait until a marker is committed. */

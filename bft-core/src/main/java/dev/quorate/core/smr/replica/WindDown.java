@@ -58,7 +58,9 @@ final class WindDown {
                 || (left > TIMEOUTS_TO_HOLD_BACK * timeoutTicks && pipeline.openBytes() < CongestionWindow.MIN_BYTES)) {
             return Long.MAX_VALUE;
         }
-        return left * Math.max(floorPerTick, orderedBytes / Math.max(1, ticks)) - pipeline.openBytes();
+        // The last proposal still needs its votes, and the backups' clocks may be ahead.
+        return (left - timeoutTicks / 3) * Math.max(floorPerTick, orderedBytes / Math.max(1, ticks))
+                - pipeline.openBytes();
     }
 
     private long ticksLeft() {

@@ -20,8 +20,7 @@ import java.util.Optional;
  * claim that, so they cost as much as new ones.
  *
  * <p>Every backup admits half of the {@linkplain Throughput#floorPerTick least throughput}, so no primary can keep a client out.
- * While the primary's pool is short, it admits that and up to twice what it orders, like TCP's slow start. Reservations may stay unused, so its
- * own rate doubles with each {@code clientRetryMillis} in which it has little to propose.
+ * While its pool is short, the primary keeps a window of {@linkplain OpenTurns open turns}, of which a client may have half.
  *
  * <p>A faulty client needs no turn to fill the pool. So a client's backlog counts only {@linkplain #mostCounted up to a point}, beyond which
  * it delays that client's own turns. And however long the pool is, the waiting clients get half their share of what is ordered.
@@ -29,7 +28,12 @@ import java.util.Optional;
  * <p>Bound: for each client, two reservations for each of {@code S_c} sessions.
  */
 public final class AdmissionQueue {
-    private static final int MOST_DOUBLINGS = 16;
+    /** A client that still waits repeats its reservation at least once in eight retries. */
+    private static final int RETRIES_TO_ABANDON = 10;
+
+    private static final int RETRIES_TO_USE_A_TURN = 2;
+
+    private record Waiting(Reservation reservation, long heardAtTick) {}
 
     private final RequestPool pool;
     private final SessionTable sessions;
@@ -40,16 +44,15 @@ public final class AdmissionQueue {
 
     private final FairQueue<RequestId> queue = new FairQueue<>();
     /** By the id of the question. */
-    private final Map<RequestId, Reservation> waiting = new LinkedHashMap<>();
+    private final Map<RequestId, Waiting> waiting = new LinkedHashMap<>();
 
+    private final OpenTurns open;
+    /** Pays for the turns of a backup, or of a primary whose pool is long. */
     private long credit;
 
+    private long tick;
     private boolean isPrimary;
     private boolean hasOldRequests;
-    /** The part of the primary's pool that did not count at the last tick. */
-    private long excessBytes;
-    /** For how many ticks the primary has had little to propose while reservations waited. */
-    private long idleTicks;
 
     public AdmissionQueue(ClusterConfig config, RequestPool pool, SessionTable sessions) {
         Limits limits = config.limits();
@@ -59,52 +62,68 @@ public final class AdmissionQueue {
         this.turnsPerClient = 2 * limits.get(Limit.SESSIONS_PER_CLIENT);
         this.largest = Math.max(limits.get(Limit.MAX_OPERATION_BYTES), CongestionWindow.MIN_BYTES);
         this.retryTicks = Math.max(1, limits.ticks(Limit.CLIENT_RETRY));
+        this.open = new OpenTurns(RETRIES_TO_USE_A_TURN * retryTicks);
         this.credit = burst();
     }
 
     /** A repeated question keeps its place, unless it asks for more. Returns false if its client has too many. */
     public boolean add(RequestId question, Reservation reservation) {
-        Reservation earlier = waiting.get(question);
-        if (earlier != null
-                && (isObsolete(question)
-                        || earlier.isRepetition() != reservation.isRepetition()
-                        || earlier.bytes() < reservation.bytes())) {
+        if (waiting.containsKey(question) && !keepsPlace(reservationOf(question), reservation)) {
             waiting.remove(question);
             queue.remove(question.client(), question);
         }
-        if (waiting.replace(question, reservation) == null && queue.sessionsOf(question.client()) < turnsPerClient) {
-            waiting.put(question, reservation);
-            queue.add(question.client(), question, reservation.isRepetition() ? 0 : bytes(question));
+        if (!waiting.containsKey(question) && queue.sessionsOf(question.client()) >= turnsPerClient) {
+            return false;
         }
-        return waiting.containsKey(question);
+        waiting.put(question, new Waiting(reservation, tick));
+        queue.add(question.client(), question, reservation.isRepetition() ? 0 : bytes(question));
+        return true;
+    }
+
+    private boolean keepsPlace(Reservation earlier, Reservation later) {
+        return !hasArrived(earlier.request())
+                && earlier.isRepetition() == later.isRepetition()
+                && earlier.bytes() >= later.bytes();
     }
 
     /** Takes out the next question whose turn has come. */
     public Optional<RequestId> poll() {
-        RequestId question = first();
-        while (question != null && isObsolete(question)) {
+        Optional<RequestId> granted = waiting.isEmpty() ? Optional.empty() : grant();
+        credit = waiting.isEmpty() ? Math.min(credit, burst()) : credit;
+        return granted;
+    }
+
+    private Optional<RequestId> grant() {
+        open.close(this::hasArrived);
+        boolean hasQueue = hasQueue();
+        boolean isFree = isPrimary && !(hasQueue && isLong());
+        RequestId question = first(hasQueue);
+        while (question != null && hasArrived(reservationOf(question).request())) {
             // A turn that others have given counts here too, or the rates of all replicas would add up.
-            take(question, hasRoom() ? 0 : Math.min(credit, bytes(question)));
-            question = first();
+            take(question, isFree ? 0 : Math.min(credit, bytes(question)));
+            question = first(hasQueue);
         }
         if (question == null) {
-            credit = Math.min(credit, Math.max(burst(), hasRoom() ? throughput.recentBytes() : 0));
-            idleTicks = 0;
+            return Optional.empty();
+        } else if (isAbandoned(question)) {
+            return take(question, 0); // Its client may only be far away, so it still gets an answer.
+        }
+        long cost = isFree ? 0 : waiting.size() == 1 ? Math.min(bytes(question), burst()) : bytes(question);
+        if (cost > credit || (openBytes() > 0 && openBytes() + bytes(question) > shortQueueBytes())) {
             return Optional.empty();
         }
-        long cost = waiting.size() == 1 ? Math.min(bytes(question), burst()) : bytes(question);
-        if (cost > credit) {
-            return Optional.empty();
+        if (isPrimary) {
+            open.add(reservationOf(question).request(), bytes(question));
         }
-        take(question, cost);
-        return Optional.of(question);
+        return take(question, cost);
     }
 
     /** Only the first question spends credit, so no client uses up more than its share. */
-    private void take(RequestId question, long cost) {
+    private Optional<RequestId> take(RequestId question, long cost) {
         credit -= cost;
         queue.take(question.client(), question, bytes(question));
         waiting.remove(question);
+        return Optional.of(question);
     }
 
     public int size() {
@@ -112,19 +131,27 @@ public final class AdmissionQueue {
     }
 
     /** Null if no question may be answered. */
-    private RequestId first() {
-        return queue.first((client, bytes) -> excessBytes > 0 && hasQueue() && pool.bytesOf(client) > mostCounted());
+    private RequestId first(boolean hasQueue) {
+        return queue.first((client, bytes) ->
+                open.bytesOf(client) >= halfWindow() || (hasQueue && pool.bytesOf(client) > mostCounted()));
+    }
+
+    private Reservation reservationOf(RequestId question) {
+        return waiting.get(question).reservation();
     }
 
     private long bytes(RequestId question) {
-        return Math.min(waiting.get(question).bytes(), largest) + Limits.REQUEST_OVERHEAD;
+        return Math.min(reservationOf(question).bytes(), largest) + Limits.REQUEST_OVERHEAD;
     }
 
-    /** Other replicas have admitted its request, and that has arrived here. */
-    private boolean isObsolete(RequestId question) {
-        RequestId request = waiting.get(question).request();
+    private boolean hasArrived(RequestId request) {
         return sessions.scheduled(request) >= request.number()
                 || pool.orderable(request).isPresent();
+    }
+
+    private boolean isAbandoned(RequestId question) {
+        return !reservationOf(question).isRepetition()
+                && tick - waiting.get(question).heardAtTick() > RETRIES_TO_ABANDON * retryTicks;
     }
 
     /** The bytes that are ordered in two retries, at the measured or the least throughput. */
@@ -137,35 +164,31 @@ public final class AdmissionQueue {
         return 2 * retryTicks * throughput.floorPerTick();
     }
 
+    private long halfWindow() {
+        return shortQueueBytes() / 2;
+    }
+
+    private long openBytes() {
+        return open.bytes(halfWindow());
+    }
+
     /** A position has been given to the service, with these new requests. */
     public void onScheduled(List<Request> requests) {
-        // Turns that are granted too fast would queue on the primary's downlink, where the pool does not show them.
-        boolean isHungry = isPrimary && (excessBytes > 0 || !pool.hasReady(shortQueueBytes() / 2));
-        for (Request request : requests) {
-            throughput.onOrdered(request.weight());
-            if (hasRoom()) {
-                credit += request.weight() + (isHungry ? Math.min(request.weight(), shortQueueBytes() / 2) : 0);
-            } else if (isPrimary && !waiting.isEmpty()) {
-                credit += request.weight() * queue.clients() / (queue.clients() + pool.clients()) / 2;
-            }
+        long bytes = requests.stream().mapToLong(Request::weight).sum();
+        throughput.onOrdered(bytes);
+        if (!waiting.isEmpty() && hasQueue() && isLong()) {
+            credit += bytes * queue.clients() / (queue.clients() + pool.clients()) / 2;
         }
     }
 
     /** A status interval has passed. */
     public void onTick(boolean isActivePrimary) {
+        tick++;
         throughput.onTick();
-        credit = isPrimary && !isActivePrimary ? 0 : credit;
+        open.onTick();
         isPrimary = isActivePrimary;
         hasOldRequests = isPrimary && pool.waits().anyMatch(wait -> wait.ticks() > retryTicks);
-        excessBytes = isPrimary ? pool.bytesBeyond(mostCounted()) : 0;
-        if (!isPrimary || hasQueue()) {
-            idleTicks = 0;
-        } else if (!pool.hasReady(CongestionWindow.MIN_BYTES)) {
-            idleTicks++;
-        }
-        if (hasRoom() || !isPrimary) {
-            credit += (throughput.floorPerTick() / 2) << Math.min(MOST_DOUBLINGS, idleTicks / retryTicks);
-        }
+        credit += isPrimary ? 0 : throughput.floorPerTick() / 2;
     }
 
     /** Half of a long pool, or one request of the largest size. */
@@ -173,8 +196,8 @@ public final class AdmissionQueue {
         return Math.max(largest + 2 * Limits.REQUEST_OVERHEAD, throughput.recentBytes() / 2);
     }
 
-    private boolean hasRoom() {
-        return isPrimary && !(pool.bytes() - excessBytes > throughput.recentBytes() && hasQueue());
+    private boolean isLong() {
+        return pool.bytes(mostCounted()) + openBytes() > throughput.recentBytes();
     }
 
     /** Neither proposals in flight nor one large request are a queue: the next request has to arrive meanwhile. */

@@ -82,7 +82,11 @@ final class FairQueue<S> {
         return clients.containsKey(id) ? clients.get(id).sessions.size() : 0;
     }
 
-    /** The session whose turn it is, if clients are passed over by their id and their next bytes; null if there is none. */
+    /**
+     * The session whose turn it is; null if there is none.
+     *
+     * @param isHeldBack whether a client is passed over, given the bytes of its next request
+     */
     S first(BiPredicate<ClientId, Long> isHeldBack) {
         for (Client client : queue) {
             if (!isHeldBack.test(client.id, client.finish - client.start)) {

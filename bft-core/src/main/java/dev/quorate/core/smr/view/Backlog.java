@@ -1,5 +1,7 @@
 package dev.quorate.core.smr.view;
 
+import dev.quorate.core.ClientId;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.smr.Work;
 import dev.quorate.core.smr.Work.Age;
@@ -8,6 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -72,10 +77,25 @@ public final class Backlog {
         return Math.min(ticks(kind), ticksInView);
     }
 
-    /** A tenure has ended. Work has outlived it if it has waited for {@code overdueTicks}. */
+    /**
+     * A tenure has ended. Work has outlived it if it has waited for {@code overdueTicks}. Of a client's requests, only the oldest counts.
+     * The others may wait for it, and a faulty client could queue enough of them to outlive any primary.
+     */
     void onTenureEnded(long overdueTicks) {
-        all().filter(work -> work.getValue().ticks() >= overdueTicks && mayStillWait(work.getKey()))
-                .forEach(work -> work.setValue(work.getValue().afterTenure()));
+        Set<ClientId> counted = new TreeSet<>();
+        for (Map.Entry<Work, Age> work : oldestFirst().toList()) {
+            if (work.getValue().ticks() >= overdueTicks
+                    && mayStillWait(work.getKey())
+                    && clientOf(work.getKey()).map(counted::add).orElse(true)) {
+                work.setValue(work.getValue().afterTenure());
+            }
+        }
+    }
+
+    private static Optional<ClientId> clientOf(Work work) {
+        return work.kind() == Work.Kind.REQUEST && work.id() instanceof RequestId request
+                ? Optional.of(request.client())
+                : Optional.empty();
     }
 
     /** Dormant work ages only if it can outlast its epoch unseen, as requests and timers can. */
@@ -95,14 +115,18 @@ public final class Backlog {
     }
 
     List<Map.Entry<Work, Age>> carryover() {
-        return all().sorted(Comparator.comparingLong(work -> -work.getValue().ticks()))
-                .limit(CARRIED)
-                .map(Map.Entry::copyOf)
-                .toList();
+        return oldestFirst().limit(CARRIED).map(Map.Entry::copyOf).toList();
     }
 
     void inherit(List<Map.Entry<Work, Age>> earlier) {
         earlier.forEach(work -> dormant.put(work.getKey(), work.getValue()));
+    }
+
+    /** Among work of the same age, that which has outlived most tenures stays first. */
+    private Stream<Map.Entry<Work, Age>> oldestFirst() {
+        return all().sorted(Map.Entry.comparingByValue(Comparator.comparingLong(Age::ticks)
+                .thenComparingInt(Age::tenures)
+                .reversed()));
     }
 
     private Stream<Map.Entry<Work, Age>> all() {

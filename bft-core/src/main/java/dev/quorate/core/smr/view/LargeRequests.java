@@ -61,6 +61,10 @@ final class LargeRequests {
         return Math.min(mostCallTicks, PROPOSALS_IN_A_CALL * extraTicks(bytes, throughput.floorPerTick()));
     }
 
+    boolean takesLong(long bytes) {
+        return extraTicks(bytes, Math.max(throughput.floorPerTick(), throughput.bytesPerTick())) > 0;
+    }
+
     /** For how long the primary may be silent beyond the view timeout. A measured throughput can only shorten that. */
     long silentTicks() {
         long bytes = largest.value(tick).orElse(0);

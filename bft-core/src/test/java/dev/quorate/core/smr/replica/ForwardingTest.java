@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Reservation;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Step;
 import dev.quorate.core.smr.TestParts;
@@ -30,12 +32,13 @@ class ForwardingTest extends TestParts {
 
     /** The sessions of the requests that go out when one request of each of so many sessions arrives. */
     private List<Long> arrive(int sessions, int bytes) {
-        return sessionsIn(step(() -> {
-            for (int session = 1; session <= sessions; session++) {
-                Request request = new Request(new RequestId(new ClientId(0), session, 1), Bytes.wrap(new byte[bytes]));
-                requests.onRequest(keys.clientSealer(0).seal(request));
-            }
-        }));
+        return sessionsIn(step(() -> IntStream.rangeClosed(1, sessions).forEach(session -> offer(0, session, bytes))));
+    }
+
+    private RequestId offer(int client, long session, int bytes) {
+        RequestId id = new RequestId(new ClientId(client), session, 1);
+        requests.onRequest(keys.clientSealer(client).seal(new Request(id, Bytes.wrap(new byte[bytes]))));
+        return id;
     }
 
     private static List<Long> sessionsIn(Step step) {
@@ -84,20 +87,45 @@ class ForwardingTest extends TestParts {
         }));
     }
 
+    /** The cluster has ordered so many mebibytes in the last two seconds. */
+    private void order(int mebibytes) {
+        List<Request> batch = List.of(new Request(request(3, 1, 1).message().id(), Bytes.wrap(new byte[1 << 20])));
+        repeat(mebibytes, () -> {
+            parts.admissions.onScheduled(batch);
+            parts.judge.onScheduled(batch, false);
+        });
+    }
+
     @Test
-    void aPrimaryThatIsReplacedPassesOnASecondsThroughputAQuarterAtATime() {
+    void aPrimaryThatIsReplacedPassesOnFourMibOfAClient() {
         parts.synchronizer.resume(new View(1), true);
-        arrive(12, 1 << 20);
-        repeat(
-                16,
-                () -> parts.admissions.onScheduled(
-                        List.of(parts.pool.all().get(0).message())));
+        arrive(8, 1 << 20);
+        order(64);
         parts.synchronizer.resume(new View(2), true);
 
-        assertThat(sessionsIn(step(bare::enter))).hasSize(2);
-        assertThat(sessionsIn(step(() -> bare.forwarding.onTick(true)))).hasSize(2);
+        assertThat(handOver()).hasSize(4);
+    }
+
+    @Test
+    void aPrimaryThatIsReplacedPassesOnASecondsThroughputHalfAtATime() {
+        parts.synchronizer.resume(new View(1), true);
+        IntStream.range(0, 12).forEach(session -> offer(session % 4, session + 1, 1 << 20));
+        order(16);
+        parts.synchronizer.resume(new View(2), true);
+
+        assertThat(sessionsIn(step(bare::enter))).hasSize(4);
         assertThat(sessionsIn(step(() -> repeat(8, () -> bare.forwarding.onTick(true)))))
                 .hasSize(4);
+    }
+
+    @Test
+    void oneClientGetsHalfOfAShortQueueHandedOver() {
+        parts.synchronizer.resume(new View(1), true);
+        arrive(16, 100_000);
+        offer(1, 99, 100_000);
+        parts.synchronizer.resume(new View(2), true);
+
+        assertThat(handOver()).containsExactly(1L, 2L, 99L);
     }
 
     @Test
@@ -122,7 +150,7 @@ class ForwardingTest extends TestParts {
     @Test
     void aPrimaryThatIsReplacedPassesOnAllThatWaits() {
         parts.synchronizer.resume(new View(1), true);
-        assertThat(arrive(4, 100_000)).isEmpty();
+        assertThat(arrive(4, 40_000)).isEmpty();
 
         parts.synchronizer.resume(new View(2), true);
         assertThat(handOver()).containsExactly(1L, 2L, 3L, 4L);
@@ -163,13 +191,77 @@ class ForwardingTest extends TestParts {
     }
 
     @Test
-    void aPrimaryThatHasOrderedLittlePassesOnTwoMibAndSmallRequestsFirst() {
+    void aPrimaryThatIsReplacedPassesOnSmallRequestsFirstAndOneVeryLargeOne() {
         parts.synchronizer.resume(new View(1), true);
-        arrive(6, 600_000);
-        requests.onRequest(request(1, 99, 1));
+        offer(0, 1, 600_000);
+        offer(1, 2, 600_000);
+        offer(2, 99, 0);
         parts.synchronizer.resume(new View(2), true);
 
-        assertThat(handOver()).containsExactly(99L, 1L, 2L, 3L, 4L);
+        assertThat(handOver()).containsExactly(99L, 1L);
+    }
+
+    @Test
+    void noVeryLargeRequestIsHandedOverWhileAClientIsAboutToSendItsOwn() {
+        parts.synchronizer.resume(new View(1), true);
+        offer(0, 1, 600_000);
+        RequestId repeated = offer(1, 2, 600_000);
+        Bytes wish = new Reservation(repeated, 600_000, true).encode();
+        requests.onRequest(
+                keys.clientSealer(1).seal(new Request(new RequestId(repeated.client(), 2, RequestId.QUESTION), wish)));
+        parts.synchronizer.resume(new View(2), true);
+
+        assertThat(handOver()).isEmpty();
+    }
+
+    @Test
+    void whileOthersAreOrderedAVeryLargeRequestGoesOutOnceInTwentyTimeouts() {
+        assertThat(arrive(2, 1_000_000)).isEmpty();
+        Runnable ordering = () -> {
+            parts.pool.tick();
+            bare.forwarding.onTick(true);
+        };
+
+        assertThat(sessionsIn(step(() -> repeat(200, ordering)))).isEmpty();
+        assertThat(sessionsIn(step(() -> repeat(200, ordering)))).containsExactly(1L);
+    }
+
+    @Test
+    void aVeryLargeRequestGoesOutAfterATimeoutOfSilence() {
+        arrive(1, 1_000_000);
+
+        assertThat(ticks(9)).isEmpty();
+        assertThat(ticks(1)).containsExactly(1L);
+    }
+
+    @Test
+    void aVeryLargeRequestStaysHereWhileAnAnnouncedProposalMayBeOnItsWay() {
+        arrive(1, 1_000_000);
+        parts.judge.onProposalAnnounced(1_000_000);
+
+        assertThat(sessionsIn(step(() -> repeat(29, () -> bare.passInterval(false)))))
+                .isEmpty();
+        assertThat(sessionsIn(step(() -> bare.passInterval(false)))).containsExactly(1L);
+    }
+
+    @Test
+    void aLargeRequestGoesToAllOnlyAfterATenureOfSilence() {
+        arrive(1, 100_000);
+        repeat(10, () -> {
+            parts.pool.tick();
+            bare.forwarding.onTick(true);
+        });
+
+        assertThat(recipientsIn(49)).containsOnly(id(0));
+        assertThat(recipientsIn(1)).contains(id(2), id(3));
+    }
+
+    private List<ReplicaId> recipientsIn(int ticks) {
+        Step step = step(() -> repeat(ticks, () -> {
+            parts.pool.tick();
+            bare.forwarding.onTick(false);
+        }));
+        return step.of(Effect.Send.class).stream().map(Effect.Send::to).toList();
     }
 
     @Test

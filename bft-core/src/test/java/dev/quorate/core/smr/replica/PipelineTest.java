@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.SequenceNumber;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class PipelineTest {
     private Pipeline pipeline = new Pipeline(8, Duration.ofSeconds(1), false);
@@ -64,7 +66,7 @@ final class PipelineTest {
     @Test
     void whatAnEarlierViewProposedDoesNotCount() {
         orderAll(100, 200, 10);
-        pipeline.onProposed(last.next(), now, 100);
+        pipeline.onProposed(last.next(), now, 100, Long.MAX_VALUE);
         now += 5_000;
         pipeline.startOver();
         orderAll(100, 1, 10);
@@ -76,7 +78,7 @@ final class PipelineTest {
     private void orderAll(long every, int count, long... millis) {
         for (int i = 0; i < count; i++) {
             last = last.next();
-            pipeline.onProposed(last, now, 100);
+            pipeline.onProposed(last, now, 100, Long.MAX_VALUE);
             pipeline.onOrdered(last, now + millis[i % millis.length]);
             now += every;
         }
@@ -87,7 +89,7 @@ final class PipelineTest {
         int batches = 0;
         for (; pipeline.hasRoom(); batches++) {
             last = last.next();
-            pipeline.onProposed(last, now, 64 << 10);
+            pipeline.onProposed(last, now, 64 << 10, Long.MAX_VALUE);
         }
         now += millis;
         pipeline.onOrdered(last, now);
@@ -100,6 +102,16 @@ final class PipelineTest {
         assertThat(pipeline.batchBytes(8)).isEqualTo(3 * (64 << 10));
         assertThat(new int[] {round(251), round(500), round(500)}).containsExactly(24, 24, 2);
         assertThat(pipeline.batchBytes(8)).isEqualTo(32 << 10);
+    }
+
+    /** If such requests are all that it sees, the primary would otherwise take their time for that of its links. */
+    @ParameterizedTest
+    @CsvSource({"500, true", "2600, false"})
+    void requestsThatTakeSecondsDoNotOpenTheWindow(long mostBaseMillis, boolean staysShut) {
+        pipeline.onProposed(last.next(), now, 1_000_000, mostBaseMillis);
+        pipeline.onOrdered(last.next(), now + 2_600);
+
+        assertThat(pipeline.exceedsWindow(1_000_000)).isEqualTo(staysShut);
     }
 
     @Test
@@ -115,7 +127,7 @@ final class PipelineTest {
         Pipeline shallow = new Pipeline(1, Duration.ofSeconds(1), false);
         for (long round = 1; round <= 5; round++) {
             SequenceNumber at = new SequenceNumber(round);
-            shallow.onProposed(at, 200 * round, (int) shallow.batchBytes(4));
+            shallow.onProposed(at, 200 * round, (int) shallow.batchBytes(4), Long.MAX_VALUE);
             shallow.onOrdered(at, 200 * (round + 1));
         }
 

@@ -22,8 +22,8 @@ class RespiteTest {
     }
 
     private void reportLagOnFullWindow() {
-        pipeline.onProposed(EXECUTED.plus(1), 0, 50_000);
-        pipeline.onProposed(EXECUTED.plus(2), 0, 50_000);
+        pipeline.onProposed(EXECUTED.plus(1), 0, 50_000, Long.MAX_VALUE);
+        pipeline.onProposed(EXECUTED.plus(2), 0, 50_000, Long.MAX_VALUE);
         respite.onPeerExecuted(SequenceNumber.ZERO);
     }
 

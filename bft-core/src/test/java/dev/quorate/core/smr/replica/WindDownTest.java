@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Replica 1 is the second primary, so its tenure has two hundred status intervals. At the least throughput, it needs 31 of them to
- * order a megabyte.
+ * order a megabyte, and keeps 3 more for the votes.
  */
 class WindDownTest extends TestParts {
     private static final int MEGABYTE = 1_000_000;
@@ -74,7 +74,7 @@ class WindDownTest extends TestParts {
     }
 
     @ParameterizedTest
-    @CsvSource({"169, true", "170, false"})
+    @CsvSource({"166, true", "170, false"})
     void aRequestThatDoesNotFitIntoTheTenureIsHeldBackButSmallerOnesAreNot(int age, boolean fits) {
         complainAfter(age);
 
@@ -84,15 +84,15 @@ class WindDownTest extends TestParts {
 
     @Test
     void openProposalsTakeUpRoom() {
-        complainAfter(169);
+        complainAfter(166);
 
         assertThat(proposes(0, 100_000)).isTrue();
         assertThat(proposes(1, MEGABYTE)).isFalse();
     }
 
-    /** Ten megabytes in 183 status intervals leave room for less than one in the last 17. */
+    /** Ten megabytes in 180 status intervals leave room for less than one in the next 17. */
     @ParameterizedTest
-    @CsvSource({"181, true", "183, false"})
+    @CsvSource({"178, true", "180, false"})
     void aPrimaryCountsOnTheThroughputOfItsView(int age, boolean fits) {
         List<Request> large = List.of(call(1, MEGABYTE).message());
         repeat(10, () -> parts.windDown.onScheduled(large));
@@ -123,18 +123,17 @@ class WindDownTest extends TestParts {
         assertThat(hasResigned()).isTrue();
     }
 
-    @Test
-    void aPrimaryOnNoticeWindsDown() {
+    /** Its backups may have given it notice earlier than it thinks. */
+    @ParameterizedTest
+    @CsvSource({"16, true", "17, false"})
+    void aPrimaryOnNoticeWindsDownOneTimeoutEarly(int ticks, boolean goesOn) {
         lead(7);
         parts.judge.onAnnounced(MEGABYTE);
         complainAfter(30);
-        assertThat(proposes(0, MEGABYTE)).isFalse();
-        assertThat(hasResigned()).isFalse();
+        pass(ticks);
 
-        pass(10);
-        proposer.proposeWaiting();
-
-        assertThat(hasResigned()).isTrue();
+        assertThat(proposes(0, 10)).isEqualTo(goesOn);
+        assertThat(hasResigned()).isEqualTo(!goesOn);
     }
 
     @Test

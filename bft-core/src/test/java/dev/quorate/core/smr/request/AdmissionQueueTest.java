@@ -77,48 +77,80 @@ class AdmissionQueueTest extends TestParts {
         assertThat(admittedAfterOrdering()).isZero();
     }
 
+    /** So many clients reserve, each in its first session. */
+    private void reserveOnce(int clients, int bytes) {
+        IntStream.range(10, 10 + clients).forEach(client -> reserve(client, 1, 1, bytes));
+    }
+
+    private void arrive(int client) {
+        RequestId id = new RequestId(new ClientId(client), 1, 1);
+        parts.pool.offer(keys.clientSealer(client).seal(new Request(id, Bytes.EMPTY)), 0);
+    }
+
     @Test
-    void aPrimaryAdmitsTwiceWhatItOrders() {
+    void aPrimaryGrantsAWindowOfTurnsAndAnotherForEachRequestThatArrives() {
         admittedAfter(1, true);
-        crowd();
-        assertThat(admittedAfterOrdering()).isEqualTo(2);
+        reserve(0, 1, 1, BYTES);
+        reserveOnce(20, BYTES);
+        assertThat(admitted()).hasSize(4);
+        assertThat(admittedAfter(5, true)).isEmpty();
+
+        arrive(0);
+
+        assertThat(admitted()).hasSize(1);
     }
 
     @Test
-    void aPrimaryWithEnoughToProposeAdmitsOnlyWhatItOrders() {
-        offerLarge(1);
-        offerLarge(2);
+    void theWindowIsWhatThePrimaryOrdersInASecond() {
         admittedAfter(1, true);
-        crowd();
-        assertThat(admittedAfterOrdering()).isOne();
+        queue.onScheduled(List.of(large(1, 8, 1_000_000), large(1, 9, 1_000_000)));
+        reserveOnce(20, BYTES);
+
+        assertThat(admitted()).hasSize(12);
     }
 
+    /** A rate that rose meanwhile would flood the downlink, where the requests may still be on their way. */
     @Test
-    void aPrimaryThatIsReplacedLosesItsSavings() {
+    void unusedTurnsLeaveTheWindowAfterASecondAndNeverWidenIt() {
         admittedAfter(1, true);
-        queue.onTick(false);
-        reserve(3, 1, 1, BYTES);
-        assertThat(admitted()).isEmpty();
+        reserveOnce(20, BYTES);
+        assertThat(admitted()).hasSize(4);
+        repeat(3, () -> {
+            assertThat(admittedAfter(10, true)).isEmpty();
+            assertThat(admittedAfter(1, true)).hasSize(4);
+        });
     }
 
     @Test
-    void unusedTurnsDoubleThePrimarysRate() {
-        parts.pool.offer(request(1, 1, 1), 0);
-        crowd();
-        admittedAfter(4, true);
-        for (int turns : new int[] {2, 4}) {
-            assertThat(admittedAfter(5, true)).hasSize(turns);
-        }
+    void aClientThatUsesNoTurnGetsHalfTheWindow() {
+        admittedAfter(1, true);
+        LongStream.rangeClosed(1, 16).forEach(session -> reserve(3, session, 1, 1_000_000));
+        assertThat(admitted()).hasSize(1);
+        reserveOnce(20, BYTES);
+
+        assertThat(admitted()).hasSize(2);
     }
 
-    /** With stripes, further requests would fill its downlink before they show in its pool. */
     @Test
-    void aPrimaryWithSomethingToProposeDoesNotDoubleItsRate() {
-        offerLarge(1);
-        crowd();
-        repeat(15, () -> queue.onTick(true)); // The request stays young, so it is no queue.
+    void turnsThatExceedTheWindowGoOneAtATime() {
+        admittedAfter(1, true);
+        reserve(0, 1, 1, 1_000_000);
+        reserve(1, 1, 1, 1_000_000);
+        assertThat(admitted()).hasSize(1);
 
-        assertThat(admitted()).hasSize(3);
+        arrive(0);
+
+        assertThat(admitted()).hasSize(1);
+    }
+
+    @Test
+    void reservationsThatNobodyRepeatsCostNothing() {
+        reserveOnce(40, BYTES);
+        assertThat(admittedAfter(50, false)).hasSize(14);
+        reserve(0, 1, 1, BYTES);
+        reserve(1, 1, 1, BYTES);
+
+        assertThat(admittedAfter(5, false)).hasSize(26 + 1);
     }
 
     private void offerLarge(long session) {
@@ -142,18 +174,19 @@ class AdmissionQueueTest extends TestParts {
         offerLarge(2);
         parts.pool.nextBatch(2, Integer.MAX_VALUE, (held, size) -> false);
         admittedAfter(6, true);
-        crowd();
+        reserveOnce(20, BYTES);
+        assertThat(admitted()).hasSize(4);
 
-        assertThat(admittedAfter(5, true)).isNotEmpty();
+        assertThat(admittedAfter(11, true)).hasSize(4);
     }
 
     @Test
     void aPrimaryWithALongPoolAdmitsOnlyAShareOfWhatItOrders() {
         LongStream.rangeClosed(1, 4).forEach(this::offerLarge);
-        admittedAfter(6, true);
         crowd();
+        admittedAfter(6, true);
 
-        assertThat(admittedAfter(50, true)).isEmpty();
+        assertThat(admittedAfter(40, true)).isEmpty();
         assertThat(IntStream.range(0, 4).map(request -> admittedAfterOrdering()))
                 .containsExactly(0, 0, 0, 1);
     }
@@ -168,15 +201,15 @@ class AdmissionQueueTest extends TestParts {
             reserve(3, session, 1, BYTES);
         }
 
-        assertThat(admitted()).extracting(RequestId::client).hasSize(16).containsOnly(new ClientId(3));
+        assertThat(admitted()).extracting(RequestId::client).hasSize(7).containsOnly(new ClientId(3));
     }
 
     @Test
     void besideTwoClientsWithABacklogAThirdGetsASixthOfWhatIsOrdered() {
         hoard(0);
         hoard(1);
-        admittedAfter(6, true);
         crowd();
+        admittedAfter(6, true);
 
         assertThat(IntStream.range(0, 6).map(request -> admittedAfterOrdering()))
                 .containsExactly(0, 0, 0, 0, 0, 1);

@@ -226,7 +226,7 @@ class RequestPoolTest {
     /** What is due to be forwarded, of the requests that have waited for so many ticks. */
     static List<Verified<Request>> toPassOn(RequestPool from, long waited) {
         List<Verified<Request>> due = new ArrayList<>();
-        from.passOn(9, waited, () -> true, due::add);
+        from.passOn(9, waited, request -> true, due::add);
         return due;
     }
 

@@ -70,6 +70,20 @@ class PrimaryJudgeTest extends TestParts {
     }
 
     @Test
+    void anAnnouncementRestartsTheSilenceOnlyOnce() {
+        judge.onAnnounced(1_000_000);
+        Runnable silence = () -> repeat(17, () -> tick(true, 99));
+
+        repeat(2, () -> {
+            assertThat(asks(silence)).isFalse();
+            judge.onProposalAnnounced(1_000_000);
+        });
+
+        assertThat(asks(silence)).isFalse();
+        assertThat(asks(() -> tick(true, 99))).isTrue();
+    }
+
+    @Test
     void aBusyPrimaryGetsOneNoticeOfThreeTimeoutsInWhichAComplaintDoesNotLapse() {
         judge.onAnnounced(1_000_000);
         asksWithin(TENURE);

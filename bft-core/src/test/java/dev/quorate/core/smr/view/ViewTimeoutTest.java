@@ -2,10 +2,12 @@ package dev.quorate.core.smr.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Work;
@@ -65,6 +67,33 @@ class ViewTimeoutTest {
         outlive(tenures, Work.TIMERS);
 
         assertThat(timeout.duration()).isEqualTo(Duration.ofSeconds(seconds));
+    }
+
+    private static Work request(int client, long session) {
+        return new Work(Work.Kind.REQUEST, new RequestId(new ClientId(client), session, 1));
+    }
+
+    @Test
+    void aClientsBacklogIsNotStuckWhileItsOldestRequestsGetDone() {
+        for (int first = 1; first <= 16; first++) {
+            outlive(
+                    4,
+                    IntStream.rangeClosed(first, 16)
+                            .mapToObj(session -> request(0, session))
+                            .toArray(Work[]::new));
+        }
+
+        assertThat(timeout.duration()).isEqualTo(Duration.ofSeconds(1));
+    }
+
+    @Test
+    void aRequestGetsStuckWhateverElseIsDone() {
+        outlive(1, request(0, 1));
+        for (int done = 2; done <= 5; done++) {
+            outlive(1, request(0, done), request(1, done), request(0, 1));
+        }
+
+        assertThat(timeout.duration()).isEqualTo(Duration.ofSeconds(2));
     }
 
     @Test
