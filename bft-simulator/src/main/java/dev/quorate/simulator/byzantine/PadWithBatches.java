@@ -11,7 +11,6 @@ import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.MinStatus;
 import dev.quorate.core.message.ReqCheckpoint;
-import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.wire.Batches;
@@ -24,7 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * MinBFT: resigns whenever it is the primary. As a backup, it fills its stream with large PREPAREs of its first view, which count for
+ * MinBFT: as a backup, fills its stream with large PREPAREs of its first view, which count for
  * nothing, and shows the stream to one replica only. If the others fetch it from there, it fills the links between correct replicas.
  */
 public final class PadWithBatches implements Behaviour {
@@ -69,16 +68,12 @@ public final class PadWithBatches implements Behaviour {
 
     @Override
     public List<Outgoing> idle(Adversary adversary) {
-        if (!adversary.equals(current) || adversary.status().isEmpty()) {
+        if (!adversary.equals(current) || adversary.status().isEmpty() || adversary.isPrimary()) {
             return List.of();
         }
         ProtocolStatus status = adversary.status().get();
         long now = adversary.nowNanos();
-        if (adversary.isPrimary()) {
-            return adversary.toOthers(adversary
-                    .sealer()
-                    .seal(new ReqViewChange(adversary.self(), status.view().next())));
-        } else if (now >= checkpointAtNanos) {
+        if (now >= checkpointAtNanos) {
             checkpointAtNanos = now + CHECKPOINT_NANOS;
             return adversary.toOthers(adversary
                     .sealer()

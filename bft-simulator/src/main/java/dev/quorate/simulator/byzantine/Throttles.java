@@ -4,6 +4,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MinStatus;
+import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Reservation;
@@ -51,9 +52,10 @@ public final class Throttles {
         }
     }
 
-    /** Hears reservations only at a fixed rate of their bytes. */
+    /** Holds requests until their sessions need a turn for the next, and hears reservations only at a fixed rate of their bytes. */
     public static final class Ration implements Behaviour {
         private static final long BURST_NANOS = 3_000_000_000L;
+        private static final long SLOW_CALL_NANOS = 1_100_000_000;
 
         private final double bytesPerSecond;
         private long nextNanos = -BURST_NANOS;
@@ -64,10 +66,12 @@ public final class Throttles {
 
         @Override
         public OptionalLong delayNanos(Verified<? extends Message> message, Peer from, Adversary adversary) {
-            Optional<Reservation> wish =
-                    message.message() instanceof Request request && request.id().isQuestion() && adversary.isPrimary()
-                            ? Reservation.in(request)
-                            : Optional.empty();
+            if (!(message.message() instanceof Request request) || !adversary.isPrimary()) {
+                return AT_ONCE;
+            } else if (!request.id().isQuestion()) {
+                return OptionalLong.of(SLOW_CALL_NANOS);
+            }
+            Optional<Reservation> wish = Reservation.in(request);
             if (wish.isEmpty()) {
                 return AT_ONCE;
             } else if (adversary.nowNanos() < nextNanos) {
@@ -122,6 +126,20 @@ public final class Throttles {
         @Override
         public List<Outgoing> send(Outgoing original, Adversary adversary) {
             return original.to() instanceof Peer.OfClient ? List.of() : List.of(original);
+        }
+    }
+
+    /** Gives up each of its views at once. */
+    public static final class Resign implements Behaviour {
+        @Override
+        public List<Outgoing> idle(Adversary adversary) {
+            return adversary
+                    .status()
+                    .filter(status -> adversary.isPrimary())
+                    .map(status ->
+                            new ReqViewChange(adversary.self(), status.view().next()))
+                    .map(wish -> adversary.toOthers(adversary.sealer().seal(wish)))
+                    .orElse(List.of());
         }
     }
 

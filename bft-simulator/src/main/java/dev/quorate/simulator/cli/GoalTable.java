@@ -2,6 +2,7 @@ package dev.quorate.simulator.cli;
 
 import dev.quorate.simulator.steady.Figure;
 import dev.quorate.simulator.steady.Row;
+import dev.quorate.simulator.steady.Table;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;
@@ -22,6 +24,7 @@ final class GoalTable {
         }
     }
 
+    private final String commandName;
     private final PrintWriter out;
     private final PrintWriter err;
     private final List<Column> columns = new ArrayList<>();
@@ -30,12 +33,25 @@ final class GoalTable {
 
     /** The columns stand between the case's name and protocol, and its goal. */
     GoalTable(CommandLine command, List<Column> figures) {
+        this.commandName = command.getCommandName();
         this.out = command.getOut();
         this.err = command.getErr();
         columns.add(new Column("case", Row::name));
         columns.add(new Column("protocol", row -> row.setting().protocol().configName()));
         columns.addAll(figures);
         columns.add(new Column("goal", Row::goals));
+    }
+
+    /** Prints the rows that a pattern has selected, or only their names. Returns the exit code. */
+    int print(Table table, Pattern pattern, boolean onlyNames, Jobs jobs) throws InterruptedException {
+        if (onlyNames) {
+            table.names().forEach(out::println);
+            return ExitCode.OK;
+        } else if (table.size() == 0) {
+            throw new IllegalArgumentException(
+                    "no case of these protocols matches " + pattern + ": see simulate " + commandName + " --list");
+        }
+        return print(table.size(), jobs, table::measure);
     }
 
     /** Returns the exit code. */

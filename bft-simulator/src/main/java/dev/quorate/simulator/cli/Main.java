@@ -5,6 +5,7 @@ import dev.quorate.simulator.Reduction;
 import dev.quorate.simulator.Shrinker;
 import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.SimulationResult;
+import dev.quorate.simulator.crypto.SimulatedDigests;
 import dev.quorate.simulator.crypto.SimulatedSignatures;
 import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.node.client.Application;
@@ -155,6 +156,9 @@ public final class Main implements Callable<Integer> {
 
     /** Runs the command, and ends the process with its exit code. */
     public static void main(String[] arguments) {
+        if (arguments.length > 0 && List.of("steady", "sites").contains(arguments[0])) {
+            SimulatedDigests.install();
+        }
         System.exit(commandLine().execute(arguments));
     }
 

@@ -127,23 +127,13 @@ final class SitesCommand implements Callable<Integer> {
                     .map(cluster ->
                             new Setting(cluster.protocol(), cluster.f(), seed, OptionalInt.empty(), Limits.defaults()))
                     .toList();
-            return measure(
-                    own == null
-                            ? Table.sites(names, settings)
-                            : Table.of(own.deployment(), own.seconds, names, settings));
+            Table table = own == null
+                    ? Table.sites(names, settings)
+                    : Table.of(own.deployment(), own.seconds, names, settings);
+            return new GoalTable(spec.commandLine(), COLUMNS).print(table, names, list, jobs);
         } catch (IllegalArgumentException | IllegalStateException e) {
             spec.commandLine().getErr().println("simulate: " + e.getMessage());
             return ExitCode.USAGE;
         }
-    }
-
-    private int measure(Table table) throws InterruptedException {
-        if (list) {
-            table.names().forEach(spec.commandLine().getOut()::println);
-            return ExitCode.OK;
-        } else if (table.size() == 0) {
-            throw new IllegalArgumentException("no case matches " + names + ": see simulate sites --list");
-        }
-        return new GoalTable(spec.commandLine(), COLUMNS).print(table.size(), jobs, table::measure);
     }
 }

@@ -89,7 +89,10 @@ final class SteadyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         try {
-            return attempts == null ? measure(Table.steady(cases, settings())) : search(settings());
+            return attempts == null
+                    ? new GoalTable(spec.commandLine(), COLUMNS)
+                            .print(Table.steady(cases, settings()), cases, list, jobs)
+                    : search(settings());
         } catch (IllegalArgumentException | IllegalStateException e) {
             spec.commandLine().getErr().println("simulate: " + e.getMessage());
             return ExitCode.USAGE;
@@ -102,17 +105,6 @@ final class SteadyCommand implements Callable<Integer> {
         return clusters.all().stream()
                 .map(cluster -> new Setting(cluster.protocol(), cluster.f(), seed, length, limits))
                 .toList();
-    }
-
-    private int measure(Table table) throws InterruptedException {
-        if (list) {
-            table.names().forEach(spec.commandLine().getOut()::println);
-            return ExitCode.OK;
-        } else if (table.size() == 0) {
-            throw new IllegalArgumentException(
-                    "no case of these protocols matches " + cases + ": see simulate steady --list");
-        }
-        return new GoalTable(spec.commandLine(), COLUMNS).print(table.size(), jobs, table::measure);
     }
 
     private int search(List<Setting> settings) throws InterruptedException {

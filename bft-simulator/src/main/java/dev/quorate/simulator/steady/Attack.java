@@ -1,11 +1,13 @@
 package dev.quorate.simulator.steady;
 
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.byzantine.Behaviour;
 import dev.quorate.simulator.byzantine.Throttles;
 import java.util.Collections;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -17,6 +19,9 @@ import java.util.stream.Stream;
  */
 record Attack(Set<Part> parts) {
     static final Attack NONE = of();
+
+    /** Closed loops of calls, each in a session of its own. */
+    record Bulk(int bytes, int sessions, long pauseNanos) {}
 
     Attack {
         parts = Collections.unmodifiableSet(new TreeSet<>(parts));
@@ -38,20 +43,24 @@ record Attack(Set<Part> parts) {
         return setting.protocol() == Protocol.MINBFT || parts.stream().noneMatch(Part::needsUsigs);
     }
 
-    /** What its control keeps: a mute replica costs a call no more than a crashed one. */
+    /** What its control keeps: the parts that cost calls no more than a crash does. */
     Attack harmless() {
-        return parts.contains(Part.MUTE) ? of(Part.MUTE) : NONE;
+        return of(parts.stream().filter(Part::isHarmless).toArray(Part[]::new));
     }
 
-    /** How long a correct client that sends as much bulk would pause between its calls. Empty if the attack sends none. */
-    OptionalLong pauseBetweenBulk() {
-        if (parts.contains(Part.FLOODS) || parts.contains(Part.STUFFS)) {
-            return OptionalLong.of(0);
+    /** The calls of a correct client that sends as much bulk. Empty if the attack sends none. */
+    Optional<Bulk> bulk(Limits limits) {
+        int largest = limits.get(Limit.MAX_OPERATION_BYTES);
+        if (parts.contains(Part.FLOODS)) {
+            return Optional.of(new Bulk(largest, 1, 0));
+        } else if (parts.contains(Part.STUFFS)) {
+            return Optional.of(new Bulk(FaultyClient.MEDIUM_BYTES, limits.get(Limit.SESSIONS_PER_CLIENT), 0));
+        } else if (parts.contains(Part.AMBUSHES)) {
+            return Optional.of(new Bulk(largest, 1, 10 * Testbed.SECOND)); // Two requests in a tenure.
+        } else if (parts.contains(Part.SURPRISES)) {
+            return Optional.of(new Bulk(largest, 1, FaultyClient.SURPRISE_NANOS));
         }
-        if (parts.contains(Part.AMBUSHES)) {
-            return OptionalLong.of(10 * Testbed.SECOND); // Two requests in a tenure.
-        }
-        return parts.contains(Part.SURPRISES) ? OptionalLong.of(FaultyClient.SURPRISE_NANOS) : OptionalLong.empty();
+        return Optional.empty();
     }
 
     /** Prepares a testbed before its start. Each part reports its acts. */

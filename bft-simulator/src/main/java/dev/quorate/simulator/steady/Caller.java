@@ -41,14 +41,13 @@ final class Caller implements SimNetwork.Node {
     private long failed;
     private long longestWaitNanos;
 
-    Caller(World world, ClientId id, Workload workload, LinkModel links) {
+    Caller(World world, ClientId id, long session, Workload workload, LinkModel links) {
         this.world = world;
         this.id = id;
         this.workload = workload;
         this.links = links;
         this.random = world.seed().stream("caller", id.value());
-        // With equal session ids, all clients would get their large results from the same replica.
-        this.driver = new SessionRun(world, id, 1L + id.value(), this::ended);
+        this.driver = new SessionRun(world, id, session, this::ended);
         this.operation = Bytes.wrap(new byte[workload.requestBytes()]);
         this.pauseNanos = workload.calls() == Workload.Calls.PROOFS ? PAUSE_AROUND_PROOFS_NANOS : 0;
     }

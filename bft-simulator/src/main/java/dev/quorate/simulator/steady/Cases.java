@@ -25,8 +25,6 @@ final class Cases {
     private static final Workload LAN_BRIEFLY = Workload.of(1, 2);
 
     private static final Workload CAMPUS = Workload.of(5, 8);
-    /** Long enough for a long tenure to cost little. */
-    private static final Workload CAMPUS_AT_LENGTH = Workload.of(5, 180);
 
     private static final Workload METRO = Workload.of(20, 44);
 
@@ -47,6 +45,14 @@ final class Cases {
 
     /** Clients complain of calls that take half of {@code clientRetryMillis}. */
     private static final double JUST_IN_TIME = 0.48;
+
+    /** Long enough for a long tenure to cost little, and so too long to run in every setting. */
+    static final Case AFTER_TRIALS =
+            of("primary-just-in-time-after-trials", Workload.of(2, 180), Goal.keeps(85), testbed -> {
+                int f = testbed.config().f();
+                testbed.corrupt(f, new Slowdowns.DelayRequests(Limit.CLIENT_RETRY, JUST_IN_TIME));
+                testbed.faultyClient().askForTrials();
+            });
 
     static final List<Case> ALL = Stream.of(healthy(), primaries(), backups(), clients(), together(), links(), load())
             .flatMap(List::stream)
@@ -82,6 +88,11 @@ final class Cases {
                 of("primary-killed", CAMPUS, MOST, testbed -> testbed.kill(0)),
                 of("primary-hangs", CAMPUS, MOST, testbed -> testbed.hang(0)),
                 of("primary-delays-850ms", LAN, MOST, delays(Limit.VIEW_TIMEOUT, 0.85)),
+                of(
+                        "primary-silent-behind-a-reservation",
+                        Workload.of(100, 200),
+                        MOST,
+                        delays(Limit.VIEW_TIMEOUT, 1.5).andThen(client(FaultyClient::reserveInVain))),
                 of("primary-deaf", LAN, MOST, testbed -> testbed.corrupt(0, new Slowdowns.Deaf())),
                 of("primary-trickles-a-gateway", WAN.withClients(2, 16), MOST, trickles),
                 of("primary-trickles-a-minority", WAN.withClients(20, 16), MOST, trickles),
@@ -97,11 +108,6 @@ final class Cases {
                         LAN_AT_LENGTH,
                         MOST,
                         justInTime.andThen(complainsOfAllBut(replica -> replica == 0))),
-                of("primary-just-in-time-after-trials", CAMPUS_AT_LENGTH, Goal.keeps(85), testbed -> {
-                    int f = testbed.config().f();
-                    testbed.corrupt(f, new Slowdowns.DelayRequests(Limit.CLIENT_RETRY, JUST_IN_TIME));
-                    testbed.faultyClient().askForTrials();
-                }),
                 of(
                         "primary-just-in-time-retry-50ms",
                         new OnFastLinks(LAN.withLimits(limits -> limits.with(Limit.CLIENT_RETRY, 50)), justInTime),

@@ -4,7 +4,6 @@ import static dev.quorate.simulator.steady.Part.AMBUSHES;
 import static dev.quorate.simulator.steady.Part.CHATTERS;
 import static dev.quorate.simulator.steady.Part.CLINGS;
 import static dev.quorate.simulator.steady.Part.DEAF;
-import static dev.quorate.simulator.steady.Part.DELAYS;
 import static dev.quorate.simulator.steady.Part.EXPIRES;
 import static dev.quorate.simulator.steady.Part.FEIGNS;
 import static dev.quorate.simulator.steady.Part.FLOODS;
@@ -19,6 +18,7 @@ import static dev.quorate.simulator.steady.Part.PADS;
 import static dev.quorate.simulator.steady.Part.RATIONS;
 import static dev.quorate.simulator.steady.Part.REJOINS;
 import static dev.quorate.simulator.steady.Part.REJOINS_TO_LEAD;
+import static dev.quorate.simulator.steady.Part.RESIGNS;
 import static dev.quorate.simulator.steady.Part.SPINS;
 import static dev.quorate.simulator.steady.Part.STARVES;
 import static dev.quorate.simulator.steady.Part.STUFFS;
@@ -28,12 +28,12 @@ import static dev.quorate.simulator.steady.Part.UNSEATS;
 import static dev.quorate.simulator.steady.Part.USES_UP_TRIALS;
 import static dev.quorate.simulator.steady.Part.WITHHOLDS_VOTES;
 
+import dev.quorate.core.Limits;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -49,7 +49,8 @@ final class Crossing {
     private static final int TENURE_SECONDS = 20;
     private static final String HEALTHY = "healthy";
 
-    private record Named(String name, Attack attack, Scene scene) {}
+    /** @param isStrict whether no call may fail, and each single client has to keep its share */
+    private record Named(String name, Attack attack, Scene scene, boolean isStrict) {}
 
     /** Each attack in the scene where it does most harm. */
     private static final List<Named> NAMED = List.of(
@@ -60,31 +61,31 @@ final class Crossing {
             named("rotation-under-overload", Scene.OVERLOAD),
             named("small-beside-largest", Scene.MIXED),
             named("primary-paces", Scene.MEDIUM_CALLS, PACES),
-            named("primary-rations-turns", Scene.BULK, RATIONS, DELAYS),
-            named("backup-pads-with-batches", Scene.THIN, PADS, MUTE),
+            named("primary-rations-turns", Scene.BULK, RATIONS),
+            named("backup-pads-with-batches", Scene.THIN, PADS, RESIGNS, MUTE),
             named("backup-feigns-lag", Scene.CROWD, LAGS),
-            named("backup-rejoins", Scene.SMALL_CALLS, REJOINS),
-            named("backup-rejoins-to-lead", Scene.SMALL_CALLS, REJOINS_TO_LEAD, DEAF),
+            strict("backup-rejoins", Scene.SMALL_CALLS, REJOINS),
+            strict("backup-rejoins-to-lead", Scene.SMALL_CALLS, REJOINS_TO_LEAD, DEAF),
             named("backup-rejoins-beside-largest", Scene.LARGEST, REJOINS),
-            named("client-complains", Scene.SMALL_CALLS, UNSEATS),
+            strict("client-complains", Scene.SMALL_CALLS, UNSEATS),
             named("client-hoards-turns", Scene.FULL, HOARDS, FLOODS),
-            named("primary-feigns-full-uplink", Scene.SMALL_CALLS, HOLDS, FEIGNS, CHATTERS, UNSEATS),
-            named("primary-just-in-time-and-reservation", Scene.SMALL_CALLS, LINGERS, FEIGNS),
+            strict("primary-feigns-full-uplink", Scene.SMALL_CALLS, HOLDS, FEIGNS, CHATTERS, UNSEATS),
+            strict("primary-just-in-time-and-reservation", Scene.SMALL_CALLS, LINGERS, FEIGNS),
             named("client-and-lingering-replica", Scene.SMALL_CALLS, LINGERS, USES_UP_TRIALS, UNSEATS),
-            named("client-and-rationing-replica", Scene.BULK, RATIONS, DELAYS, UNSEATS),
+            named("client-and-rationing-replica", Scene.BULK, RATIONS, UNSEATS),
             named("client-and-starving-replica", Scene.THIN, STARVES, CHATTERS, UNSEATS, SURPRISES),
             named("client-and-clinging-replica", Scene.THINNEST, STARVES, SPINS, CLINGS, UNSEATS),
             named("client-stuffs-the-handover", Scene.THINNEST, STARVES, WITHHOLDS_VOTES, CHATTERS, UNSEATS, STUFFS),
             named("clients-ambush-primaries", Scene.SPARSE, DEAF, WITHHOLDS_VOTES, UNSEATS, AMBUSHES),
             named("primary-lets-largest-calls-expire", Scene.HUGE_CALLS, EXPIRES, CHATTERS),
-            named("client-and-deaf-replica", Scene.SMALL_CALLS, DEAF, UNSEATS),
-            named("client-and-rejoining-replica", Scene.SMALL_CALLS, REJOINS, DEAF, UNSEATS),
-            named("client-and-replica-rejoins-to-lead", Scene.SMALL_CALLS, REJOINS_TO_LEAD, DEAF, UNSEATS),
-            named("client-and-padding-replica", Scene.SMALL_CALLS, HIDES_PADDING, DEAF, UNSEATS),
+            strict("client-and-deaf-replica", Scene.SMALL_CALLS, DEAF, UNSEATS),
+            strict("client-and-rejoining-replica", Scene.SMALL_CALLS, REJOINS, DEAF, UNSEATS),
+            strict("client-and-replica-rejoins-to-lead", Scene.SMALL_CALLS, REJOINS_TO_LEAD, DEAF, UNSEATS),
+            strict("client-and-padding-replica", Scene.SMALL_CALLS, HIDES_PADDING, DEAF, UNSEATS),
             named("client-and-f-trickling-replicas", Scene.GATEWAYS, TRICKLES, UNSEATS));
 
-    /** @param neighbourPause if present, a correct client that is not measured sends requests of the largest size, with this pause */
-    private record Crossed(Attack attack, Scene scene, OptionalLong neighbourPause) implements Trial {
+    /** @param neighbour the calls of a correct client that is not measured */
+    private record Crossed(Attack attack, Scene scene, Optional<Attack.Bulk> neighbour) implements Trial {
         @Override
         public Measurement measure(Setting setting) {
             Deployment deployment = scene.deployment(setting);
@@ -96,7 +97,7 @@ final class Crossing {
                     () -> new BlankResults(deployment.resultBytes()),
                     testbed -> attack.mount(testbed, part -> acts.merge(part, 1L, Long::sum)));
             scene.prepare(run);
-            neighbourPause.ifPresent(run.testbed()::addBulkNeighbour);
+            neighbour.ifPresent(run.testbed()::addNeighbour);
             int rotation = setting.replicas() * TENURE_SECONDS;
             run.settle();
             run.pass(setting.seconds().orElse((LEAST_SECONDS + rotation - 1) / rotation * rotation));
@@ -108,13 +109,17 @@ final class Crossing {
     private Crossing() {}
 
     private static Named named(String name, Scene scene, Part... parts) {
-        return new Named(name, Attack.of(parts), scene);
+        return new Named(name, Attack.of(parts), scene, false);
+    }
+
+    private static Named strict(String name, Scene scene, Part... parts) {
+        return new Named(name, Attack.of(parts), scene, true);
     }
 
     static List<Case> named(Predicate<Scene> scenes) {
         return NAMED.stream()
                 .filter(named -> scenes.test(named.scene()))
-                .map(named -> caseOf(named.name(), named.attack(), named.scene()))
+                .map(Crossing::caseOf)
                 .toList();
     }
 
@@ -142,17 +147,19 @@ final class Crossing {
 
     static Case caseOf(Attack attack, Scene scene) {
         String parts = attack.parts().stream().map(Crossing::nameOf).collect(Collectors.joining(","));
-        return caseOf((parts.isEmpty() ? HEALTHY : parts) + "@" + nameOf(scene), attack, scene);
+        return caseOf(new Named((parts.isEmpty() ? HEALTHY : parts) + "@" + nameOf(scene), attack, scene, false));
     }
 
-    private static Case caseOf(String name, Attack attack, Scene scene) {
+    private static Case caseOf(Named named) {
+        Attack attack = named.attack();
+        Scene scene = named.scene();
         return new Case(
-                name,
-                new Crossed(attack, scene, OptionalLong.empty()),
-                new Crossed(attack.harmless(), scene, attack.pauseBetweenBulk()),
+                named.name(),
+                new Crossed(attack, scene, Optional.empty()),
+                new Crossed(attack.harmless(), scene, attack.bulk(Limits.defaults())),
                 (setting, control) -> attack.equals(Attack.NONE)
                         ? healthyGoals(scene, setting)
-                        : List.of(goal(attack, scene, setting, control), Figure.ACTS.atLeast(1)),
+                        : List.of(goal(named, setting, control), Figure.ACTS.atLeast(1)),
                 attack::fits);
     }
 
@@ -172,16 +179,23 @@ final class Crossing {
         };
     }
 
-    private static Goal goal(Attack attack, Scene scene, Setting setting, Measurement control) {
-        Figure kept = attack.parts().contains(TRICKLES) ? Figure.KEPT_BY_WORST : Figure.KEPT;
+    private static Goal goal(Named named, Setting setting, Measurement control) {
+        Attack attack = named.attack();
         if (!attack.hasReplicas()) {
-            return kept.atLeast(70);
-        } else if (attack.equals(Attack.of(REJOINS)) && scene == Scene.LARGEST) {
-            return kept.atLeast(60);
+            return keeps(named, 70);
+        } else if (attack.equals(Attack.of(REJOINS)) && named.scene() == Scene.LARGEST) {
+            return keeps(named, 60);
         } else if (!attack.hasClients() && control.get(Figure.COMPLAINTS) == 0) {
-            return kept.atLeast(85);
+            return keeps(named, 85);
         }
-        Goal share = kept.atLeast(90.0 * (setting.replicas() - setting.f()) / setting.replicas());
-        return new Goal(share.words() + " or no complaint", share.isMet().or(run -> run.get(Figure.COMPLAINTS) == 0));
+        Goal share = keeps(named, 90.0 * (setting.replicas() - setting.f()) / setting.replicas());
+        return share.or(Goal.NO_COMPLAINT);
+    }
+
+    private static Goal keeps(Named named, double percent) {
+        if (named.isStrict()) {
+            return Figure.KEPT_BY_WORST.atLeast(percent).withoutFailure();
+        }
+        return (named.attack().parts().contains(TRICKLES) ? Figure.KEPT_BY_WORST : Figure.KEPT).atLeast(percent);
     }
 }

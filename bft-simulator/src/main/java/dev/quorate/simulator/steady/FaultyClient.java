@@ -51,7 +51,7 @@ final class FaultyClient implements SimNetwork.Node {
     /** Replicas have forgotten a large request by then. */
     static final long SURPRISE_NANOS = 13 * Testbed.SECOND;
 
-    private static final int MEDIUM_BYTES = 120_000;
+    static final int MEDIUM_BYTES = 120_000;
 
     /** No closed loop uses this session. */
     private static final long GREETING_SESSION = 100;

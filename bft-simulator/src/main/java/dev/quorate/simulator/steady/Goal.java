@@ -12,6 +12,17 @@ record Goal(String words, Predicate<Measurement> isMet) {
     /** A cluster that is slow under every primary changes its view no more often than long tenures allow. */
     static final Goal ONLY_ROTATION = withoutFailure("3 view changes a minute", run -> run.get(Figure.ROTATION) <= 3);
 
+    /** The calls keep their allowance. */
+    static final Goal NO_COMPLAINT = withoutFailure("no complaint", run -> run.get(Figure.COMPLAINTS) == 0);
+
+    Goal or(Goal other) {
+        return new Goal(words + " or " + other.words, isMet.or(other.isMet));
+    }
+
+    Goal withoutFailure() {
+        return withoutFailure(words + " and no call fails", isMet);
+    }
+
     /** Each correct client keeps so much of its calls. */
     static Goal keeps(int percent) {
         return withoutFailure(percent + " %", run -> run.get(Figure.KEPT_BY_WORST) >= percent);

@@ -27,7 +27,7 @@ enum Part {
 
     /** Orders a little more than the thinnest links would carry. */
     PACES(testbed -> new Throttles.Pace(1.1 * floorPerSecond(testbed))),
-    /** Grants turns only at that rate. */
+    /** Makes every call need a turn, and grants turns only at that rate. */
     RATIONS(testbed -> new Throttles.Ration(floorPerSecond(testbed))),
     /** Takes up requests just before their clients would complain. */
     LINGERS(testbed -> new Slowdowns.DelayRequests(Limit.CLIENT_RETRY, 0.48)),
@@ -52,6 +52,7 @@ enum Part {
     WITHHOLDS_VOTES(testbed -> new Usurpers.WithholdVotes()),
     KEEPS_ASKING(testbed -> new Slowdowns.KeepAsking()),
     MUTE(testbed -> new Throttles.Mute()),
+    RESIGNS(testbed -> new Throttles.Resign()),
     LAGS(testbed -> new Throttles.FeignLag()),
     PADS(testbed -> new PadWithBatches(testbed.witness().id())),
     HIDES_PADDING(testbed -> new HidePadding(HidePadding.Before.VIEW_CHANGE, Integer.MAX_VALUE)),
@@ -110,6 +111,10 @@ enum Part {
 
     boolean isOfReplicas() {
         return behaviour != null;
+    }
+
+    boolean isHarmless() {
+        return this == MUTE || this == RESIGNS;
     }
 
     boolean needsUsigs() {

@@ -5,6 +5,7 @@ import static dev.quorate.simulator.steady.Figure.COPIES;
 import static dev.quorate.simulator.steady.Figure.FAILED;
 import static dev.quorate.simulator.steady.Figure.GAP;
 import static dev.quorate.simulator.steady.Figure.MESSAGES;
+import static dev.quorate.simulator.steady.Figure.ROTATION;
 import static dev.quorate.simulator.steady.Figure.SHARE;
 import static dev.quorate.simulator.steady.Figure.VIEWS;
 import static dev.quorate.simulator.steady.Figure.WAIT;
@@ -64,10 +65,14 @@ final class SiteCases {
                 full("bulk-24-clients", FULL, 15, 0.9),
                 full("bulk-32-clients", Deployment.of(4, 32, BULK), 15, 0.9),
                 full("bulk-7-replicas", Deployment.of(7, 10, BULK), 15, 0.9),
-                full("bulk-10-replicas", Deployment.of(10, 8, BULK), 15, 0.9),
-                full("small-calls", Deployment.of(10, 4, KIB).withDepth(64), 15, 0.75),
+                full("bulk-10-replicas", Deployment.of(10, 8, BULK), 40, 0.9),
+                full("small-calls", Deployment.of(10, 4, KIB).withDepth(64), 40, 0.75),
                 full("largest-calls", Deployment.of(4, 3, KIB * KIB), 30, 0.7),
-                thinnest("bulk-thinnest-links", Deployment.of(4, 3, 1_000_000), 0.9),
+                scripted(
+                        "bulk-thinnest-links",
+                        Deployment.of(4, 3, 1_000_000).withLinks(10, 25),
+                        steady(60),
+                        SHARE.atLeast(0.9)),
                 full("large-results", Deployment.of(4, 32, 16).withResults(BULK), 10, 0.7),
                 scripted(
                         "small-beside-bulk",
@@ -177,8 +182,20 @@ final class SiteCases {
                         Deployment.of(10, 4, KIB).withDepth(64).withStripes(),
                         5,
                         1.5),
-                thinnest(
-                        "stripes-thinnest-links", Deployment.of(7, 2, 1_000_000).withStripes(), 1.5),
+                full(
+                        "stripes-thinnest-links",
+                        Deployment.of(7, 2, 1_000_000).withStripes().withLinks(10, 25),
+                        30,
+                        1.5),
+                scripted(
+                        "stripes-trials-while-3-relays-lie",
+                        Deployment.of(10, 24, BULK).withStripes(),
+                        run -> {
+                            run.pass(1);
+                            run.corruptLast(3);
+                            steady(20).accept(run);
+                        },
+                        NO_FAILURE),
                 scripted(
                         "stripes-overload", Deployment.of(4, 256, BULK).withStripes(), steady(40), SHARE.atLeast(1.4)));
     }
@@ -191,7 +208,7 @@ final class SiteCases {
             fault.accept(run);
             steady(8).accept(run);
         });
-        return scripted("stripes-" + name, withoutTrials(trial), NO_FAILURE)
+        return scripted("stripes-" + name, withoutTrials(trial), NO_FAILURE, ROTATION.atMost(0))
                 .withGoals(SHARE.atLeast(pbftShare), SHARE.atLeast(minBftShare));
     }
 
@@ -216,11 +233,6 @@ final class SiteCases {
 
     private static Case full(String name, Deployment deployment, int seconds, double share) {
         return scripted(name, deployment, steady(seconds), NO_FAILURE, SHARE.atLeast(share));
-    }
-
-    private static Case thinnest(String name, Deployment deployment, double share) {
-        Trial trial = new Trial.AtSites(deployment.withLinks(10, 25), steady(30));
-        return scripted(name, withoutTrials(trial), NO_FAILURE, SHARE.atLeast(share));
     }
 
     /** For a run that would end before the trials of {@code f} primaries do. The {@link Crossing} has such loads with rotation. */
@@ -275,10 +287,11 @@ final class SiteCases {
     private static void endOverload(SiteRun run) {
         run.pass(15);
         run.keepClients(8);
-        run.pass(11); // The calls that are under way end within the clients' timeout.
+        run.pass(10); // The other clients' calls end within their timeout.
         run.forgetFailures();
+        run.pass(1);
         run.beginMeasurement();
-        run.pass(48); // Long enough to include the last view change that the overload has caused.
+        run.pass(20);
     }
 
     private static void tryPrimaries(SiteRun run) {

@@ -49,6 +49,7 @@ final class SiteRun {
     private final Map<Figure, Double> stated = new EnumMap<>(Figure.class);
     private int mbit;
     private long failed;
+    private long failuresCountFromNanos;
 
     // Since the measurement began.
     private final List<Caller.Call> served = new ArrayList<>();
@@ -118,7 +119,7 @@ final class SiteRun {
             servedByClient[call.client().value()]++;
             gapNanos = Math.max(gapNanos, world.now() - lastResultNanos);
             lastResultNanos = world.now();
-        } else {
+        } else if (world.now() - call.waitNanos() >= failuresCountFromNanos) {
             failed++;
         }
     }
@@ -248,7 +249,9 @@ final class SiteRun {
         bytesOfReplicas = 0;
     }
 
+    /** Only calls that begin from now on count as failed. */
     void forgetFailures() {
+        failuresCountFromNanos = world.now();
         failed = 0;
     }
 

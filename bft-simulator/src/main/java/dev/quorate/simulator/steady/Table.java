@@ -9,12 +9,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Some cases in some settings. Its rows may be measured in any order, and on several threads.
  *
  * <p>The whole {@link Crossing} would take hours. So a pattern selects its {@code ATTACK@SCENE} cases only if it contains {@code @}, and
- * without a pattern, each of its named cases runs in just one setting, which depends on the seed.
+ * without a pattern, each long case runs in just one setting, which depends on the seed.
  */
 public final class Table {
     private record Planned(Case its, Setting setting) {}
@@ -28,12 +29,12 @@ public final class Table {
 
     /** The rows on fast links. */
     public static Table steady(Pattern names, List<Setting> settings) {
-        return of(Cases.ALL, Scene::hasFastLinks, names, settings);
+        return of(Cases.ALL, List.of(Cases.AFTER_TRIALS), Scene::hasFastLinks, names, settings);
     }
 
     /** The rows on links of limited bandwidth. */
     public static Table sites(Pattern names, List<Setting> settings) {
-        return of(SiteCases.standard(), scene -> !scene.hasFastLinks(), names, settings);
+        return of(SiteCases.standard(), List.of(), scene -> !scene.hasFastLinks(), names, settings);
     }
 
     /** The rate of a user's deployment, and its failover under the same load. */
@@ -43,18 +44,21 @@ public final class Table {
         return table;
     }
 
-    private static Table of(List<Case> scripted, Predicate<Scene> scenes, Pattern names, List<Setting> settings) {
+    private static Table of(
+            List<Case> scripted, List<Case> sampled, Predicate<Scene> scenes, Pattern names, List<Setting> settings) {
         Table table = new Table();
         table.plan(scripted, names, settings);
+        List<Case> longCases =
+                Stream.concat(sampled.stream(), Crossing.named(scenes).stream()).toList();
         Optional<Case> exact = Crossing.parse(names.pattern());
         if (exact.isPresent()) {
             table.plan(exact.get(), settings);
         } else if (names.pattern().contains("@")) {
             table.plan(Crossing.all(scenes), names, settings);
         } else if (names.pattern().isEmpty()) {
-            Crossing.named(scenes).forEach(one -> table.sample(one, settings));
+            longCases.forEach(one -> table.sample(one, settings));
         } else {
-            table.plan(Crossing.named(scenes), names, settings);
+            table.plan(longCases, names, settings);
         }
         return table;
     }

@@ -100,7 +100,8 @@ final class Testbed {
             addReplica(new ReplicaId(i));
         }
         for (int i = 0; i < workload.clients(); i++) {
-            callers.add(new Caller(world, new ClientId(i), workload, links));
+            // With equal session ids, all clients would get their large results from the same replica.
+            callers.add(new Caller(world, new ClientId(i), 1L + i, workload, links));
             attach(new Peer.OfClient(new ClientId(i)), callers.get(i));
         }
         for (int i = 0; i < FAULTY_CLIENTS; i++) {
@@ -235,14 +236,20 @@ final class Testbed {
         return faultyClients.get(1);
     }
 
-    /** Replaces the faulty client with a correct one that sends requests of the largest size, and is not measured. */
-    void addBulkNeighbour(long pauseNanos) {
+    /** Replaces the faulty client with a correct one that is not measured. */
+    void addNeighbour(Attack.Bulk bulk) {
         ClientId id = new ClientId(callers.size());
-        Caller neighbour = new Caller(world, id, workload, links);
-        neighbour.setRequestBytes(config().limits().get(Limit.MAX_OPERATION_BYTES));
-        neighbour.setPauseNanos(pauseNanos);
-        links.attach(new Peer.OfClient(id), neighbour);
-        after(WARM_NANOS, neighbour::callLater);
+        List<Caller> sessions = new ArrayList<>();
+        for (int session = 1; session <= bulk.sessions(); session++) {
+            Caller caller = new Caller(world, id, session, workload, links);
+            caller.setRequestBytes(bulk.bytes());
+            caller.setPauseNanos(bulk.pauseNanos());
+            after(WARM_NANOS, caller::callLater);
+            sessions.add(caller);
+        }
+        links.attach(
+                new Peer.OfClient(id),
+                (packet, sentAtNanos) -> sessions.forEach(session -> session.receive(packet, sentAtNanos)));
     }
 
     ClusterConfig config() {
