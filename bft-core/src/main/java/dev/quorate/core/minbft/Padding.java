@@ -39,6 +39,7 @@ final class Padding {
     private final PositionLog<MinBftSlot> log;
     private final Stream own;
     private final long bytesPerTick;
+    private final long bytesPerIdleTick;
     private final long stuckTicks;
 
     /** For each peer and stream, how much of {@link #earned} is used or has expired. */
@@ -46,13 +47,31 @@ final class Padding {
 
     private final Map<ReplicaId, Stall> stalls = new TreeMap<>();
 
+    private long earnedByTicks;
+
+    /** The next counter of this replica's stream at the last tick, and for how many ticks it has had no work. */
+    private long lastNext;
+
+    private long idleTicks;
+
     Padding(ReplicaParts parts, PositionLog<MinBftSlot> log, Stream own) {
         this.parts = parts;
         this.log = log;
         this.own = own;
-        this.bytesPerTick =
-                Math.max(1, new Throughput(parts.limits, parts.quorums.n()).floorPerTick() / SHARES_OF_FLOOR);
+        long floor = new Throughput(parts.limits, parts.quorums.n()).floorPerTick();
+        this.bytesPerTick = Math.max(1, floor / SHARES_OF_FLOOR);
+        this.bytesPerIdleTick = Math.max(bytesPerTick, floor / Math.max(1, parts.quorums.f()));
         this.stuckTicks = STUCK_TIMEOUTS * parts.limits.ticks(Limit.VIEW_TIMEOUT);
+    }
+
+    /**
+     * An idle replica has no votes that padding could delay, and earns nothing by voting. So the {@code f} faulty streams may then share
+     * the whole floor, which every link carries.
+     */
+    void onTick() {
+        idleTicks = own.next() == lastNext && parts.pool.isEmpty() ? idleTicks + 1 : 0;
+        lastNext = own.next();
+        earnedByTicks += idleTicks >= stuckTicks ? bytesPerIdleTick : bytesPerTick;
     }
 
     /** A peer is held up while it executes nothing, and either waits for a view or is behind this replica. */
@@ -87,7 +106,7 @@ final class Padding {
     }
 
     private long earned() {
-        return parts.readings.ticks() * bytesPerTick + own.next() * BYTES_PER_VOTE;
+        return earnedByTicks + own.next() * BYTES_PER_VOTE;
     }
 
     private boolean isStuck(ReplicaId peer) {

@@ -1,6 +1,7 @@
 package dev.quorate.core.minbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
@@ -14,10 +15,12 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Step;
 import dev.quorate.core.wire.Batches;
+import dev.quorate.crypto.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rule 24: what replica 1 passes on to replica 2 of the stream of replica 0. A view timeout has ten ticks. */
 final class PaddingShareTest extends Solo {
@@ -100,6 +103,44 @@ final class PaddingShareTest extends Solo {
 
         ticks(10);
         assertThat(passedOn(burst + 1)).isBetween(40, 60);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void afterThreeIdleTimeoutsTheFaultyStreamsShareTheWholeFloor(int n) {
+        start(1, n);
+        pad(500);
+        ticks(30);
+        int burst = passedOn(1);
+        ticks(1);
+
+        // The floor is 100 KB per tick for all peers, and a message weighs about 620 bytes.
+        int f = n / 2;
+        assertThat(passedOn(burst + 1)).isCloseTo(100_000 / (n - 1) / f / 620, withinPercentage(10));
+    }
+
+    @Test
+    void aVoteNarrowsTheShareAgain() {
+        start(1, 3);
+        pad(500);
+        ticks(30);
+        int burst = passedOn(1);
+        on(prepare(0, 1, Batches.nullBatch()));
+        ticks(1);
+
+        assertThat(passedOn(burst + 1)).isBetween(4, 8);
+    }
+
+    @Test
+    void aSilentPrimaryDoesNotWidenTheShareWhileARequestWaits() {
+        start(1, 3);
+        pad(500);
+        on(cluster.keys.request(cluster.first, 1, Bytes.EMPTY));
+        ticks(30);
+        int burst = passedOn(1);
+        ticks(1);
+
+        assertThat(passedOn(burst + 1)).isBetween(4, 8);
     }
 
     @Test
