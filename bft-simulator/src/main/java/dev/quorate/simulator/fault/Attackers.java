@@ -111,12 +111,7 @@ final class Attackers {
                     plan.timing.withSlowSnapshots(random.between(MILLI * timeoutMillis, 4 * MILLI * timeoutMillis));
         }
         liars(plan, random, () -> Repertoire.PLAYING_FOR_TIME.draw(plan.protocol, random));
-        // A long retry interval also narrows the share of padding, which would then take minutes to pass on.
-        boolean hidesPadding = plan.faulty.stream()
-                .flatMap(liar -> liar.kinds().stream())
-                .anyMatch(kind ->
-                        kind == ByzantineKind.PADS_BEFORE_VOTES || kind == ByzantineKind.PADS_BEFORE_VIEW_CHANGE);
-        if (!hidesPadding && (plan.has(Feature.LARGE_REQUESTS) || plan.has(Feature.BULK_CALLS))) {
+        if ((plan.has(Feature.LARGE_REQUESTS) || plan.has(Feature.BULK_CALLS)) && random.chance(0.5)) {
             plan.limit(Limit.CLIENT_RETRY, TIMEOUTS_IN_SLOW_RETRY * timeoutMillis);
         }
         accomplice(plan);
