@@ -17,6 +17,7 @@ import dev.quorate.simulator.node.Outbox;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.node.client.SessionRun;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -39,11 +40,17 @@ final class Attempt {
      * How an attempt has ended.
      *
      * @param tenures how long the work waited, measured in tenures of the length that they had at the time
+     * @param waited the same in virtual time
      * @param failure present if the work has stalled, or a replica has failed
      * @param history what the correct replicas have reported about views and state transfers
      * @param behaviour for each type of notice, how many replicas have reported it
      */
-    record Outcome(double tenures, Optional<String> failure, List<SimEvent> history, Map<String, Integer> behaviour) {}
+    record Outcome(
+            double tenures,
+            Duration waited,
+            Optional<String> failure,
+            List<SimEvent> history,
+            Map<String, Integer> behaviour) {}
 
     private final Setup setup;
     private final World world;
@@ -56,6 +63,7 @@ final class Attempt {
     private Coalition coalition;
     private Strategy strategy = new Strategy(List.of(), 0);
     private long linkNanos = FAST_LINK_NANOS;
+    private long attackNanos;
     private int results;
     private boolean hasNews;
 
@@ -95,6 +103,7 @@ final class Attempt {
     Outcome play(Strategy attack) {
         serveFirstCall();
         strategy = attack;
+        attackNanos = world.now();
         linkNanos = setup.linkMillis() * MILLI;
         targets.values().forEach(Target::startOver);
         if (!setup.waitsForTimer()) {
@@ -130,7 +139,7 @@ final class Attempt {
         Map<String, Integer> behaviour = new TreeMap<>();
         targets.values()
                 .forEach(target -> target.noticeTypes().forEach(type -> behaviour.merge(type, 1, Integer::sum)));
-        return new Outcome(tenures, failure, history, behaviour);
+        return new Outcome(tenures, Duration.ofNanos(world.now() - attackNanos), failure, history, behaviour);
     }
 
     /** The liars order one call properly, which opens the session and may set the timer. */

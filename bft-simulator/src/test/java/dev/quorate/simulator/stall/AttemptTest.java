@@ -9,6 +9,7 @@ import dev.quorate.simulator.node.CoreFactory;
 import dev.quorate.simulator.stall.Rule.Move;
 import dev.quorate.simulator.stall.Rule.Role;
 import dev.quorate.simulator.stall.Rule.Trigger;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Stream;
@@ -36,7 +37,7 @@ final class AttemptTest {
 
         // The first correct primary comes with the third epoch, before any timeout has run out.
         assertThat(outcome.behaviour()).containsKey(Notice.RejoinExecuted.class.getSimpleName());
-        assertThat(outcome.tenures()).isLessThan(0.3);
+        assertThat(outcome.waited()).isLessThan(Duration.ofMillis(900));
     }
 
     /** On these links, a view change outlasts the delay of a repeated REJOIN. Both liars ask to rejoin before the call arrives. */
