@@ -124,7 +124,7 @@ final class Run {
                 || world.seed().stream("idle cluster").chance(SHARE_LEFT_IDLE);
         return List.of(
                 new Phase("last calls", true, this::serveClients),
-                new Phase("long tenures", plan.playsForTime(), this::outlastTenures),
+                new Phase("all tenures", plan.playsForTime(), this::outlastAllTenures),
                 new Phase("sustained load", plan.hasStrategies() && !plan.hasSlowdowns(), this::sustainLoad),
                 new Phase("liars stop", plan.hasStrategies(), this::serveWithoutLiars),
                 new Phase("timers", true, this::fireTimers),
@@ -181,11 +181,11 @@ final class Run {
         return requireServed(served);
     }
 
-    /** Clients keep calling until the short tenures and two long ones could have ended, and the next primary has begun. */
-    private Optional<Violation> outlastTenures() {
+    /** Clients keep calling until each replica could have been the primary, and the first one again. */
+    private Optional<Violation> outlastAllTenures() {
         long viewTimeout = plan.limits().period(Limit.VIEW_TIMEOUT).toNanos();
-        int f = plan.protocol().maxFaulty(plan.replicas());
-        long end = ((f + 1L) * Tenures.SHORT_TIMEOUTS + 2 * Tenures.LONG_TIMEOUTS) * viewTimeout;
+        long f = plan.protocol().maxFaulty(plan.replicas());
+        long end = ((f + 1) * Tenures.SHORT_TIMEOUTS + (plan.replicas() - f) * Tenures.LONG_TIMEOUTS) * viewTimeout;
         boolean served = true;
         while (served && world.now() < end && world.violation().isEmpty()) {
             startLastRound(1);

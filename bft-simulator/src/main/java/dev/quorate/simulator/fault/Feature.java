@@ -38,7 +38,7 @@ public enum Feature {
      * since another might replace the primary by chance. A correct replica's USIG may stall across several view changes.
      */
     SLOWDOWNS(percent(50).of(ATTACKERS).mild()),
-    /** Clients keep calling for the short tenures and two long ones. In half of these runs, a snapshot takes one to four view timeouts. */
+    /** Clients keep calling until each replica could have led. In half of these runs, a snapshot takes one to four view timeouts. */
     PLAYING_FOR_TIME(percent(50).of(SLOWDOWNS, UNDISTURBED).mild()),
     /** Attackers persist after the faults, among at most five replicas. */
     STRATEGIES(percent(100).of(ATTACKERS).mild().excludes("each has its own limits and its own last phase", SLOWDOWNS)),
