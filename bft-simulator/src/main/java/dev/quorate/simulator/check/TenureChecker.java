@@ -15,7 +15,9 @@ import dev.quorate.simulator.node.Places;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.situation.Situation;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -42,6 +44,9 @@ public final class TenureChecker {
 
     /** The newest epoch of a correct replica, the highest view there, and when the first correct replica reached that. */
     private ClusterConfig config;
+
+    /** Whose tenures the correct replicas have inherited in that epoch. */
+    private final Set<ReplicaId> holders = new TreeSet<>();
 
     private View view = View.ZERO;
     private long sinceNanos;
@@ -92,16 +97,27 @@ public final class TenureChecker {
                 world.situations().reached(Situation.TENURE_SPANS_SLOW_END);
             }
             config = began.config();
+            holders.clear();
             view = epoch.firstView(config.n());
             sinceNanos = world.now();
         }
         if (epoch.equals(config.epoch())) {
             lateNanos = world.now() - sinceNanos;
+            began.memory().carryover().timing().tenure().ifPresent(running -> inherit(running.holder()));
         }
         Place before = places.put(began.replica(), new Place(epoch, 0));
         boolean lacksState = !epoch.isFirst() && !began.memory().states().containsKey(epoch.begin());
         if (before == null || before.epoch().equals(epoch) || lacksState) {
             restartNanos = world.now();
+        }
+    }
+
+    /** If that tenure is over and the epoch's first primary is next in turn, that one is the holder. */
+    private void inherit(ReplicaId holder) {
+        holders.add(holder);
+        ReplicaId first = config.epoch().firstView(config.n()).primary(config.n());
+        if (first.value() == (holder.value() + 1) % config.n()) {
+            holders.add(first);
         }
     }
 
@@ -158,12 +174,19 @@ public final class TenureChecker {
     }
 
     /**
-     * After a renewal, the first primary has no tenure. Nor have up to {@code f} earlier holders that some replicas bring back, and the
-     * next one may have only the rest of one.
+     * After a renewal, the first primary has no tenure, and the next one may have only the rest of one. Some replicas may also bring back
+     * up to {@code f} earlier holders, which only interrupts the inherited tenure for the others.
      */
     private boolean isInterrupted() {
-        return config.epoch().renewals() > 0
-                && correctMembers().map(places::get).anyMatch(place -> place.moves() < config.f() + 2);
+        int moves =
+                correctMembers().map(places::get).mapToInt(Place::moves).min().orElseThrow();
+        return config.epoch().renewals() > 0 && (moves < 2 || (moves < config.f() + 2 && mayBeBroughtBack()));
+    }
+
+    /** Whether the primary is the holder of an inherited tenure, or one of the {@code f} before it. */
+    private boolean mayBeBroughtBack() {
+        int primary = view.primary(config.n()).value();
+        return holders.stream().anyMatch(holder -> Math.floorMod(holder.value() - primary, config.n()) <= config.f());
     }
 
     /** Whether all correct members are in the epoch, no fault can have left its mark on this view, and the timeout is long enough. */
