@@ -5,11 +5,9 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Reply;
-import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Reservation;
 import dev.quorate.core.wire.Sealer;
-import dev.quorate.crypto.Bytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +56,6 @@ final class Admission {
     private long connectedAt;
 
     private boolean isTimerRunning;
-    private boolean hasAskedForView;
     private long backOff;
 
     Admission(CallTimes times) {
@@ -124,7 +121,6 @@ final class Admission {
         } else if (isTimerRunning) {
             return;
         }
-        hasAskedForView = false;
         isTimerRunning = true;
         effects.add(new ClientEffect.SendToAll(sealer.seal(Question.ADMISSION.of(reservation))));
         effects.add(new ClientEffect.StartTimer(TIMER, Duration.ofNanos(backOff)));
@@ -169,7 +165,7 @@ final class Admission {
     }
 
     /** A replica has answered a question, and the client believes in this view. Returns whether the session's turn has come. */
-    boolean onAnswer(Reply answer, View view, List<ClientEffect> effects) {
+    boolean onAnswer(Reply answer, View view) {
         if (reservation == null) {
             return false;
         }
@@ -185,10 +181,6 @@ final class Admission {
             admittedSince = reservedAt;
             admittedAt = times.now();
             usedAt = admittedAt;
-        } else if (answer.view().compareTo(view) > 0 && !hasAskedForView) {
-            hasAskedForView = true; // That may be the new primary, but its word is not enough.
-            effects.add(new ClientEffect.SendToAll(
-                    sealer.seal(new Request(Question.VIEW.beside(reservation.request()), Bytes.EMPTY))));
         }
         return reservation == null;
     }

@@ -499,7 +499,7 @@ public final class ClientProtocol {
                 session.onProbed(reply.replica(), effects);
                 watches.onProbed(reply.replica(), effects);
             }
-            if (admission.onAnswer(reply, session.view(), effects)) {
+            if (admission.onAnswer(reply, session.view())) {
                 onAdmitted(effects);
             }
         } else {

@@ -80,6 +80,7 @@ final class ClientSession {
     private boolean isClosing;
     private long lastNumber;
     private PresumedView view;
+    private long askedForViewAt;
 
     ClientSession(
             ClientId self,
@@ -108,6 +109,7 @@ final class ClientSession {
         replyQuorum = quorum;
         maxOutstanding = config.limits().get(Limit.REQUESTS_PER_SESSION);
         view = new PresumedView(config);
+        askedForViewAt = times.now() - times.configuredRetry();
         receipts = new PendingReceipts(config, by);
         complaints.configure(config, by);
         wholes.configure(config);
@@ -313,6 +315,12 @@ final class ClientSession {
             outstanding.redirect(view.primary(), effects);
         }
         outstanding.onAnswer(answer, effects);
+        boolean waits = (lastNumber > 0 && !outstanding.isEmpty()) || admission.awaitedBytes() > 0;
+        if (waits && answer.view().compareTo(view.get()) > 0 && times.now() - askedForViewAt >= times.configuredRetry()) {
+            askedForViewAt = times.now(); // One replica's word is not enough.
+            effects.add(new ClientEffect.SendToAll(
+                    sealer.seal(new Request(Question.VIEW.beside(nextRequest()), Bytes.EMPTY))));
+        }
     }
 
     void onOffer(ProofReply offer, List<ClientEffect> effects) {

@@ -10,9 +10,11 @@ import dev.quorate.core.wire.Verified;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -45,6 +47,7 @@ final class PoolHandover {
         long shortQueue = parts.admissions.shortQueueBytes();
         long room = Math.max(shortQueue, 2L * parts.limits.get(Limit.MAX_OPERATION_BYTES));
         Map<ClientId, Long> queuedBytes = new TreeMap<>();
+        Set<RequestId> left = new LinkedHashSet<>();
         // Two at once would each get half the link, and leave the new primary idle for twice as long.
         boolean hasVeryLarge =
                 repeated.flatMap(parts.pool::find).filter(this::takesLong).isPresent();
@@ -62,8 +65,12 @@ final class PoolHandover {
                 } else {
                     parts.effects.add(new Effect.Send(parts.primary(), verified));
                 }
+            } else if (!takesLong(verified)) {
+                left.add(new RequestId(request.client(), request.id().session(), RequestId.QUESTION));
             }
         }
+        // An answer that the session has not asked for shows it the new view.
+        left.forEach(question -> parts.replies.toQuestion(question, parts.sessions.usableSession(question), parts.view()));
         sendMore();
     }
 
