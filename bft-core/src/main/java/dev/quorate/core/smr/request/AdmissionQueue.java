@@ -109,13 +109,22 @@ public final class AdmissionQueue {
             return take(question, 0); // Its client may only be far away, so it still gets an answer.
         }
         long cost = isFree ? 0 : waiting.size() == 1 ? Math.min(bytes(question), burst()) : bytes(question);
-        if (cost > credit || (openBytes() > 0 && openBytes() + bytes(question) > shortQueueBytes())) {
+        if (cost > credit || !fitsWindow(bytes(question))) {
             return Optional.empty();
         }
         if (isPrimary) {
             open.add(reservationOf(question).request(), bytes(question));
         }
         return take(question, cost);
+    }
+
+    /**
+     * Turns that exceed half the window go one at a time. But they do not wait for much smaller ones, which pass them in the queue: a
+     * faulty client could always have one of those open.
+     */
+    private boolean fitsWindow(long bytes) {
+        return openBytes() + Math.min(bytes, halfWindow()) <= shortQueueBytes()
+                && (bytes <= halfWindow() || open.largest() <= Math.max(halfWindow(), bytes / 2));
     }
 
     /** Only the first question spends credit, so no client uses up more than its share. */

@@ -42,6 +42,10 @@ final class OpenTurns {
         turns.values().removeIf(List::isEmpty);
     }
 
+    long largest() {
+        return turns.values().stream().flatMap(List::stream).mapToLong(Turn::bytes).reduce(0, Math::max);
+    }
+
     long bytesOf(ClientId client) {
         return turns.getOrDefault(client, List.of()).stream()
                 .mapToLong(Turn::bytes)

@@ -143,6 +143,16 @@ class AdmissionQueueTest extends TestParts {
         assertThat(admitted()).hasSize(1);
     }
 
+    /** They always go first, so the window would never be empty. */
+    @Test
+    void smallUnusedTurnsDoNotKeepALargeOneOut() {
+        admittedAfter(1, true);
+        reserve(3, 1, 1, 1);
+        reserve(0, 1, 1, 1_000_000);
+
+        assertThat(admitted()).extracting(id -> id.client().value()).containsExactly(3, 0);
+    }
+
     @Test
     void reservationsThatNobodyRepeatsCostNothing() {
         reserveOnce(40, BYTES);
