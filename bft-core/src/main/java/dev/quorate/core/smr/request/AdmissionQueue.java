@@ -25,7 +25,7 @@ import java.util.Optional;
  * <p>A faulty client needs no turn to fill the pool. So a client's backlog counts only {@linkplain #mostCounted up to a point}, beyond which
  * it delays that client's own turns. And however long the pool is, the waiting clients get half their share of what is ordered.
  *
- * <p>Bound: for each client, two reservations for each of {@code S_c} sessions.
+ * <p>Bound: for each client, two reservations and two open turns for each of {@code S_c} sessions.
  */
 public final class AdmissionQueue {
     /** A client that still waits repeats its reservation at least once in eight retries. */
@@ -141,8 +141,9 @@ public final class AdmissionQueue {
 
     /** Null if no question may be answered. */
     private RequestId first(boolean hasQueue) {
-        return queue.first((client, bytes) ->
-                open.bytesOf(client) >= halfWindow() || (hasQueue && pool.bytesOf(client) > mostCounted()));
+        return queue.first((client, bytes) -> open.bytesOf(client) >= halfWindow()
+                || open.countOf(client) >= turnsPerClient
+                || (hasQueue && pool.bytesOf(client) > mostCounted()));
     }
 
     private Reservation reservationOf(RequestId question) {

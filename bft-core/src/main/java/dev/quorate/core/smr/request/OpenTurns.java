@@ -43,7 +43,14 @@ final class OpenTurns {
     }
 
     long largest() {
-        return turns.values().stream().flatMap(List::stream).mapToLong(Turn::bytes).reduce(0, Math::max);
+        return turns.values().stream()
+                .flatMap(List::stream)
+                .mapToLong(Turn::bytes)
+                .reduce(0, Math::max);
+    }
+
+    int countOf(ClientId client) {
+        return turns.getOrDefault(client, List.of()).size();
     }
 
     long bytesOf(ClientId client) {

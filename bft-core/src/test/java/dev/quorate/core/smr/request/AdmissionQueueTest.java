@@ -153,6 +153,20 @@ class AdmissionQueueTest extends TestParts {
         assertThat(admitted()).extracting(id -> id.client().value()).containsExactly(3, 0);
     }
 
+    /** Every event looks at all open turns. */
+    @Test
+    void aClientHasNoMoreOpenTurnsThanItMayReserve() {
+        admittedAfter(1, true);
+        queue.onScheduled(List.of(large(1, 8, 1_000_000), large(1, 9, 1_000_000)));
+        int turns = 0;
+        for (long session = 1; session <= 1_000; session++) {
+            reserve(3, session, 1, 1);
+            turns += admitted().size();
+        }
+
+        assertThat(turns).isEqualTo(32);
+    }
+
     @Test
     void reservationsThatNobodyRepeatsCostNothing() {
         reserveOnce(40, BYTES);
