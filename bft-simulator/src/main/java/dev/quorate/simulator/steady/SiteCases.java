@@ -73,6 +73,11 @@ final class SiteCases {
                         Deployment.of(4, 3, 1_000_000).withLinks(10, 25),
                         steady(60),
                         SHARE.atLeast(0.9)),
+                scripted(
+                        "bulk-long-links",
+                        Deployment.of(4, 8, 1_000_000).withLinks(50, 100),
+                        steady(20),
+                        SHARE.atLeast(0.75)),
                 full("large-results", Deployment.of(4, 32, 16).withResults(BULK), 10, 0.7),
                 scripted(
                         "small-beside-bulk",

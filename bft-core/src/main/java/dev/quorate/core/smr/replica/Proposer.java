@@ -303,7 +303,7 @@ public final class Proposer {
     /** Very large requests must not pass for long links, or a faulty client could open the window for a queue of them. */
     private long mostBaseMillis(Batch batch) {
         return parts.judge.isVeryLarge(largestRequest(batch))
-                ? parts.synchronizer.timeoutTicks() * parts.limits.get(Limit.STATUS_INTERVAL) / 2
+                ? parts.synchronizer.timeoutTicks() * parts.limits.get(Limit.STATUS_INTERVAL)
                 : Long.MAX_VALUE;
     }
 

@@ -106,7 +106,7 @@ final class PipelineTest {
 
     /** If such requests are all that it sees, the primary would otherwise take their time for that of its links. */
     @ParameterizedTest
-    @CsvSource({"500, true", "2600, false"})
+    @CsvSource({"1000, true", "2600, false"})
     void requestsThatTakeSecondsDoNotOpenTheWindow(long mostBaseMillis, boolean staysShut) {
         pipeline.onProposed(last.next(), now, 1_000_000, mostBaseMillis);
         pipeline.onOrdered(last.next(), now + 2_600);
