@@ -316,7 +316,9 @@ final class ClientSession {
         }
         outstanding.onAnswer(answer, effects);
         boolean waits = (lastNumber > 0 && !outstanding.isEmpty()) || admission.awaitedBytes() > 0;
-        if (waits && answer.view().compareTo(view.get()) > 0 && times.now() - askedForViewAt >= times.configuredRetry()) {
+        if (waits
+                && answer.view().compareTo(view.get()) > 0
+                && times.now() - askedForViewAt >= times.configuredRetry()) {
             askedForViewAt = times.now(); // One replica's word is not enough.
             effects.add(new ClientEffect.SendToAll(
                     sealer.seal(new Request(Question.VIEW.beside(nextRequest()), Bytes.EMPTY))));

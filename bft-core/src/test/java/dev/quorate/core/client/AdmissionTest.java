@@ -73,6 +73,15 @@ class AdmissionTest {
         answers(2, 1, Question.VIEW).sends(1, 2, BULK);
     }
 
+    @Test
+    void oneReplicaThatShowsALaterViewMakesTheSessionAskAllButOnlyOnceInARetry() {
+        admits(0).sends(0, 2, BULK);
+
+        assertThat(sent(answers(0, 1, Question.PROBE))).containsExactly("ask");
+        assertThat(sent(answers(0, 5, Question.PROBE))).isEmpty();
+        assertThat(sent(answers(2, 1, Question.VIEW))).containsExactly("reserve 2");
+    }
+
     @ParameterizedTest
     @CsvSource({"200, 799, send 3", "201, 0, reserve 3", "0, 800, reserve 3"})
     void aTurnEndsWithASlowCallOrAPause(long callMillis, long pauseMillis, String next) {

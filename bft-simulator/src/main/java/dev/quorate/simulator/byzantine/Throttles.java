@@ -52,10 +52,9 @@ public final class Throttles {
         }
     }
 
-    /** Holds requests until their sessions need a turn for the next, and hears reservations only at a fixed rate of their bytes. */
+    /** Hears reservations only at a fixed rate of their bytes. */
     public static final class Ration implements Behaviour {
         private static final long BURST_NANOS = 3_000_000_000L;
-        private static final long SLOW_CALL_NANOS = 1_100_000_000;
 
         private final double bytesPerSecond;
         private long nextNanos = -BURST_NANOS;
@@ -66,12 +65,10 @@ public final class Throttles {
 
         @Override
         public OptionalLong delayNanos(Verified<? extends Message> message, Peer from, Adversary adversary) {
-            if (!(message.message() instanceof Request request) || !adversary.isPrimary()) {
-                return AT_ONCE;
-            } else if (!request.id().isQuestion()) {
-                return OptionalLong.of(SLOW_CALL_NANOS);
-            }
-            Optional<Reservation> wish = Reservation.in(request);
+            Optional<Reservation> wish =
+                    message.message() instanceof Request request && request.id().isQuestion() && adversary.isPrimary()
+                            ? Reservation.in(request)
+                            : Optional.empty();
             if (wish.isEmpty()) {
                 return AT_ONCE;
             } else if (adversary.nowNanos() < nextNanos) {

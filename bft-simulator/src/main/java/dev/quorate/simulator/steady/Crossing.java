@@ -13,12 +13,14 @@ import static dev.quorate.simulator.steady.Part.HOLDS;
 import static dev.quorate.simulator.steady.Part.LAGS;
 import static dev.quorate.simulator.steady.Part.LINGERS;
 import static dev.quorate.simulator.steady.Part.MUTE;
+import static dev.quorate.simulator.steady.Part.NIBBLES;
 import static dev.quorate.simulator.steady.Part.PACES;
 import static dev.quorate.simulator.steady.Part.PADS;
 import static dev.quorate.simulator.steady.Part.RATIONS;
 import static dev.quorate.simulator.steady.Part.REJOINS;
 import static dev.quorate.simulator.steady.Part.REJOINS_TO_LEAD;
 import static dev.quorate.simulator.steady.Part.RESIGNS;
+import static dev.quorate.simulator.steady.Part.SLOWS;
 import static dev.quorate.simulator.steady.Part.SPINS;
 import static dev.quorate.simulator.steady.Part.STARVES;
 import static dev.quorate.simulator.steady.Part.STUFFS;
@@ -61,18 +63,19 @@ final class Crossing {
             named("rotation-under-overload", Scene.OVERLOAD),
             named("small-beside-largest", Scene.MIXED),
             named("primary-paces", Scene.MEDIUM_CALLS, PACES),
-            named("primary-rations-turns", Scene.BULK, RATIONS),
+            named("primary-rations-turns", Scene.BULK, RATIONS, SLOWS),
             named("backup-pads-with-batches", Scene.THIN, PADS, RESIGNS, MUTE),
             named("backup-feigns-lag", Scene.CROWD, LAGS),
             strict("backup-rejoins", Scene.SMALL_CALLS, REJOINS),
             strict("backup-rejoins-to-lead", Scene.SMALL_CALLS, REJOINS_TO_LEAD, DEAF),
             named("backup-rejoins-beside-largest", Scene.LARGEST, REJOINS),
             strict("client-complains", Scene.SMALL_CALLS, UNSEATS),
+            named("clients-reserve-in-vain", Scene.RARE_HUGE_CALLS, HOARDS, NIBBLES),
             named("client-hoards-turns", Scene.FULL, HOARDS, FLOODS),
             strict("primary-feigns-full-uplink", Scene.SMALL_CALLS, HOLDS, FEIGNS, CHATTERS, UNSEATS),
             strict("primary-just-in-time-and-reservation", Scene.SMALL_CALLS, LINGERS, FEIGNS),
             named("client-and-lingering-replica", Scene.SMALL_CALLS, LINGERS, USES_UP_TRIALS, UNSEATS),
-            named("client-and-rationing-replica", Scene.BULK, RATIONS, UNSEATS),
+            named("client-and-rationing-replica", Scene.BULK, RATIONS, SLOWS, UNSEATS),
             named("client-and-starving-replica", Scene.THIN, STARVES, CHATTERS, UNSEATS, SURPRISES),
             named("client-and-clinging-replica", Scene.THINNEST, STARVES, SPINS, CLINGS, UNSEATS),
             named("client-stuffs-the-handover", Scene.THINNEST, STARVES, WITHHOLDS_VOTES, CHATTERS, UNSEATS, STUFFS),

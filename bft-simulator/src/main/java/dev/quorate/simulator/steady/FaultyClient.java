@@ -117,7 +117,11 @@ final class FaultyClient implements SimNetwork.Node {
 
     /** Keeps announcing a request of the largest size, and never sends it. */
     void reserveInVain() {
-        testbed.every(Testbed.SECOND, () -> reserve(UNUSED_SESSIONS, false));
+        testbed.every(Testbed.SECOND, () -> reserve(UNUSED_SESSIONS, largest(), false));
+    }
+
+    void reserveOneByte() {
+        testbed.every(Testbed.SECOND / 2, () -> reserve(UNUSED_SESSIONS, 1, false));
     }
 
     /** Reserves as many of the largest turns as it may, half of them as retransmissions, and uses none. */
@@ -125,11 +129,12 @@ final class FaultyClient implements SimNetwork.Node {
         int sessions = limit(Limit.SESSIONS_PER_CLIENT);
         testbed.every(
                 Testbed.SECOND / 2,
-                () -> IntStream.range(0, 2 * sessions).forEach(i -> reserve(UNUSED_SESSIONS + i, i % 2 == 1)));
+                () -> IntStream.range(0, 2 * sessions)
+                        .forEach(i -> reserve(UNUSED_SESSIONS + i, largest(), i % 2 == 1)));
     }
 
-    private void reserve(long inSession, boolean isRepetition) {
-        Reservation wish = new Reservation(request(inSession, 1).id(), limit(Limit.MAX_OPERATION_BYTES), isRepetition);
+    private void reserve(long inSession, int bytes, boolean isRepetition) {
+        Reservation wish = new Reservation(request(inSession, 1).id(), bytes, isRepetition);
         ask(new Request(new RequestId(id, inSession, RequestId.QUESTION), wish.encode()), replica -> true);
     }
 
@@ -177,7 +182,7 @@ final class FaultyClient implements SimNetwork.Node {
 
     /** Keeps one request of the largest size under way in each of its sessions. */
     void sendLargeRequests() {
-        keepCalling(limit(Limit.MAX_OPERATION_BYTES), limit(Limit.SESSIONS_PER_CLIENT), 0);
+        keepCalling(largest(), limit(Limit.SESSIONS_PER_CLIENT), 0);
     }
 
     /** The same with requests that are not quite very large. */
@@ -204,7 +209,7 @@ final class FaultyClient implements SimNetwork.Node {
 
     /** Now and then sends one of these primaries a request of the largest size, of which its backups have not heard. */
     void surprise(IntPredicate primaries) {
-        Bytes operation = Bytes.wrap(new byte[limit(Limit.MAX_OPERATION_BYTES)]);
+        Bytes operation = Bytes.wrap(new byte[largest()]);
         testbed.every(SURPRISE_NANOS, () -> {
             if (primaries.test(testbed.primary())) {
                 ask(awaitedRequest(1, operation), this::isPrimary);
@@ -214,7 +219,7 @@ final class FaultyClient implements SimNetwork.Node {
 
     /** Sends each of these primaries one request of the largest size when its view begins. */
     void greet(IntPredicate primaries) {
-        Bytes operation = Bytes.wrap(new byte[limit(Limit.MAX_OPERATION_BYTES)]);
+        Bytes operation = Bytes.wrap(new byte[largest()]);
         testbed.every(5 * PERIOD_NANOS, () -> {
             if (greeted != testbed.primary() && primaries.test(testbed.primary())) {
                 ask(awaitedRequest(GREETING_SESSION, operation), this::isPrimary);
@@ -247,6 +252,10 @@ final class FaultyClient implements SimNetwork.Node {
                 testbed.after(2 * Testbed.SECOND, replica::resumeService);
             }
         });
+    }
+
+    private int largest() {
+        return limit(Limit.MAX_OPERATION_BYTES);
     }
 
     private int limit(Limit limit) {

@@ -27,12 +27,14 @@ enum Part {
 
     /** Orders a little more than the thinnest links would carry. */
     PACES(testbed -> new Throttles.Pace(1.1 * floorPerSecond(testbed))),
-    /** Makes every call need a turn, and grants turns only at that rate. */
+    /** Grants turns only at that rate. */
     RATIONS(testbed -> new Throttles.Ration(floorPerSecond(testbed))),
     /** Takes up requests just before their clients would complain. */
     LINGERS(testbed -> new Slowdowns.DelayRequests(Limit.CLIENT_RETRY, 0.48)),
     /** Takes up requests just before it would count as silent. */
     DELAYS(testbed -> new Slowdowns.DelayRequests(Limit.VIEW_TIMEOUT, 0.85)),
+    /** Holds requests just so long that their sessions need a turn for the next. */
+    SLOWS(testbed -> new Throttles.Hold(testbed.callers().size(), 1_100 * Testbed.MILLI)),
     /** Holds the requests of correct clients for most of their timeout. */
     HOLDS(testbed -> new Throttles.Hold(testbed.callers().size(), 6 * Testbed.SECOND)),
     /** Holds them for exactly their timeout. */
@@ -74,6 +76,8 @@ enum Part {
     FEIGNS((testbed, isCorrect) -> testbed.faultyClient().reserveInVain(), Part::isReservation),
     /** Reserves all the turns that it may, and uses none. */
     HOARDS((testbed, isCorrect) -> testbed.faultyClient().hoardTurns(), Part::isReservation),
+    /** Always has one turn of a single byte. */
+    NIBBLES((testbed, isCorrect) -> testbed.secondFaultyClient().reserveOneByte(), Part::isReservation),
     /** Keeps requests of the largest size under way, without waiting for turns. */
     FLOODS((testbed, isCorrect) -> testbed.faultyClient().sendLargeRequests(), Part::isLarge),
     /** The same with requests that are too small to be announced, which a replaced primary then hands over. */

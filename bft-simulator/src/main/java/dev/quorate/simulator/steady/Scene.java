@@ -13,6 +13,13 @@ enum Scene {
     /** Several times the rate that the thinnest links allow. */
     MEDIUM_CALLS(Deployment.of(4, 8, 32 << 10).withLinks(1_000, 20)),
     HUGE_CALLS(Deployment.of(4, 1, 1_000_000).withLinks(1_000, 50)),
+    /** Clients pause for so long that each call needs a turn. */
+    RARE_HUGE_CALLS(Deployment.of(4, 8, 1_000_000).withLinks(1_000, 25)) {
+        @Override
+        void prepare(SiteRun run) {
+            run.testbed().callers().forEach(caller -> caller.setPauseNanos(5 * Testbed.SECOND));
+        }
+    },
     LARGE_RESULTS(Deployment.of(4, 2, 16).withResults(128 << 10).withLinks(1_000, 25)),
     /** Like a machine that is short of CPU. */
     SLOW_MACHINES(Deployment.of(4, 16, 1 << 10).withDepth(4).withLinks(1_000, 1)) {

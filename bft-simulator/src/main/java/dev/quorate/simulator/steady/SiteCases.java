@@ -297,6 +297,8 @@ final class SiteCases {
         run.pass(1);
         run.beginMeasurement();
         run.pass(20);
+        run.state(SHARE, run.measurement().get(SHARE));
+        run.pass(28); // No call may fail in the last view change that the overload has caused.
     }
 
     private static void tryPrimaries(SiteRun run) {

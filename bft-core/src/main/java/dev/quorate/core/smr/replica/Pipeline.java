@@ -49,6 +49,10 @@ final class Pipeline {
         return window.hasRoom() || open.size() < 2;
     }
 
+    long windowBytes() {
+        return window.bytes();
+    }
+
     /** Whether a request of this size alone fills the window. */
     boolean exceedsWindow(long bytes) {
         return bytes > window.bytes();

@@ -43,7 +43,6 @@ final class RequestHandler {
         Optional<Request> held = parts.pool.orderable(wish.request());
         if (held.isPresent()) {
             waits.onRepeated(held.get(), false);
-            forwarding.onRepeated(wish.request());
             parts.replies.onNeeded();
         } else if (parts.sessions.scheduled(wish.request()) >= wish.request().number()) {
             admit(id); // The client lacks replies.

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Holds {@link Reservation}s until the cluster has room for their bytes, so that overload waits and expires in the clients. Clients take
@@ -51,6 +52,7 @@ public final class AdmissionQueue {
     private long credit;
 
     private long tick;
+    private long carriedBytes;
     private boolean isPrimary;
     private boolean hasOldRequests;
 
@@ -69,15 +71,36 @@ public final class AdmissionQueue {
     /** A repeated question keeps its place, unless it asks for more. Returns false if its client has too many. */
     public boolean add(RequestId question, Reservation reservation) {
         if (waiting.containsKey(question) && !keepsPlace(reservationOf(question), reservation)) {
-            waiting.remove(question);
-            queue.remove(question.client(), question);
+            remove(question);
         }
-        if (!waiting.containsKey(question) && queue.sessionsOf(question.client()) >= turnsPerClient) {
+        if (reservation.isRepetition()) {
+            forgetFirstTurnsOf(reservation.request());
+        }
+        if (!waiting.containsKey(question)
+                && queue.sessionsOf(question.client()).size() >= turnsPerClient) {
             return false;
         }
         waiting.put(question, new Waiting(reservation, tick));
         queue.add(question.client(), question, reservation.isRepetition() ? 0 : bytes(question));
         return true;
+    }
+
+    /** These requests were sent to another primary, so the turns that they had needed for that would stay unused. */
+    private void forgetFirstTurnsOf(RequestId last) {
+        Predicate<RequestId> wasSent = request -> request.client().equals(last.client())
+                && request.session() == last.session()
+                && request.number() <= last.number();
+        queue.sessionsOf(last.client()).stream()
+                .filter(question -> !reservationOf(question).isRepetition()
+                        && wasSent.test(reservationOf(question).request()))
+                .toList()
+                .forEach(this::remove);
+        open.close(wasSent);
+    }
+
+    private void remove(RequestId question) {
+        waiting.remove(question);
+        queue.remove(question.client(), question);
     }
 
     private boolean keepsPlace(Reservation earlier, Reservation later) {
@@ -123,7 +146,7 @@ public final class AdmissionQueue {
      * faulty client could always have one of those open.
      */
     private boolean fitsWindow(long bytes) {
-        return openBytes() + Math.min(bytes, halfWindow()) <= shortQueueBytes()
+        return openBytes() + Math.min(bytes, halfWindow()) <= 2 * halfWindow()
                 && (bytes <= halfWindow() || open.largest() <= Math.max(halfWindow(), bytes / 2));
     }
 
@@ -175,7 +198,7 @@ public final class AdmissionQueue {
     }
 
     private long halfWindow() {
-        return shortQueueBytes() / 2;
+        return Math.max(shortQueueBytes(), carriedBytes) / 2;
     }
 
     private long openBytes() {
@@ -191,8 +214,13 @@ public final class AdmissionQueue {
         }
     }
 
-    /** A status interval has passed. */
-    public void onTick(boolean isActivePrimary) {
+    /**
+     * A status interval has passed.
+     *
+     * @param carriedBytes how much of its own proposals this replica's links carry without a queue
+     */
+    public void onTick(boolean isActivePrimary, long carriedBytes) {
+        this.carriedBytes = carriedBytes;
         tick++;
         throughput.onTick();
         open.onTick();

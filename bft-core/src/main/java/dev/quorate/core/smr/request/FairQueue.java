@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
@@ -77,9 +78,9 @@ final class FairQueue<S> {
         return queue.size();
     }
 
-    /** How many sessions of a client wait. */
-    int sessionsOf(ClientId id) {
-        return clients.containsKey(id) ? clients.get(id).sessions.size() : 0;
+    /** The sessions of a client that wait. */
+    Set<S> sessionsOf(ClientId id) {
+        return clients.containsKey(id) ? clients.get(id).sessions.keySet() : Set.of();
     }
 
     /**

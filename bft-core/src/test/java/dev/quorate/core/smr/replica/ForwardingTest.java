@@ -8,9 +8,9 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
+import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
-import dev.quorate.core.message.Reservation;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Step;
 import dev.quorate.core.smr.TestParts;
@@ -35,10 +35,9 @@ class ForwardingTest extends TestParts {
         return sessionsIn(step(() -> IntStream.rangeClosed(1, sessions).forEach(session -> offer(0, session, bytes))));
     }
 
-    private RequestId offer(int client, long session, int bytes) {
+    private void offer(int client, long session, int bytes) {
         RequestId id = new RequestId(new ClientId(client), session, 1);
         requests.onRequest(keys.clientSealer(client).seal(new Request(id, Bytes.wrap(new byte[bytes]))));
-        return id;
     }
 
     private static List<Long> sessionsIn(Step step) {
@@ -79,53 +78,50 @@ class ForwardingTest extends TestParts {
         assertThat(IntStream.range(0, 6).map(this::flood).sum()).isEqualTo(4 * 64);
     }
 
-    /** Enters the next view, and returns what has gone out once the hand-over has had time. */
-    private List<Long> handOver() {
-        return sessionsIn(step(() -> {
-            bare.enter();
-            repeat(8, () -> bare.forwarding.onTick(true));
-        }));
-    }
-
-    /** The cluster has ordered so many mebibytes in the last two seconds. */
-    private void order(int mebibytes) {
-        List<Request> batch = List.of(new Request(request(3, 1, 1).message().id(), Bytes.wrap(new byte[1 << 20])));
-        repeat(mebibytes, () -> {
-            parts.admissions.onScheduled(batch);
-            parts.judge.onScheduled(batch, false);
-        });
+    /** The sessions that are shown this replica's view. */
+    private static List<Long> toldIn(Step step) {
+        return step.of(Effect.SendToClient.class).stream()
+                .map(sent -> ((Reply) sent.reply().message()).request())
+                .filter(RequestId::isQuestion)
+                .map(RequestId::session)
+                .toList();
     }
 
     @Test
-    void aPrimaryThatIsReplacedPassesOnFourMibOfAClient() {
+    void aPrimaryThatIsReplacedPassesOnSmallRequestsAndShowsTheOtherSessionsTheView() {
         parts.synchronizer.resume(new View(1), true);
-        arrive(8, 1 << 20);
-        order(64);
+        offer(0, 1, 100_000);
+        offer(1, 2, 1_000_000);
+        offer(2, 3, 3_000);
         parts.synchronizer.resume(new View(2), true);
 
-        assertThat(handOver()).hasSize(4);
+        Step step = step(bare::enter);
+
+        assertThat(sessionsIn(step)).containsExactly(3L);
+        assertThat(toldIn(step)).containsExactly(1L, 2L);
+        parts.synchronizer.resume(new View(3), true);
+        assertThat(sessionsIn(step(bare::enter))).isEmpty();
     }
 
     @Test
-    void aPrimaryThatIsReplacedPassesOnASecondsThroughputHalfAtATime() {
+    void aPrimaryThatIsReplacedPassesOnNoMoreThanASecondsThroughput() {
         parts.synchronizer.resume(new View(1), true);
-        IntStream.range(0, 12).forEach(session -> offer(session % 4, session + 1, 1 << 20));
-        order(16);
+        Request large = new Request(request(0, 1, 1).message().id(), Bytes.wrap(new byte[3_000]));
+        for (int number = 0; number < 128; number++) {
+            RequestId id = new RequestId(large.client(), 1, 1L + number);
+            requests.onRequest(keys.clientSealer(0).seal(new Request(id, large.operation())));
+        }
         parts.synchronizer.resume(new View(2), true);
 
-        assertThat(sessionsIn(step(bare::enter))).hasSize(4);
-        assertThat(sessionsIn(step(() -> repeat(8, () -> bare.forwarding.onTick(true)))))
-                .hasSize(4);
+        Step step = step(bare::enter);
+
+        assertThat(sessionsIn(step)).hasSize((int) (1 + parts.admissions.shortQueueBytes() / large.weight()));
+        assertThat(toldIn(step)).containsExactly(1L);
     }
 
     @Test
-    void oneClientGetsHalfOfAShortQueueHandedOver() {
-        parts.synchronizer.resume(new View(1), true);
-        arrive(16, 100_000);
-        offer(1, 99, 100_000);
-        parts.synchronizer.resume(new View(2), true);
-
-        assertThat(handOver()).containsExactly(1L, 2L, 99L);
+    void aBackupShowsItsViewToASessionWhoseRequestItKeeps() {
+        assertThat(toldIn(step(() -> offer(0, 7, 1_000_000)))).containsExactly(7L);
     }
 
     @Test
@@ -148,18 +144,6 @@ class ForwardingTest extends TestParts {
     }
 
     @Test
-    void aPrimaryThatIsReplacedPassesOnAllThatWaits() {
-        parts.synchronizer.resume(new View(1), true);
-        assertThat(arrive(4, 40_000)).isEmpty();
-
-        parts.synchronizer.resume(new View(2), true);
-        assertThat(handOver()).containsExactly(1L, 2L, 3L, 4L);
-
-        parts.synchronizer.resume(new View(3), true);
-        assertThat(sessionsIn(step(bare::enter))).isEmpty();
-    }
-
-    @Test
     void whileNothingIsOrderedTheOldestRequestGoesToAllOnceInATenure() {
         assertThat(arrive(1, 10)).hasSize(1);
         List<Integer> shownAt = new ArrayList<>();
@@ -172,46 +156,6 @@ class ForwardingTest extends TestParts {
             parts.pool.tick();
         }
         assertThat(shownAt).containsExactly(30, 60);
-    }
-
-    @Test
-    void aVeryLargeRequestWaitsWhileThePrimarysLinkMayBeFullOfIt() {
-        use(keys, new CommonParts());
-        requests = new RequestHandler(parts, bare.waits, bare.forwarding, () -> {}, false);
-        parts.judge.onAnnounced(1_000_000);
-        Runnable unanswered = () -> {
-            bare.passInterval(false);
-            parts.inTransit.probe((peer, name) -> {});
-        };
-
-        assertThat(arrive(1, 1_000_000)).isEmpty();
-        assertThat(sessionsIn(step(() -> repeat(29, unanswered)))).isEmpty();
-        assertThat(sessionsIn(step(unanswered))).contains(1L);
-        assertThat(parts.synchronizer.suspectsAlone()).isFalse();
-    }
-
-    @Test
-    void aPrimaryThatIsReplacedPassesOnSmallRequestsFirstAndOneVeryLargeOne() {
-        parts.synchronizer.resume(new View(1), true);
-        offer(0, 1, 600_000);
-        offer(1, 2, 600_000);
-        offer(2, 99, 0);
-        parts.synchronizer.resume(new View(2), true);
-
-        assertThat(handOver()).containsExactly(99L, 1L);
-    }
-
-    @Test
-    void noVeryLargeRequestIsHandedOverWhileAClientIsAboutToSendItsOwn() {
-        parts.synchronizer.resume(new View(1), true);
-        offer(0, 1, 600_000);
-        RequestId repeated = offer(1, 2, 600_000);
-        Bytes wish = new Reservation(repeated, 600_000, true).encode();
-        requests.onRequest(
-                keys.clientSealer(1).seal(new Request(new RequestId(repeated.client(), 2, RequestId.QUESTION), wish)));
-        parts.synchronizer.resume(new View(2), true);
-
-        assertThat(handOver()).isEmpty();
     }
 
     @Test
@@ -264,38 +208,34 @@ class ForwardingTest extends TestParts {
         return step.of(Effect.Send.class).stream().map(Effect.Send::to).toList();
     }
 
-    @Test
-    void aPrimaryThatIsReplacedPassesOnOlderBulkFirstUnlessItIsMuchLarger() {
-        parts.synchronizer.resume(new View(1), true);
-        for (int session = 4; session >= 1; session--) {
-            int bytes = session == 4 ? 40_000 : 10_000 + session;
-            Request large = new Request(request(0, session, 1).message().id(), Bytes.wrap(new byte[bytes]));
-            requests.onRequest(keys.clientSealer(0).seal(large));
-            bare.passInterval(true);
-        }
-        requests.onRequest(request(1, 99, 1));
-        parts.synchronizer.resume(new View(2), true);
-
-        assertThat(sessionsIn(step(bare::enter))).containsExactly(99L, 3L, 2L, 1L, 4L);
-    }
-
     /** Its own votes wait behind that request. */
     @Test
     void aReplicaThatPassesOnAVeryLargeRequestAllowsThePrimaryTheTimeForIt() {
         parts.synchronizer.resume(new View(1), true);
         arrive(1, 1_000_000);
-        parts.synchronizer.resume(new View(2), true);
+        parts.synchronizer.resume(new View(4), true);
+        bare.enter();
         assertThat(parts.judge.ticksForProposal()).isZero();
 
-        assertThat(handOver()).containsExactly(1L);
+        assertThat(ticks(5)).containsExactly(1L);
 
         assertThat(parts.judge.ticksForProposal()).isEqualTo(25);
+    }
+
+    /** Replica 1 is the third backup after replica 2. */
+    @Test
+    void backupsTakeTurnsToForwardAVeryLargeRequest() {
+        parts.synchronizer.resume(new View(2), true);
+        arrive(1, 1_000_000);
+
+        assertThat(ticks(14)).isEmpty();
+        assertThat(ticks(1)).containsExactly(1L);
     }
 
     @Test
     void aPrimaryThatIsReplacedPassesOnNothingBeforeTheNextViewBegins() {
         parts.synchronizer.resume(new View(1), true);
-        arrive(1, 100_000);
+        arrive(1, 1_000);
         parts.synchronizer.resume(new View(2), false);
         assertThat(ticks(5)).isEmpty();
 

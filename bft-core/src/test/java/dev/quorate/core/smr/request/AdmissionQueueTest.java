@@ -28,6 +28,8 @@ class AdmissionQueueTest extends TestParts {
 
     private final AdmissionQueue queue = new AdmissionQueue(keys.config(), parts.pool, parts.sessions);
 
+    private long carriedBytes;
+
     private boolean reserve(int client, long session, long number, int bytes) {
         ClientId id = new ClientId(client);
         return queue.add(
@@ -45,7 +47,7 @@ class AdmissionQueueTest extends TestParts {
     private List<RequestId> admittedAfter(int ticks, boolean isPrimary) {
         repeat(ticks, () -> {
             parts.pool.tick();
-            queue.onTick(isPrimary);
+            queue.onTick(isPrimary, carriedBytes);
         });
         return admitted();
     }
@@ -165,6 +167,30 @@ class AdmissionQueueTest extends TestParts {
         }
 
         assertThat(turns).isEqualTo(32);
+    }
+
+    @Test
+    void onLinksThatCarryMoreTheWindowIsAsWide() {
+        carriedBytes = 8_500_000;
+        admittedAfter(1, true);
+        reserveOnce(20, 1_000_000);
+
+        assertThat(admitted()).hasSize(8);
+    }
+
+    @Test
+    void aRepetitionTakesThePlaceOfTheTurnsThatItsRequestsFirstNeeded() {
+        admittedAfter(1, true);
+        reserve(0, 1, 1, 1_000_000);
+        reserve(0, 2, 1, 1_000_000);
+        assertThat(admitted()).hasSize(1);
+
+        for (long session = 1; session <= 2; session++) {
+            RequestId sent = new RequestId(new ClientId(0), session, 1);
+            queue.add(new RequestId(sent.client(), 100 + session, RequestId.QUESTION), new Reservation(sent, 9, true));
+        }
+
+        assertThat(admitted()).extracting(RequestId::session).containsExactly(101L, 102L);
     }
 
     @Test
