@@ -30,6 +30,9 @@ final class UsigBudgetPhase {
     /** A complaint of the last calls may still come, and stands for two retries. It may rightly replace the primary. */
     private static final int RETRIES_TO_SETTLE = 5;
 
+    /** The last REJOIN of a liar may be ordered at any time until the budgets are spent. The next epoch begins within this time. */
+    private static final long IN_FLIGHT_NANOS = 3_000_000_000L;
+
     private final World world;
     private final SimCluster cluster;
     private final FaultInjector injector;
@@ -62,14 +65,21 @@ final class UsigBudgetPhase {
                 () -> false);
         if (cluster.config().protocol() != Protocol.MINBFT) {
             return Optional.empty();
-        } else if (!hasCorrectPrimary()) {
+        }
+        injector.strike(new Fault(
+                -1,
+                Fault.Kind.SHORT_BUDGET,
+                world.now(),
+                IN_FLIGHT_NANOS + DURATION_NANOS,
+                new Places(cluster.config()).all(),
+                0));
+        stepper.runUntil(world.now() + IN_FLIGHT_NANOS, () -> false);
+        if (!hasCorrectPrimary()) {
             world.exempt(Exemption.UNSETTLED_IDLE_CLUSTER);
             return Optional.empty();
         }
         world.judged(Invariant.USIG_BUDGET);
         List<Standing> before = standings();
-        injector.strike(new Fault(
-                -1, Fault.Kind.SHORT_BUDGET, world.now(), DURATION_NANOS, new Places(cluster.config()).all(), 0));
         cluster.activeClients().forEach(client -> client.startLastRound(2));
         stepper.runUntil(world.now() + DURATION_NANOS - 1, () -> false);
         List<Standing> after = standings();
