@@ -76,6 +76,7 @@ final class UsigBudgetPhase {
         stepper.runUntil(world.now() + IN_FLIGHT_NANOS, () -> false);
         if (!hasCorrectPrimary()) {
             world.exempt(Exemption.UNSETTLED_IDLE_CLUSTER);
+            stepper.runUntil(world.now() + DURATION_NANOS, () -> false);
             return Optional.empty();
         }
         world.judged(Invariant.USIG_BUDGET);

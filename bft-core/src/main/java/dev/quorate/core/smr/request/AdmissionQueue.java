@@ -68,7 +68,7 @@ public final class AdmissionQueue {
         this.credit = burst();
     }
 
-    /** A repeated question keeps its place, unless it asks for more. Returns false if its client has too many. */
+    /** A repeated question keeps its place, unless it asks for more or for something else. Returns false if its client has too many. */
     public boolean add(RequestId question, Reservation reservation) {
         if (waiting.containsKey(question) && !keepsPlace(reservationOf(question), reservation)) {
             remove(question);
@@ -85,7 +85,7 @@ public final class AdmissionQueue {
         return true;
     }
 
-    /** These requests were sent to another primary, so the turns that they had needed for that would stay unused. */
+    /** These requests have been sent, so their earlier reservations and open turns would stay unused. */
     private void forgetFirstTurnsOf(RequestId last) {
         Predicate<RequestId> wasSent = request -> request.client().equals(last.client())
                 && request.session() == last.session()
@@ -217,7 +217,7 @@ public final class AdmissionQueue {
     /**
      * A status interval has passed.
      *
-     * @param carriedBytes how much of its own proposals this replica's links carry without a queue
+     * @param carriedBytes the primary's congestion window
      */
     public void onTick(boolean isActivePrimary, long carriedBytes) {
         this.carriedBytes = carriedBytes;

@@ -189,6 +189,19 @@ class ForwardingTest extends TestParts {
     }
 
     @Test
+    void anAnnouncementHoldsNothingBackWhileThePrimaryOrders() {
+        parts.judge.onProposalAnnounced(1_000_000);
+        assertThat(arrive(1, 20_000)).isEmpty();
+
+        Step step = step(() -> repeat(5, () -> {
+            parts.pool.tick();
+            bare.forwarding.onTick(true);
+        }));
+
+        assertThat(sessionsIn(step)).containsExactly(1L);
+    }
+
+    @Test
     void aLargeRequestGoesToAllOnlyAfterATenureOfSilence() {
         arrive(1, 100_000);
         repeat(10, () -> {
