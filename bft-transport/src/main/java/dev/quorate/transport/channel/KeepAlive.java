@@ -58,10 +58,11 @@ final class KeepAlive extends ChannelDuplexHandler {
         next.cancel(false);
     }
 
+    /** TLS passes on only whole records, which a slow connection may not deliver in time. But it reports every read from the socket. */
     @Override
-    public void channelRead(ChannelHandlerContext ctx, Object message) {
+    public void channelReadComplete(ChannelHandlerContext ctx) {
         received = true;
-        ctx.fireChannelRead(message);
+        ctx.fireChannelReadComplete();
     }
 
     @Override

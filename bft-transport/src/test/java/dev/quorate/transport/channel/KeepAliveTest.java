@@ -8,6 +8,7 @@ import dev.quorate.testing.ClusterKeys;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.FixedLengthFrameDecoder;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +53,18 @@ class KeepAliveTest {
         }
         passPeriod();
         assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void aPeerIsNotSilentWhileOneRecordTricklesIn() {
+        channel.pipeline().addFirst(new FixedLengthFrameDecoder(16 << 10));
+        for (int i = 0; i < 10; i++) {
+            receive();
+            passPeriod();
+        }
+
+        assertThat(channel.inboundMessages()).isEmpty();
+        assertThat(channel.isOpen()).isTrue();
     }
 
     /** A busy replica does not read for a while. What the peer says waits in the kernel meanwhile. */
