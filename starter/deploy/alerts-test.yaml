@@ -199,6 +199,41 @@ tests:
           - {labels: '{alertname="QuorateFaultyReplica"}', value: 1}
           - {labels: '{alertname="QuorateCheckpointsStall"}', value: 1}
 
+  - name: two replicas see the primary change again and again
+    interval: 1m
+    input_series:
+      - {series: 'quorate_replicas{job="quorate", instance="a"}', values: 4x30}
+      - {series: 'quorate_tolerated_faults{job="quorate", instance="a"}', values: 1x30}
+      - {series: 'quorate_replicas{job="quorate", instance="b"}', values: 4x30}
+      - {series: 'quorate_tolerated_faults{job="quorate", instance="b"}', values: 1x30}
+      - {series: 'quorate_replicas{job="quorate", instance="c"}', values: 4x30}
+      - {series: 'quorate_tolerated_faults{job="quorate", instance="c"}', values: 1x30}
+      - {series: 'quorate_view_changes_total{job="quorate", instance="a"}', values: 0+3x30}
+      - {series: 'quorate_primaries_rotating{job="quorate", instance="b"}', values: 1x30}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", alertname="QuoratePrimaryKeepsChanging"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="QuoratePrimaryKeepsChanging"}', value: 1}
+
+  - name: a few view changes and one liar raise nothing
+    interval: 1m
+    input_series:
+      - {series: 'quorate_replicas{job="quorate", instance="a"}', values: 4x30}
+      - {series: 'quorate_tolerated_faults{job="quorate", instance="a"}', values: 1x30}
+      - {series: 'quorate_replicas{job="quorate", instance="b"}', values: 4x30}
+      - {series: 'quorate_tolerated_faults{job="quorate", instance="b"}', values: 1x30}
+      - {series: 'quorate_replicas{job="quorate", instance="c"}', values: 4x30}
+      - {series: 'quorate_tolerated_faults{job="quorate", instance="c"}', values: 1x30}
+      - {series: 'quorate_view_changes_total{job="quorate", instance="a"}', values: 0+1x30}
+      - {series: 'quorate_view_changes_total{job="quorate", instance="b"}', values: 0+1x30}
+      - {series: 'quorate_view_changes_total{job="quorate", instance="c"}', values: 0+99x30}
+      - {series: 'quorate_primaries_rotating{job="quorate", instance="c"}', values: 1x30}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", alertname="QuoratePrimaryKeepsChanging"})
+        eval_time: 25m
+        exp_samples: []
+
   - name: a replica reports its own trouble
     interval: 1m
     input_series:

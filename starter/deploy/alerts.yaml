@@ -49,6 +49,20 @@ groups:
           summary: "Checkpoints of {{ $labels.job }} are not becoming stable"
           description: "Too many replicas are missing or have different states. Their logs say how many agree."
 
+      - alert: QuoratePrimaryKeepsChanging
+        # Trials and a rolling restart replace each replica at most once or twice.
+        expr: |
+          count by (job) (
+            max by (job, instance) (increase(quorate_view_changes_total[10m]))
+              > on (job) group_left () (3 * quantile by (job) (0.5, max by (job, instance) (quorate_replicas)))
+            or max by (job, instance) (avg_over_time(quorate_primaries_rotating[10m])) > 0.8
+          ) > quantile by (job) (0.5, max by (job, instance) (quorate_tolerated_faults))
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The primary of {{ $labels.job }} keeps changing"
+          description: "The replicas' logs give the reason. If clients complain under every primary, reduce the load or raise clientRetryMillis."
+
   - name: quorate-replica
     rules:
       - alert: QuorateReplicaDown
