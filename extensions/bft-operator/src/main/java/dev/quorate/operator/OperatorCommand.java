@@ -12,6 +12,7 @@ import dev.quorate.operator.backup.VerifyCommand;
 import dev.quorate.operator.change.AdminsCommand;
 import dev.quorate.operator.change.ApplyCommand;
 import dev.quorate.operator.change.ClientsCommand;
+import dev.quorate.operator.change.FastReadsCommand;
 import dev.quorate.operator.change.KeysCommand;
 import dev.quorate.operator.change.LimitsCommand;
 import dev.quorate.operator.change.MembersCommand;
@@ -81,6 +82,7 @@ import picocli.CommandLine.Spec;
             ClientsCommand.class,
             KeysCommand.class,
             LimitsCommand.class,
+            FastReadsCommand.class,
             ProtocolCommand.class,
             UpgradeCommand.class,
             AdminsCommand.class,

@@ -35,6 +35,7 @@ public final class CommandGroups {
                     "clients",
                     "keys",
                     "limits",
+                    "fast-reads",
                     "protocol",
                     "upgrade",
                     "admins",
