@@ -21,9 +21,14 @@ class DeployFilesTest {
     private static final String HTTP_PORT = "17100";
 
     @Test
-    void theBenchmarksUseTheStartersJavaOptions() throws IOException {
-        assertThat(options("bft-sample-kv/src/main/resources/dev/quorate/sample/kv/cli/local/java.options"))
-                .isEqualTo(options("starter/java.options"));
+    void theBenchmarksUseTheJavaOptionsOfTheStartersLocalCluster() throws IOException {
+        List<String> deployed = options("starter/java.options");
+        List<String> local = options("bft-sample-kv/src/main/resources/dev/quorate/sample/kv/cli/local/java.options");
+
+        assertThat(local).startsWith(deployed.toArray(String[]::new));
+        assertThat(Sources.ROOT.resolve("starter/cluster"))
+                .content()
+                .contains("=(" + String.join(" ", local.subList(deployed.size(), local.size())) + ")");
     }
 
     private static List<String> options(String file) throws IOException {

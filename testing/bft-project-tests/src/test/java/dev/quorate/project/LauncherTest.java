@@ -66,12 +66,13 @@ class LauncherTest {
         Path target = packaged(KV);
         assertThat(run(KV, "put")).contains("made no archive").doesNotContain("SharedArchiveFile");
         assertThat(run(KV, "put")).doesNotContain("made no archive");
+        assertThat(run(KV, "replica")).doesNotContain("bootclasspath");
 
         write("bin/java", "#!/bin/sh\ntouch '" + target + "/rehearsal/kv.jsa' 2>/dev/null\necho \"$@\"\n");
         Files.setLastModifiedTime(target.resolve("kv.jsa.key"), FileTime.fromMillis(0));
 
         assertThat(run(KV, "put")).contains("SharedArchiveFile");
-        assertThat(run(KV, "replica")).doesNotContain("bootclasspath");
+        assertThat(run(KV, "replica")).contains("SharedArchiveFile").doesNotContain("TieredStopAtLevel");
         assertThat(target.resolve("rehearsal")).doesNotExist();
     }
 
