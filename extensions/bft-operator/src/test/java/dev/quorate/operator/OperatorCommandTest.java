@@ -110,7 +110,8 @@ class OperatorCommandTest {
             Ended set = run(new OperatorCommand(), "limits", "set", cluster, "pipelineDepth=9");
             assertThat(set.out()).contains("pipelineDepth is 9 batches instead of 8", "in force after");
             assertThat(run(new OperatorCommand(), "limits", cluster).out()).containsPattern("pipelineDepth +9 ");
-            assertThat(run(new OperatorCommand(), "fast-reads", cluster, "yes").err()).contains("'on' or 'off'");
+            assertThat(run(new OperatorCommand(), "fast-reads", cluster, "yes").err())
+                    .contains("'on' or 'off'");
             assertThat(run(new OperatorCommand(), "fast-reads", cluster).out()).isEqualToIgnoringNewLines("off");
             assertThat(run(new OperatorCommand(), "fast-reads", cluster, "on").out())
                     .contains("fast reads are allowed", "in force after");
