@@ -1,6 +1,7 @@
 package dev.quorate.core.smr.request;
 
 import dev.quorate.core.ClientId;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -80,7 +81,7 @@ final class FairQueue<S> {
 
     /** The sessions of a client that wait. */
     Set<S> sessionsOf(ClientId id) {
-        return clients.containsKey(id) ? clients.get(id).sessions.keySet() : Set.of();
+        return clients.containsKey(id) ? clients.get(id).sessions.keySet() : Collections.emptySet();
     }
 
     /**
