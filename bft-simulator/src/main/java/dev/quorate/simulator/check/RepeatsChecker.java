@@ -134,7 +134,7 @@ public final class RepeatsChecker {
         neededBytes += isNeeded ? length : 0;
         // Backups cannot tell why nothing is ordered, and the primary may have refused the request.
         boolean isInsisting = refused.exist() && message instanceof Request && frame.from() instanceof Peer.OfReplica;
-        repeatedBytes += isNeeded || isInsisting ? 0 : length;
+        repeatedBytes += isNeeded || isInsisting || isFirstManifestOfSender(frame, message, earlier) ? 0 : length;
         largestBytes = Math.max(largestBytes, length);
         if (inTransit >= COPIES_IN_TRANSIT) {
             fail("A copy was sent while " + inTransit + " others were in transit on its link", frame, earlier);
@@ -145,6 +145,14 @@ public final class RepeatsChecker {
             fail("Members needed " + neededBytes + " bytes, and got " + repeatedBytes + " more", frame, earlier);
         }
         earlier.add(new Copy(frame.from(), message.type(), frame.atNanos()));
+    }
+
+    /** A transfer asks every peer for the manifest, which also leases the state. A small answer costs no more than a vote. */
+    private static boolean isFirstManifestOfSender(SimEvent.Delivered frame, Message message, List<Copy> earlier) {
+        return message instanceof StatePart part
+                && part.part() == 0
+                && frame.frame().length() <= BULK_BYTES
+                && earlier.stream().noneMatch(copy -> copy.from().equals(frame.from()));
     }
 
     private static Object body(Message message) {
