@@ -146,12 +146,14 @@ final class NettySession {
     }
 
     void invoke(Request.Kind kind, Bytes operation, CompletableFuture<byte[]> result) {
-        startCancellable(result, ticket -> {
-            gathered.add(new ClientEvent.Invoke(ticket, operation, kind));
-            if (gathered.size() == 1) {
-                loop.execute(this::startGathered);
-            }
-        });
+        startCancellable(result, ticket -> gather(new ClientEvent.Invoke(ticket, operation, kind)));
+    }
+
+    private void gather(ClientEvent.Invoke invoke) {
+        gathered.add(invoke);
+        if (gathered.size() == 1) {
+            loop.execute(this::startGathered);
+        }
     }
 
     /** Starts, as one group, the invocations that arrived while this thread was busy. */
@@ -171,7 +173,14 @@ final class NettySession {
     }
 
     void read(Bytes operation, CompletableFuture<byte[]> result) {
-        startCancellable(result, ticket -> handleNext(new ClientEvent.Read(ticket, operation)));
+        startCancellable(result, ticket -> {
+            if (driver.core().protocol().config().fastReads()) {
+                handleNext(new ClientEvent.Read(ticket, operation));
+            } else {
+                // Ordered reads share a signature, as writes do.
+                gather(new ClientEvent.Invoke(ticket, operation, Request.Kind.OPERATION, true));
+            }
+        });
     }
 
     void prove(ProofQuery query, Optional<ClusterConfig> checker, CompletableFuture<byte[]> encoded) {

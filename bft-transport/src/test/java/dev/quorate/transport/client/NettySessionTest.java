@@ -9,9 +9,14 @@ import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.View;
+import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.client.ClientProtocol;
 import dev.quorate.core.client.ClientRules;
+import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
 import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.Sealer;
@@ -25,11 +30,14 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class NettySessionTest {
+    private final ClusterKeys keys = ClusterKeys.of(4, 1);
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
 
     @AfterEach
@@ -41,8 +49,13 @@ class NettySessionTest {
     @Test
     void whoeverWaitsIsToldOfAnyFailure() throws IOException {
         EventLoop loop = loops.next();
-        NettySession driver =
-                new NettySession(loop, loop, unableToSign(ClusterKeys.of(4, 1)), new Rejections("a test"));
+        NettySession driver = new NettySession(
+                loop,
+                loop,
+                core(() -> {
+                    throw new NoClassDefFoundError("a test says so");
+                }),
+                new Rejections("a test"));
         CompletableFuture<byte[]> result = new CompletableFuture<>();
         loop.execute(() -> driver.invoke(Request.Kind.OPERATION, Bytes.EMPTY, result));
         assertFailed(result);
@@ -54,6 +67,39 @@ class NettySessionTest {
         assertFailed(inspection);
     }
 
+    @Test
+    void orderedReadsThatBeginTogetherShareASignature() throws Exception {
+        EventLoop loop = loops.next();
+        AtomicInteger signatures = new AtomicInteger();
+        ClientCore core = core(signatures::incrementAndGet);
+        openSession(core);
+        signatures.set(0);
+        NettySession session = new NettySession(loop, loop, core, new Rejections("a test"));
+
+        loop.submit(() -> {
+                    for (int read = 0; read < 8; read++) {
+                        session.read(Bytes.EMPTY, new CompletableFuture<>());
+                    }
+                })
+                .get();
+
+        assertThat(loop.submit(signatures::get).get()).isEqualTo(1);
+    }
+
+    private void openSession(ClientCore core) {
+        RequestId question = new RequestId(core.id(), 1, RequestId.QUESTION);
+        Result usable =
+                Result.ok(Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(1).array()));
+        for (int replica = 0; replica < 4; replica++) {
+            Reply answer = new Reply(new ReplicaId(replica), View.ZERO, question, usable);
+            core.protocol()
+                    .handle(
+                            new ClientEvent.ReplyReceived(
+                                    keys.replicaSealer(replica).seal(answer)),
+                            System.nanoTime());
+        }
+    }
+
     private static void assertFailed(CompletableFuture<?> result) {
         assertThatThrownBy(result::join)
                 .cause()
@@ -63,8 +109,8 @@ class NettySessionTest {
                 .satisfies(e -> assertThat(((InvocationException) e).reason()).isEqualTo(Reason.CLOSED));
     }
 
-    private static ClientCore unableToSign(ClusterKeys cluster) {
-        ClusterConfig config = cluster.config();
+    private ClientCore core(Runnable onSigning) {
+        ClusterConfig config = keys.config();
         ClientId id = new ClientId(0);
         Sealer sealer = new Sealer(config.clusterId(), 0, id.value(), new Signer() {
             @Override
@@ -74,7 +120,8 @@ class NettySessionTest {
 
             @Override
             public byte[] sign(byte[] message) {
-                throw new NoClassDefFoundError("a test says so");
+                onSigning.run();
+                return new byte[64];
             }
         });
         return new ClientCore(
