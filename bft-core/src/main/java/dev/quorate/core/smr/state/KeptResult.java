@@ -6,7 +6,6 @@ import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -92,13 +91,13 @@ final class KeptResult {
     }
 
     /** Instead of its value a large result has its length, negated. */
-    void encode(DataOutputStream out) throws IOException {
-        out.writeLong(request.session());
-        out.writeLong(request.number());
-        out.writeInt(outcome.code());
-        out.writeInt(isLarge() ? -length : length);
+    void encode(ByteBuffer out) {
+        out.putLong(request.session());
+        out.putLong(request.number());
+        out.putInt(outcome.code());
+        out.putInt(isLarge() ? -length : length);
         if (!isLarge()) {
-            out.write(pieces.get(0).unsafeArray());
+            out.put(pieces.get(0).unsafeArray());
         }
     }
 

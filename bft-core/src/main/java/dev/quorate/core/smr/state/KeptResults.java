@@ -10,6 +10,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -31,22 +32,32 @@ import java.util.TreeSet;
  * loses nothing to others.
  */
 final class KeptResults {
-    /** What is kept for one client at one moment, in the order in which it was executed. */
-    record OfClient(ClientId id, List<KeptResult> results) {
-        int encodedLength() {
-            return 2 * Integer.BYTES
-                    + results.stream().mapToInt(KeptResult::encodedLength).sum();
-        }
+    private static final int CLIENT_HEADER_BYTES = 2 * Integer.BYTES;
+    /** Holds any one result's entry in the table. */
+    private static final int BUFFER_BYTES = 2 * KeptResult.LARGE_BYTES;
 
+    /**
+     * What is kept for one client at one moment, in the order in which it was executed. Every checkpoint encodes all results, so the
+     * totals are kept here to spare further passes over them.
+     */
+    record OfClient(ClientId id, List<KeptResult> results, int encodedLength, boolean hasLarge) {
         void encode(DataOutputStream out) throws IOException {
-            out.writeInt(id.value());
-            out.writeInt(results.size());
+            ByteBuffer buffer = ByteBuffer.allocate(Math.min(encodedLength, BUFFER_BYTES));
+            buffer.putInt(id.value()).putInt(results.size());
             for (KeptResult kept : results) {
-                kept.encode(out);
+                if (kept.encodedLength() > buffer.remaining()) {
+                    out.write(buffer.array(), 0, buffer.position());
+                    buffer.clear();
+                }
+                kept.encode(buffer);
             }
+            out.write(buffer.array(), 0, buffer.position());
         }
 
         List<SnapshotPart> large() {
+            if (!hasLarge) {
+                return List.of();
+            }
             return results.stream()
                     .filter(KeptResult::isLarge)
                     .flatMap(kept -> kept.parts().stream())
@@ -59,6 +70,8 @@ final class KeptResults {
         private final NavigableMap<Long, NavigableMap<Long, KeptResult>> sessions = new TreeMap<>();
         private final Map<Long, KeptResult> byOrder = new LinkedHashMap<>();
         private long bytes;
+        private int encodedLength = CLIENT_HEADER_BYTES;
+        private int largeResults;
 
         /** The bytes by which it is sorted among the others; -1 if it is not among them. */
         private long sortedBy = -1;
@@ -180,6 +193,8 @@ final class KeptResults {
         }
         client.frozen = null;
         client.bytes += by;
+        client.encodedLength += sign * kept.encodedLength();
+        client.largeResults += kept.isLarge() ? sign : 0;
         bytes += by;
     }
 
@@ -196,7 +211,8 @@ final class KeptResults {
         List<OfClient> all = new ArrayList<>(clients.size());
         for (Client client : clients.values()) {
             if (client.frozen == null) {
-                client.frozen = new OfClient(client.id, List.copyOf(client.byOrder.values()));
+                client.frozen = new OfClient(
+                        client.id, List.copyOf(client.byOrder.values()), client.encodedLength, client.largeResults > 0);
             }
             all.add(client.frozen);
         }

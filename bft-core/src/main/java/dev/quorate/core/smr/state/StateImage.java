@@ -175,6 +175,8 @@ public final class StateImage {
         private final List<Bytes> chunks = new ArrayList<>();
         /** The chunks of the image before. */
         private final Map<Digest, Bytes> previous = new LinkedHashMap<>();
+        /** Their digests, in order. */
+        private List<Digest> previousDigests = List.of();
 
         private final SnapshotWriter writer;
         /** Grows on demand: a small state needs no large buffer. */
@@ -188,7 +190,7 @@ public final class StateImage {
             this(bookkeeping, previous, 0);
         }
 
-        /** @param previous an image whose chunks are used again where they are equal, to save memory */
+        /** @param previous an image whose chunks are used again where they are equal, to save memory and hashing */
         public Builder(Bookkeeping bookkeeping, Optional<StateImage> previous, int serviceVersion) {
             writer = new ImageWriter(new Cutter(), serviceVersion);
             previous.ifPresent(this::remember);
@@ -218,9 +220,9 @@ public final class StateImage {
         }
 
         private void remember(StateImage image) {
-            List<Digest> of = image.digests();
-            for (int i = 0; i < of.size(); i++) {
-                previous.put(of.get(i), image.chunks.get(i));
+            previousDigests = image.digests();
+            for (int i = 0; i < previousDigests.size(); i++) {
+                previous.put(previousDigests.get(i), image.chunks.get(i));
             }
         }
 
@@ -244,8 +246,16 @@ public final class StateImage {
 
         private void add(byte[] full) {
             Bytes content = Bytes.wrap(full);
-            Digest digest = Digest.sha256(content);
+            Digest digest = digestOfNext(content);
             add(digest, previous.getOrDefault(digest, content));
+        }
+
+        /** A comparison is far cheaper than a hash, and the results of idle clients often stay where they were. */
+        private Digest digestOfNext(Bytes content) {
+            int index = chunks.size();
+            boolean isUnchanged =
+                    index < previousDigests.size() && content.equals(previous.get(previousDigests.get(index)));
+            return isUnchanged ? previousDigests.get(index) : Digest.sha256(content);
         }
 
         private void add(Digest digest, Bytes content) {

@@ -110,6 +110,31 @@ class KeptResultsTest {
         assertThat(state.service()).hasBinaryContent(of(7).value().toArray());
     }
 
+    @Test
+    void aLongTableHasTheSameBytesWithOrWithoutTheStateBefore() {
+        Limits wide = Limits.defaults().with(Limit.REQUESTS_PER_SESSION, 20);
+        SessionTable table = new SessionTable(wide);
+        Bookkeeping.Head head = new Bookkeeping.Head(0, Optional.empty(), new TreeMap<>(), Bytes.EMPTY);
+        for (int number = 1; number <= 21; number++) {
+            execute(table, id(0, 1, number), of(LARGE + 1 - number));
+            execute(table, id(1, 1, number), of(LARGE - 1));
+        }
+        StateImage before = new StateImage.Builder(Bookkeeping.of(head, table), Optional.empty()).build();
+        execute(table, id(0, 1, 22), of(LARGE - 1));
+
+        StateImage state = new StateImage.Builder(Bookkeeping.of(head, table), Optional.of(before)).build();
+
+        SessionTable restored = new SessionTable(wide);
+        Bookkeeping.restore(state, restored);
+        assertThat(restored.answer(id(0, 1, 22))).contains(of(LARGE - 1));
+        assertThat(state.service()).isEmpty();
+        assertThat(state.chunks().get(2)).isSameAs(before.chunks().get(2));
+        assertThat(state.manifest())
+                .isEqualTo(new StateImage.Builder(Bookkeeping.of(head, restored), Optional.empty())
+                        .build()
+                        .manifest());
+    }
+
     private static void execute(SessionTable table, RequestId request, Result result) {
         table.schedule(request, new SequenceNumber(1));
         table.complete(new SequenceNumber(1), List.of(request), List.of(result));
