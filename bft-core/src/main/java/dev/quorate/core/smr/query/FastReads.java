@@ -19,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -32,6 +33,15 @@ import java.util.function.Supplier;
  */
 final class FastReads {
     private static final int REMEMBERED = 1024;
+
+    /** One client's reads in flight. */
+    private static final class Share {
+        /** In the order in which the service gets the reads. */
+        private final Deque<Long> sizes = new ArrayDeque<>();
+
+        private long bytes;
+    }
+
     private final boolean enabled;
     private final int readsPerClient;
     private final Replies replies;
@@ -39,8 +49,7 @@ final class FastReads {
     private final Effects effects;
     private final Supplier<Mode> mode;
     private final long maxBytes;
-    /** The sizes of each client's reads, in the order in which the service gets them. */
-    private final Map<ClientId, Deque<Long>> underWay = new TreeMap<>();
+    private final Map<ClientId, Share> underWay = new TreeMap<>();
 
     /** Whether it recognises a read that is sent again. */
     private final boolean remembers;
@@ -88,21 +97,23 @@ final class FastReads {
 
     /** Counts a read of {@code size} bytes if it fits. Returns whether it does. */
     private boolean begin(ClientId client, long size) {
-        Deque<Long> own = underWay.getOrDefault(client, new ArrayDeque<>());
-        long ownBytes = own.stream().mapToLong(Long::longValue).sum();
-        if (own.size() >= readsPerClient || ownBytes + size > maxBytes - bytes - size) {
+        Share own = Objects.requireNonNullElseGet(underWay.get(client), Share::new);
+        if (own.sizes.size() >= readsPerClient || own.bytes + size > maxBytes - bytes - size) {
             return false;
         }
-        own.add(size);
+        own.sizes.add(size);
+        own.bytes += size;
         underWay.put(client, own);
         bytes += size;
         return true;
     }
 
     private void end(ClientId client) {
-        Deque<Long> own = underWay.get(client);
-        bytes -= own.remove();
-        if (own.isEmpty()) {
+        Share own = underWay.get(client);
+        long size = own.sizes.remove();
+        own.bytes -= size;
+        bytes -= size;
+        if (own.sizes.isEmpty()) {
             underWay.remove(client);
         }
     }
