@@ -75,7 +75,7 @@ public final class ClientProtocol {
     private final NavigableMap<Long, Long> numberOf = new TreeMap<>();
 
     private final PendingProofs proofs = new PendingProofs(times, probes, results, disconnected);
-    private final PendingWatches watches;
+    private final SharedWatches watches;
 
     /** Whether the queue waits for large answers. Many kinds of events end those. */
     private boolean isHeldByResults;
@@ -96,7 +96,7 @@ public final class ClientProtocol {
         this.session = new ClientSession(
                 self, session, times, probes, outstanding, admission, results, disconnected, new Invocations());
         this.parts = parts;
-        this.watches = new PendingWatches(self, session, times, probes, disconnected);
+        this.watches = new SharedWatches(new PendingWatches(self, session, times, probes, disconnected), times);
 
         configure(config, sealer);
     }

@@ -241,6 +241,7 @@ class PendingWatchesTest {
 
         on(new ClientEvent.Watch(2, KeyRange.withPrefix(key(1)), Optional.of(at(10)), Duration.ZERO));
         on(new ClientEvent.Watch(3, RANGE, Optional.of(at(9)), Duration.ZERO));
+        on(new ClientEvent.CancelWatch(3));
         watch(1);
         fires(ClientTimer.Kind.WATCH_END);
         retries(5);
@@ -426,8 +427,10 @@ class PendingWatchesTest {
         on(new ClientEvent.TimerFired(new ClientTimer(kind, 1)));
     }
 
+    /** Each ticket has another range, so that none shares a watch. */
     private void watch(long ticket) {
-        on(new ClientEvent.Watch(ticket, RANGE, Optional.of(at(10)), Duration.ofHours(1)));
+        KeyRange range = ticket == 1 ? RANGE : new KeyRange(Bytes.wrap(new byte[(int) ticket]), Optional.empty());
+        on(new ClientEvent.Watch(ticket, range, Optional.of(at(10)), Duration.ofHours(1)));
     }
 
     private void reports(int replica, long since, long position, Change... changes) {

@@ -10,6 +10,8 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Watch;
 import dev.quorate.core.message.WatchReply;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
@@ -36,15 +38,16 @@ public final class WatchesChecker implements Checker {
     /** A gap that the replicas' faults do not explain, told when the cluster was at {@code newest}. */
     private record Gap(Told told, SequenceNumber newest) {}
 
-    /** @param executed what each replica's latest report in this epoch claims */
-    private record Open(ClientEvent.Watch wish, Map<ReplicaId, SequenceNumber> executed) {}
-
     private final Supplier<MapService> services;
     private final Limits limits;
     private final Migrations migrations = new Migrations();
     private final NavigableMap<SequenceNumber, Effect.Execute> batches = new TreeMap<>();
 
-    private final Map<Call, Open> open = new LinkedHashMap<>();
+    private final Map<Call, ClientEvent.Watch> open = new LinkedHashMap<>();
+
+    /** For each WATCH, how far each replica's latest report in this epoch claims to have executed. */
+    private final Map<RequestId, Map<ReplicaId, SequenceNumber>> executed = new LinkedHashMap<>();
+
     private final GapCauses causes = new GapCauses();
     private final List<Gap> gaps = new ArrayList<>();
 
@@ -74,17 +77,15 @@ public final class WatchesChecker implements Checker {
 
     private void onEvent(Observation.ClientHandled step) {
         if (step.event() instanceof ClientEvent.Watch watch) {
-            open.put(new Call(step.client(), step.session(), watch.ticket()), new Open(watch, new TreeMap<>()));
+            open.put(new Call(step.client(), step.session(), watch.ticket()), watch);
         } else if (step.event() instanceof ClientEvent.EpochBegan) {
-            open.values().forEach(watch -> watch.executed().clear());
+            executed.clear();
         } else if (step.event() instanceof ClientEvent.WatchReplyReceived received) {
             WatchReply reply = received.reply().message();
-            Open watch = open.get(
-                    new Call(step.client(), step.session(), reply.watch().number()));
-            if (watch != null
+            if (reply.watch().client().equals(step.client())
                     && reply.watch().session() == step.session()
                     && reply.content() instanceof WatchReply.Report report) {
-                watch.executed().put(reply.replica(), report.executed());
+                executed.computeIfAbsent(reply.watch(), id -> new TreeMap<>()).put(reply.replica(), report.executed());
             }
         }
     }
@@ -94,23 +95,36 @@ public final class WatchesChecker implements Checker {
                 && open.containsKey(new Call(step.client(), step.session(), done.ticket()))) {
             return Optional.of(Invariant.TRUE_WATCHES.violated(step.client() + " believes that a watch is refused."));
         } else if (effect instanceof ClientEffect.Watched watched) {
-            Open watch = open.remove(new Call(step.client(), step.session(), watched.ticket()));
+            ClientEvent.Watch watch = open.remove(new Call(step.client(), step.session(), watched.ticket()));
             SequenceNumber position = watched.changes().position();
-            Told told = new Told(
-                    step.client(), watch.wish().range(), watch.wish().after().orElse(position), watched.changes());
+            Told told = new Told(step.client(), watch.range(), watch.after().orElse(position), watched.changes());
             if (position.isAfter(batches.lastKey()) || told.after().isAfter(position)) {
                 return Optional.of(
                         violation(told, "the position " + position + ", while the cluster is at " + batches.lastKey()));
             } else if (!watched.changes().hasGap()) {
                 answers.add(told);
             } else {
-                watch.executed().values().removeIf(position::isAfter);
-                if (!causes.lacksWitnesses(step.config(), watch.executed().keySet(), told.after())) {
+                Map<ReplicaId, SequenceNumber> heard =
+                        new TreeMap<>(executed.getOrDefault(endedBy(step, watched), Map.of()));
+                heard.values().removeIf(position::isAfter);
+                if (!causes.lacksWitnesses(step.config(), heard.keySet(), told.after())) {
                     gaps.add(new Gap(told, batches.lastKey()));
                 }
             }
         }
         return Optional.empty();
+    }
+
+    /** The WATCH that has met a gap. Calls share watches, so its number is that of the step's CANCEL, if there is one. */
+    private static RequestId endedBy(Observation.ClientHandled step, ClientEffect.Watched gap) {
+        for (ClientEffect effect : step.effects()) {
+            if (effect instanceof ClientEffect.SendToAll send
+                    && send.message().message() instanceof Watch watch
+                    && watch.kind() == Watch.Kind.CANCEL) {
+                return watch.id();
+            }
+        }
+        return new RequestId(step.client(), step.session(), gap.ticket());
     }
 
     /** Replays all batches, and compares each answer with the states at its positions. */

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** A session of a correct client that follows a few ranges of the map, each with one watch after the other. */
+/** A session of a correct client with a few followers, which each watch a range again and again. Some have the same range. */
 final class SimWatcher implements SessionRun.Listener {
     /** No other session of the client has this name. */
     private static final long SESSION = RequestId.SESSION_STEP / 2;
@@ -26,6 +26,7 @@ final class SimWatcher implements SessionRun.Listener {
     private static final List<Integer> WAIT_MILLIS = List.of(0, 50, 1_000, 5_000, 15_000);
     private static final long LONGEST_PAUSE_NANOS = 500_000_000;
     private static final double SHARE_CANCELLED = 0.05;
+    private static final double SHARE_ON_COMMON_RANGE = 0.7;
 
     private static final class Follower {
         private final KeyRange range;
@@ -50,8 +51,9 @@ final class SimWatcher implements SessionRun.Listener {
         this.world = world;
         this.random = world.seed().stream("watcher", client.value());
         this.driver = new SessionRun(world, client, SESSION, this);
-        for (int ranges = random.between(1, 3); ranges > 0; ranges--) {
-            ProofQuery keys = shape.randomQuery(random);
+        ProofQuery common = shape.randomQuery(random);
+        for (int count = random.between(1, 4); count > 0; count--) {
+            ProofQuery keys = random.chance(SHARE_ON_COMMON_RANGE) ? common : shape.randomQuery(random);
             followers.add(
                     new Follower(new KeyRange(keys.from(), keys.to()), Duration.ofMillis(random.pick(WAIT_MILLIS))));
         }
@@ -77,7 +79,9 @@ final class SimWatcher implements SessionRun.Listener {
         long ticket = ++lastTicket;
         open.put(ticket, follower);
         driver.watch(new ClientEvent.Watch(ticket, follower.range, follower.position, follower.wait));
-        if (random.chance(SHARE_CANCELLED)) {
+        if (!open.containsKey(ticket)) {
+            world.coverage().count("watch is answered from another's changes");
+        } else if (random.chance(SHARE_CANCELLED)) {
             world.scheduler().after(random.between(0, LONGEST_PAUSE_NANOS), () -> cancel(ticket));
         }
     }
