@@ -1,25 +1,40 @@
 package dev.quorate.transport.channel;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 
 /**
  * Bounds how many handshakes with one replica are in progress at a time in one process. Hundreds of clients that start
- * together would otherwise all shake hands at once, each so slowly that none is done in time. Thread-safe.
+ * together would otherwise all shake hands at once, each so slowly that none is done in time.
+ *
+ * <p>A handshake with a distant replica mostly waits for its three round trips. So the bound grows with each one that succeeds
+ * promptly, like TCP's slow start, and shrinks with each other one. Thread-safe.
  */
 public final class DialLimit {
-    private final int most;
+    /** More than three round trips between any two sites, and far less than a handshake's timeout. */
+    private static final Duration PROMPT = Duration.ofSeconds(2);
+
+    /** A small part of the unauthenticated connections that a replica allows. */
+    private static final int MOST = 64;
+
+    private final int least;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private int bound;
     private int underWay;
 
-    public DialLimit(int most) {
-        this.most = most;
+    /** @param least the bound with which each burst of handshakes starts */
+    public DialLimit(int least) {
+        this.least = least;
+        this.bound = least;
     }
 
-    /** Runs {@code dial}, which must not block, as soon as there is room; afterwards {@link #release()} is due. */
+    /** Runs {@code dial}, which must not block, as soon as there is room; afterwards {@link #release} is due. */
     void acquire(Runnable dial) {
         synchronized (this) {
-            if (underWay >= most) {
+            if (underWay >= bound) {
                 waiting.add(dial);
                 return;
             }
@@ -28,16 +43,18 @@ public final class DialLimit {
         dial.run();
     }
 
-    /** A handshake has ended, well or badly: the next one's turn. */
-    void release() {
-        Runnable next;
+    /** A handshake has ended after that long, with or without a connection. */
+    void release(boolean opened, Duration took) {
+        List<Runnable> next = new ArrayList<>();
         synchronized (this) {
-            next = waiting.poll();
-            if (next == null) {
-                underWay--;
-                return;
+            boolean grows = opened && took.compareTo(PROMPT) < 0 && !waiting.isEmpty();
+            bound = Math.max(least, Math.min(MOST, grows ? bound + 1 : bound - 1));
+            underWay--;
+            while (underWay < bound && !waiting.isEmpty()) {
+                underWay++;
+                next.add(waiting.remove());
             }
         }
-        next.run();
+        next.forEach(Runnable::run);
     }
 }

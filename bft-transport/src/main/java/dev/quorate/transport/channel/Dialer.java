@@ -10,6 +10,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -53,6 +54,7 @@ public final class Dialer {
     private Optional<ChannelSecurity> otherKey = Optional.empty();
 
     private boolean dialling;
+    private long dialledNanos;
     private boolean paused;
     /** Whether it would have dialled meanwhile. */
     private boolean isDue;
@@ -177,6 +179,7 @@ public final class Dialer {
         if (!closed && !paused) {
             limit.acquire(() -> loop.execute(() -> {
                 dialling = true;
+                dialledNanos = System.nanoTime();
                 if (addresses.isEmpty()) {
                     resolve();
                 } else {
@@ -203,7 +206,7 @@ public final class Dialer {
     private void dialled() {
         if (dialling) {
             dialling = false;
-            limit.release();
+            limit.release(open, Duration.ofNanos(System.nanoTime() - dialledNanos));
         }
     }
 
@@ -253,8 +256,8 @@ public final class Dialer {
 
         @Override
         public void opened() {
-            dialled();
             open = true;
+            dialled();
             openedNanos = System.nanoTime();
             refusal = Optional.empty();
             worked = Optional.of(address);

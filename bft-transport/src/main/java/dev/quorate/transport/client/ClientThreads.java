@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class ClientThreads {
     private static final int MAX_EVENT_LOOPS = 2;
-    private static final int HANDSHAKES_FOR_EACH_REPLICA = 4;
+    private static final int FIRST_HANDSHAKES = 4;
     private static final long STOP_TIMEOUT_MILLIS = 2000;
 
     // Guarded by the class.
@@ -95,7 +95,7 @@ final class ClientThreads {
     /** The limit shared by all clients of this process that dial the replica. */
     DialLimit dialLimit(ReplicaInfo replica) {
         return dialLimits.computeIfAbsent(
-                new Address(replica.host(), replica.port()), address -> new DialLimit(HANDSHAKES_FOR_EACH_REPLICA));
+                new Address(replica.host(), replica.port()), address -> new DialLimit(FIRST_HANDSHAKES));
     }
 
     /** See {@link NextEpoch#of}. */

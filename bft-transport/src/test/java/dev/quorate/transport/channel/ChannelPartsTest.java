@@ -18,6 +18,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
@@ -103,15 +105,38 @@ class ChannelPartsTest {
             limit.acquire(() -> dialled.add(number));
         }
         assertThat(dialled).containsExactly(0, 1);
-        limit.release();
+        limit.release(false, Duration.ZERO);
         assertThat(dialled).containsExactly(0, 1, 2);
-        limit.release();
-        limit.release();
-        limit.release();
+        limit.release(false, Duration.ZERO);
+        limit.release(false, Duration.ZERO);
+        limit.release(false, Duration.ZERO);
         limit.acquire(() -> dialled.add(4));
         limit.acquire(() -> dialled.add(5));
         limit.acquire(() -> dialled.add(6));
         assertThat(dialled).containsExactly(0, 1, 2, 3, 4, 5);
+    }
+
+    @Test
+    void moreDialAtOnceOnlyWhileHandshakesArePrompt() {
+        DialLimit limit = new DialLimit(4);
+        assertThat(waves(limit, 300, wave -> 300)).containsExactly(4, 8, 16, 32, 64, 64, 64, 48);
+        assertThat(waves(limit, 36, wave -> wave < 3 ? 300 : 2_000)).containsExactly(4, 8, 16, 4, 4);
+    }
+
+    /** How many of a burst of dials are in progress together, if the handshakes of each such wave succeed after that long. */
+    private static List<Integer> waves(DialLimit limit, int dials, IntUnaryOperator millis) {
+        AtomicInteger started = new AtomicInteger();
+        for (int i = 0; i < dials; i++) {
+            limit.acquire(started::incrementAndGet);
+        }
+        List<Integer> waves = new ArrayList<>();
+        for (int size = started.getAndSet(0); size > 0; size = started.getAndSet(0)) {
+            waves.add(size);
+            for (int i = 0; i < size; i++) {
+                limit.release(true, Duration.ofMillis(millis.applyAsInt(waves.size())));
+            }
+        }
+        return waves;
     }
 
     @Test
