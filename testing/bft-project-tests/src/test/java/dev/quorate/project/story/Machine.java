@@ -73,12 +73,16 @@ final class Machine implements AutoCloseable {
 
     /** Starts a command in the background, with its output in a file beside the disk. */
     Process start(Path output, String arguments) throws IOException {
+        return start(output, Shop.class, arguments);
+    }
+
+    Process start(Path output, Class<?> program, String arguments) throws IOException {
         List<String> command = new ArrayList<>(enter);
         command.addAll(List.of(JAVA, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m"));
         command.add("-D" + Shop.IN_CENTS + "=" + build.inCents());
         command.addAll(List.of(
                 "-cp", build.before().map(first -> first + File.pathSeparator).orElse("") + CLASS_PATH));
-        command.add(Shop.class.getName());
+        command.add(program.getName());
         command.addAll(List.of(arguments.split(" ", -1)));
         Process process = new ProcessBuilder(command)
                 .directory(disk.toFile())

@@ -3,6 +3,7 @@ package dev.quorate.project.story;
 import dev.quorate.junit.Ports;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -30,10 +31,11 @@ interface Network extends AutoCloseable {
         }
     }
 
-    /** A network namespace for each party, and one for the bridge between them. Nothing leads out of these. */
+    /** A network namespace for each party, and one for the bridge or router between them. Nothing leads out of these. */
     final class Namespaces implements Network {
         private final String prefix = "quorate-" + ProcessHandle.current().pid() + "-";
         private final List<String> made = new ArrayList<>();
+        private Router router;
 
         /** Whether this process may make namespaces. */
         static boolean areAvailable() {
@@ -51,10 +53,26 @@ interface Network extends AutoCloseable {
             for (int party = 0; party < parties; party++) {
                 String machine = add(String.valueOf(party));
                 ip("-n " + hub + " link add port" + party + " up master hub type veth peer name eth0 netns " + machine);
-                ip("-n " + machine + " address add " + host(party) + "/24 dev eth0");
-                ip("-n " + machine + " link set eth0 up");
-                ip("-n " + machine + " link set lo up");
+                bringUp(party, "eth0");
             }
+        }
+
+        /** Connects the parties through a router, which is closed with this network. */
+        Router connect(int parties, Duration delay, double loss) throws IOException, InterruptedException {
+            String hub = add("hub");
+            router = new Router(List.of("ip", "netns", "exec", hub), parties, delay, loss);
+            for (int party = 0; party < parties; party++) {
+                ip("-n " + hub + " link set port" + party + " netns " + add(String.valueOf(party)));
+                bringUp(party, "port" + party);
+            }
+            return router;
+        }
+
+        private void bringUp(int party, String device) throws IOException {
+            String machine = prefix + party;
+            ip("-n " + machine + " address add " + host(party) + "/24 dev " + device);
+            ip("-n " + machine + " link set " + device + " up");
+            ip("-n " + machine + " link set lo up");
         }
 
         private String add(String name) throws IOException {
@@ -79,6 +97,9 @@ interface Network extends AutoCloseable {
 
         @Override
         public void close() throws IOException {
+            if (router != null) {
+                router.close();
+            }
             for (String namespace : made) {
                 ip("netns delete " + namespace);
             }
