@@ -1,9 +1,7 @@
 package dev.quorate.transport.driver;
 
 import dev.quorate.core.driver.Host;
-import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.Event;
-import java.util.List;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -26,15 +24,14 @@ final class ResultFlow {
     }
 
     private static long bytesOf(Event event) {
-        List<Result> results = List.of();
         if (event instanceof Event.Executed executed) {
-            results = executed.results();
+            return executed.results().stream()
+                    .mapToLong(result -> result.value().length())
+                    .sum();
         } else if (event instanceof Event.ReadDone read) {
-            results = List.of(read.result());
-        } else if (event instanceof Event.ChangesRead read) {
-            return read.cost();
+            return read.result().value().length();
         }
-        return results.stream().mapToLong(result -> result.value().length()).sum();
+        return event instanceof Event.ChangesRead read ? read.cost() : 0;
     }
 
     /** The rounds have ended: from now on nobody waits. */
