@@ -1,10 +1,10 @@
 package dev.quorate.benchmark.compare;
 
+import dev.quorate.core.Protocol;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.OneLineErrors;
 import dev.quorate.operator.cli.Progress;
 import dev.quorate.operator.cli.ProtocolName;
-import dev.quorate.operator.cli.ProtocolOption;
 import dev.quorate.operator.cli.Seconds;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -15,12 +15,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -31,7 +32,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         subcommands = LinksCommand.class,
         description = {
-            "Compare durable writes in the sample store and in etcd, with and without TLS. Takes about three minutes.",
+            "Compare durable writes or linearizable reads in the sample store and in etcd, with and without TLS. Takes about three minutes for each protocol, and a minute and a half for each further kind of call.",
             "Starts three clusters on 127.0.0.1 that each tolerate one fault, and loads them in random turns. Their stores are in TMPDIR, and are removed at the end.",
             "Needs Linux, and etcd on the PATH."
         })
@@ -39,14 +40,35 @@ public final class CompareCommand implements Callable<Integer> {
     /** etcd itself needs no warm-up, but its client does. */
     private static final int ETCD_WARMUP_DIVISOR = 6;
 
+    /** Later kinds of call find most of their code compiled. */
+    private static final int LATER_WARMUP_DIVISOR = 4;
+
     /** The warm-up goes through all loads this often, because each makes Java compile other paths. */
     private static final int WARMUP_PASSES = 6;
+
+    private final Set<Call> warmInEtcd = EnumSet.noneOf(Call.class);
 
     @Spec
     private CommandSpec spec;
 
-    @Mixin
-    private ProtocolOption protocol;
+    @Option(
+            names = "--protocol",
+            paramLabel = "NAME",
+            defaultValue = "pbft",
+            split = ",",
+            converter = ProtocolName.class,
+            description =
+                    "The protocols to measure, one after the other: any of pbft,minbft (default: ${DEFAULT-VALUE}).")
+    private List<Protocol> protocols;
+
+    @Option(
+            names = "--calls",
+            paramLabel = "KIND",
+            defaultValue = "writes",
+            split = ",",
+            description =
+                    "The calls to measure: any of writes,ordered-reads,fast-reads (default: ${DEFAULT-VALUE}). Both kinds of read are compared with etcd's linearizable reads, and every value is checked.")
+    private List<String> callNames;
 
     @Option(
             names = "--rounds",
@@ -68,7 +90,8 @@ public final class CompareCommand implements Callable<Integer> {
             paramLabel = "S",
             defaultValue = "66",
             converter = Seconds.class,
-            description = "How long to warm up Quorate (default: ${DEFAULT-VALUE}). Each etcd gets a sixth of that.")
+            description =
+                    "How long to warm up Quorate (default: ${DEFAULT-VALUE}). Each further kind of call adds a quarter of that. Each etcd gets a sixth as long.")
     private Duration warmup;
 
     @Option(
@@ -98,7 +121,7 @@ public final class CompareCommand implements Callable<Integer> {
 
     static void runAndExit(Callable<Integer> program, String[] args) {
         CommandLine command = OneLineErrors.in(new CommandLine(program));
-        // An interrupt ends the clusters. The writes that fail then are not worth a message.
+        // An interrupt ends the clusters. The calls that fail then are not worth a message.
         Runtime.getRuntime().addShutdownHook(new Thread(() -> command.setErr(new PrintWriter(Writer.nullWriter()))));
         System.exit(command.execute(args));
     }
@@ -110,37 +133,93 @@ public final class CompareCommand implements Callable<Integer> {
         if (turn.isZero()) {
             throw CliException.mistake("--seconds must be greater than 0");
         }
+        List<Call> calls =
+                callNames.stream().map(Call::named).distinct().sorted().toList();
+        if (calls.isEmpty() || protocols.isEmpty()) {
+            throw CliException.mistake("--calls and --protocol each need at least one name");
+        }
         SyncTracer tracer = new SyncTracer(countsSyncs || syncDelayMillis > 0, syncDelayMillis);
         Progress progress = new Progress(spec);
         String setting = checkMachine(tracer);
         try (EtcdCluster plain = new EtcdCluster(3, Contender.CONNECTIONS, false);
-                EtcdCluster secure = new EtcdCluster(3, Contender.CONNECTIONS, true);
-                QuorateCluster quorate = new QuorateCluster(protocol.get(), true);
-                QuorateCluster bare = measuresProbeCost ? new QuorateCluster(protocol.get(), false) : null) {
+                EtcdCluster secure = new EtcdCluster(3, Contender.CONNECTIONS, true)) {
             progress.say("starting etcd");
             plain.start(tracer);
             secure.start(tracer);
-            progress.say("starting Quorate");
+            for (Protocol protocol : protocols) {
+                compare(protocol, calls, List.of(plain, secure), tracer, progress);
+            }
+        } finally {
+            progress.end();
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        out.println(setting);
+        Results.printLegend(out);
+        return 0;
+    }
+
+    /** Only one protocol runs at a time, because even idle replicas take CPU time from the others. */
+    private void compare(
+            Protocol protocol, List<Call> calls, List<EtcdCluster> etcds, SyncTracer tracer, Progress progress)
+            throws IOException, InterruptedException {
+        try (QuorateCluster quorate = new QuorateCluster(protocol, true);
+                QuorateCluster bare = measuresProbeCost ? new QuorateCluster(protocol, false) : null) {
+            progress.say("starting Quorate with " + protocol);
             List<QuorateCluster> ours = bare == null ? List.of(quorate) : List.of(quorate, bare);
             for (QuorateCluster cluster : ours) {
                 cluster.start(tracer);
             }
-            warmUp(ours, warmup, progress);
-            warmUp(List.of(secure, plain), warmup.dividedBy(ETCD_WARMUP_DIVISOR), progress);
             List<Contender> contenders = new ArrayList<>(ours);
-            contenders.addAll(List.of(plain, secure));
-            Results results = measure(contenders, progress);
-            progress.end();
-            PrintWriter out = spec.commandLine().getOut();
-            out.println(setting);
-            results.print(out, tracer.isOn());
-        } finally {
-            progress.end();
+            contenders.addAll(etcds);
+            for (Contender contender : warmInEtcd.isEmpty() ? contenders : ours) {
+                progress.say("filling " + contender.name());
+                new ClosedLoop(contender, Call.WRITES).fill();
+            }
+            for (Call call : calls) {
+                prepare(
+                        ours,
+                        etcds,
+                        call,
+                        call == calls.get(0) ? warmup : warmup.dividedBy(LATER_WARMUP_DIVISOR),
+                        progress);
+                double ordered = quorate.ordered();
+                long reads = quorate.reads();
+                Results results = measure(contenders, call, progress);
+                progress.end();
+                PrintWriter out = spec.commandLine().getOut();
+                out.printf(
+                        Locale.ROOT,
+                        "%s, %d replicas: %s",
+                        protocol,
+                        quorate.members().size(),
+                        call);
+                if (call == Call.FAST_READS) {
+                    out.printf(
+                            Locale.ROOT,
+                            ", of which %.1f %% had to be ordered",
+                            100 * (quorate.ordered() - ordered) / (quorate.reads() - reads));
+                }
+                out.printf("%n%n");
+                results.print(out, tracer.isOn());
+            }
         }
-        return 0;
     }
 
-    /** Throws if anything is missing. Returns the heading of the results. */
+    private void prepare(
+            List<QuorateCluster> ours, List<EtcdCluster> etcds, Call call, Duration length, Progress progress)
+            throws IOException, InterruptedException {
+        if (call == Call.FAST_READS) {
+            for (QuorateCluster cluster : ours) {
+                cluster.allowFastReads();
+            }
+        }
+        warmUp(ours, call, length, progress);
+        if (warmInEtcd.add(call)) {
+            warmUp(etcds, call, length.dividedBy(ETCD_WARMUP_DIVISOR), progress);
+        }
+    }
+
+    /** Throws if anything is missing. Returns a description of the setting. */
     private String checkMachine(SyncTracer tracer) throws IOException, InterruptedException {
         Member.requireLinux();
         if (tracer.isOn()) {
@@ -149,10 +228,8 @@ public final class CompareCommand implements Callable<Integer> {
         String fileSystem = fileSystemOfStores();
         return String.format(
                 Locale.ROOT,
-                "Quorate: %s, %d replicas, TLS, scraped every 5 s, Java %d. %s, 3 members, grpc-java on one event loop.%n"
+                "Quorate: TLS, scraped every 5 s, Java %d. %s, 3 members, grpc-java on one event loop.%n"
                         + "Cores: %d. Rounds: %d, with turns of %s. Added to each sync: %d ms. Stores on %s.%n",
-                protocol.get(),
-                ProtocolName.smallestCluster(protocol.get()),
                 Runtime.version().feature(),
                 version("etcd", "etcd-server"),
                 Runtime.getRuntime().availableProcessors(),
@@ -190,31 +267,29 @@ public final class CompareCommand implements Callable<Integer> {
         }
     }
 
-    private static void warmUp(List<? extends Contender> contenders, Duration length, Progress progress)
+    private static void warmUp(List<? extends Contender> contenders, Call call, Duration length, Progress progress)
             throws IOException, InterruptedException {
-        for (Contender contender : contenders) {
-            progress.say("filling " + contender.name());
-            new ClosedLoop(contender).fill();
-        }
         for (int pass = 1; pass <= WARMUP_PASSES; pass++) {
             for (Contender contender : contenders) {
-                progress.say("warming up " + contender.name() + ": " + pass + " of " + WARMUP_PASSES);
+                progress.say(call + ": warming up " + contender.name() + ": " + pass + " of " + WARMUP_PASSES);
                 for (Load load : Load.ALL) {
-                    new ClosedLoop(contender).run(load, length.dividedBy((long) WARMUP_PASSES * Load.ALL.size()));
+                    new ClosedLoop(contender, call).run(load, length.dividedBy((long) WARMUP_PASSES * Load.ALL.size()));
                 }
             }
         }
     }
 
-    private Results measure(List<Contender> contenders, Progress progress) throws IOException, InterruptedException {
-        Results results = new Results(contenders.stream().map(Contender::name).toList());
+    private Results measure(List<Contender> contenders, Call call, Progress progress)
+            throws IOException, InterruptedException {
+        Results results =
+                new Results(call, contenders.stream().map(Contender::name).toList());
         List<Contender> order = new ArrayList<>(contenders);
         for (int round = 1; round <= rounds; round++) {
-            progress.say("round " + round + " of " + rounds);
+            progress.say(call + ": round " + round + " of " + rounds);
             for (Load load : Load.ALL) {
                 Collections.shuffle(order);
                 for (Contender contender : order) {
-                    results.add(load, contender.name(), new ClosedLoop(contender).run(load, turn));
+                    results.add(load, contender.name(), new ClosedLoop(contender, call).run(load, turn));
                 }
             }
         }

@@ -1,7 +1,9 @@
 package dev.quorate.benchmark.compare;
 
+import dev.quorate.crypto.Bytes;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A cluster on this machine, with its clients in this process. */
@@ -29,4 +31,7 @@ interface Contender {
 
     /** Completes when the write is durable. */
     CompletableFuture<Void> put(int connection, byte[] key, byte[] value);
+
+    /** A linearizable read. */
+    CompletableFuture<Optional<Bytes>> get(int connection, byte[] key);
 }

@@ -105,7 +105,7 @@ public final class CostWorker {
 
     /** A command is {@link #END_ROUND}, {@link #CONNECT} with a number of clients, or a load with a number of writes. */
     private void serve() throws IOException, InterruptedException, ExecutionException {
-        ClosedLoop loop = new ClosedLoop(cluster);
+        ClosedLoop loop = new ClosedLoop(cluster, Call.WRITES);
         // Calling a client is part of the cost, so it needs a thread that is counted.
         ExecutorService caller = Executors.newSingleThreadExecutor();
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -121,7 +121,7 @@ public final class CostWorker {
             } else {
                 Load load = Load.named(words[0]);
                 caller.submit(() -> {
-                            loop.write(load, Integer.parseInt(words[1]));
+                            loop.repeat(load, Integer.parseInt(words[1]));
                             return null;
                         })
                         .get();

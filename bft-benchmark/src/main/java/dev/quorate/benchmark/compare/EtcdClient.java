@@ -1,7 +1,10 @@
 package dev.quorate.benchmark.compare;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.WireFormat;
+import dev.quorate.crypto.Bytes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -25,14 +28,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** One connection to a member of etcd. It costs as little as grpc-java allows: no retries, no deadline for a put, no other thread. */
+/** One connection to a member of etcd. It costs as little as grpc-java allows: no retries, no deadline for a put or get, no other thread. */
 final class EtcdClient implements AutoCloseable {
     private static final MethodDescriptor<byte[], byte[]> PUT = method("etcdserverpb.KV/Put");
+    private static final MethodDescriptor<byte[], byte[]> RANGE = method("etcdserverpb.KV/Range");
     private static final MethodDescriptor<byte[], byte[]> STATUS = method("etcdserverpb.Maintenance/Status");
 
-    // The numbers of fields in etcd's rpc.proto.
+    // The numbers of fields in etcd's rpc.proto and kv.proto.
     private static final int PUT_KEY = 1;
     private static final int PUT_VALUE = 2;
+    private static final int RANGE_KEY = 1;
+    private static final int RANGE_ENTRIES = 2;
+    private static final int ENTRY_VALUE = 5;
     private static final int STATUS_HEADER = 1;
     private static final int STATUS_LEADER = 4;
     private static final int HEADER_MEMBER = 2;
@@ -72,6 +79,36 @@ final class EtcdClient implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         return call(PUT, CallOptions.DEFAULT, request).thenApply(response -> null);
+    }
+
+    /** Linearizable, which is etcd's default. */
+    CompletableFuture<Optional<Bytes>> get(byte[] key) {
+        byte[] request = new byte[CodedOutputStream.computeByteArraySize(RANGE_KEY, key)];
+        try {
+            CodedOutputStream.newInstance(request).writeByteArray(RANGE_KEY, key);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return call(RANGE, CallOptions.DEFAULT, request)
+                .thenApply(response -> field(response, RANGE_ENTRIES)
+                        .flatMap(entry -> field(entry, ENTRY_VALUE))
+                        .map(Bytes::wrap));
+    }
+
+    /** Skips all other fields, which is cheaper than parsing the message. */
+    private static Optional<byte[]> field(byte[] message, int number) {
+        try {
+            CodedInputStream in = CodedInputStream.newInstance(message);
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                if (WireFormat.getTagFieldNumber(tag) == number) {
+                    return Optional.of(in.readByteArray());
+                }
+                in.skipField(tag);
+            }
+            return Optional.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** False also if the member does not answer. */

@@ -1,5 +1,6 @@
 package dev.quorate.benchmark.compare;
 
+import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Scratch;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Seconds;
@@ -211,6 +212,11 @@ final class EtcdCluster implements Contender, AutoCloseable {
     @Override
     public CompletableFuture<Void> put(int connection, byte[] key, byte[] value) {
         return clients.get(connection).put(key, value);
+    }
+
+    @Override
+    public CompletableFuture<Optional<Bytes>> get(int connection, byte[] key) {
+        return clients.get(connection).get(key);
     }
 
     @Override

@@ -3,7 +3,7 @@ package dev.quorate.benchmark.compare;
 import dev.quorate.operator.cli.CliException;
 import java.util.List;
 
-/** So many connections, each with so many writes in flight. */
+/** So many connections, each with so many calls in flight. */
 record Load(int connections, int underWay) {
     static final List<Load> ALL = List.of(new Load(1, 1), new Load(1, 64), new Load(Contender.CONNECTIONS, 1));
 
@@ -14,7 +14,7 @@ record Load(int connections, int underWay) {
                 .orElseThrow(() -> CliException.mistake("there is no load '" + name + "': choose from " + ALL));
     }
 
-    int writers() {
+    int callers() {
         return connections * underWay;
     }
 

@@ -82,8 +82,8 @@ final class Lockstep {
 
     private void addRound(Rounds rounds) throws IOException, InterruptedException {
         // A machine's speed changes within a second, so a turn must be much shorter.
-        int writes = 2 * load.writers();
-        int turns = load.writers() == 1 ? 32 : 4;
+        int writes = 2 * load.callers();
+        int turns = load.callers() == 1 ? 32 : 4;
         List<Side> order = new ArrayList<>(List.of(ours, theirs));
         for (int turn = 0; turn < turns; turn++) {
             Collections.shuffle(order);

@@ -1,9 +1,12 @@
 package dev.quorate.benchmark.compare;
 
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SignedChange;
 import dev.quorate.core.View;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.ProtocolName;
@@ -25,6 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 
 /** A cluster of the sample store, with all defaults: TLS, signed, synced and monitored. */
 final class QuorateCluster implements Contender, AutoCloseable {
@@ -41,7 +45,8 @@ final class QuorateCluster implements Contender, AutoCloseable {
     private final LocalCluster cluster;
     private final List<Member> members = new ArrayList<>();
     private final List<KvClient> clients = new ArrayList<>();
-    private volatile long lastPutNanos = System.nanoTime();
+    private final LongAdder reads = new LongAdder();
+    private volatile long lastCallNanos = System.nanoTime();
     private volatile Optional<IOException> scrapeFailure = Optional.empty();
 
     /** By replica id. */
@@ -57,6 +62,7 @@ final class QuorateCluster implements Contender, AutoCloseable {
         LocalCluster.Plan plan = LocalCluster.Plan.of(
                 protocol, ProtocolName.smallestCluster(protocol), CONNECTIONS, ReplicaProcess.FULL_SPEED);
         cluster = LocalCluster.create("compare-quorate-", hasProbes ? plan : plan.withoutProbes());
+        cluster.folder().files().addAdministrators(1, 1);
     }
 
     void start(SyncTracer tracer) throws IOException, InterruptedException {
@@ -103,7 +109,7 @@ final class QuorateCluster implements Contender, AutoCloseable {
 
     /** Adds clients until there are {@code count}. */
     void connect(int count) throws IOException, InterruptedException {
-        connect(count, Connections.withTimeout(cluster.config(), TIMEOUT));
+        connect(count, Connections.withTimeout(cluster.folder().config(), TIMEOUT));
     }
 
     private void connect(int count, ClusterConfig config) throws IOException, InterruptedException {
@@ -127,13 +133,34 @@ final class QuorateCluster implements Contender, AutoCloseable {
     /** Only under load, so that the other contenders do not pay for it. */
     private void scrape(ReplicaProcess replica) {
         try {
-            if (System.nanoTime() - lastPutNanos < IDLE_NANOS) {
+            if (System.nanoTime() - lastCallNanos < IDLE_NANOS) {
                 replica.get("ready");
                 replica.get("metrics");
             }
         } catch (IOException e) {
             scrapeFailure = Optional.of(e);
         }
+    }
+
+    /** Reconfigures the running cluster, whose JVMs thus stay warm. Each client follows by its next call. */
+    void allowFastReads() throws IOException, InterruptedException {
+        BftClient client = clients.get(0).bft();
+        ClusterConfig inForce = cluster.folder().config();
+        ClusterConfig next = ClusterChange.of(inForce).fastReads(true).next();
+        KvClient.await(
+                client.change(
+                        SignedChange.of(inForce, next, cluster.folder().files().signers(inForce))),
+                TIMEOUT);
+    }
+
+    /** How many reads the clients have begun. */
+    long reads() {
+        return reads.sum();
+    }
+
+    /** How many calls of any kind were ordered. */
+    double ordered() throws IOException {
+        return Scrape.highest(metrics(), "quorate_requests_executed_total ");
     }
 
     KvClient client(int number) {
@@ -202,8 +229,15 @@ final class QuorateCluster implements Contender, AutoCloseable {
 
     @Override
     public CompletableFuture<Void> put(int connection, byte[] key, byte[] value) {
-        lastPutNanos = System.nanoTime();
+        lastCallNanos = System.nanoTime();
         return clients.get(connection).put(Bytes.wrap(key), Bytes.wrap(value));
+    }
+
+    @Override
+    public CompletableFuture<Optional<Bytes>> get(int connection, byte[] key) {
+        lastCallNanos = System.nanoTime();
+        reads.increment();
+        return clients.get(connection).get(Bytes.wrap(key));
     }
 
     @Override

@@ -19,11 +19,13 @@ final class Results {
         String show(List<Turn> ours, List<Turn> theirs, ToDoubleFunction<Turn> figure);
     }
 
+    private final Call call;
     private final List<String> names;
     private final Map<Load, Map<String, List<Turn>>> turns = new LinkedHashMap<>();
 
     /** @param names the first contender is compared with each of the others */
-    Results(List<String> names) {
+    Results(Call call, List<String> names) {
+        this.call = call;
         this.names = names;
     }
 
@@ -34,8 +36,9 @@ final class Results {
     }
 
     void print(PrintWriter out, boolean withSyncs) {
-        out.println("load  median      writes/s   p50 ms   CPU us"
-                + (withSyncs ? "   syncs for a write at each member" : ""));
+        out.printf(
+                "load  median     %9s   p50 ms   CPU us%s%n",
+                call.noun() + "s/s", withSyncs ? "   syncs for a " + call.noun() + " at each member" : "");
         turns.forEach((load, byName) -> names.forEach(name -> {
             List<Turn> own = byName.get(name);
             out.printf(
@@ -43,7 +46,7 @@ final class Results {
                     "%-5s %-10s %9.0f %8.2f %8.0f%s%n",
                     load,
                     name,
-                    median(own, Turn::writesPerSecond),
+                    median(own, Turn::callsPerSecond),
                     median(own, Turn::p50Millis),
                     median(own, Turn::cpuMicros),
                     withSyncs ? syncs(own) : "");
@@ -54,17 +57,20 @@ final class Results {
                 "mean to",
                 (ours, theirs, figure) -> Ratio.of(ours, theirs, figure).show(2));
         out.println();
+    }
+
+    static void printLegend(PrintWriter out) {
         out.println(
-                "A load is connections x writes in flight on each. A ratio is the median (lowest-highest) of the rounds.");
+                "A load is connections x calls in flight on each. A ratio is the median (lowest-highest) of the rounds.");
         out.println(
-                "The last table divides the means of the rounds. +- is the 95 % confidence interval, which needs three rounds.");
-        out.println("CPU is the time for a write at the busiest member, without Java's compilers.");
+                "A table headed 'mean to' divides the means of the rounds. +- is the 95 % confidence interval, which needs three rounds.");
+        out.println("CPU is the time for a call at the busiest member, without Java's compilers.");
     }
 
     private void printRatios(PrintWriter out, String heading, Cell cell) {
         String row = "%-5s %-11s %-19s %-19s %s%n";
         out.println();
-        out.printf(row, "load", heading, "writes/s", "p50", "CPU");
+        out.printf(row, "load", heading, call.noun() + "s/s", "p50", "CPU");
         turns.forEach((load, byName) -> names.stream().skip(1).forEach(rival -> {
             List<Turn> ours = byName.get(names.get(0));
             List<Turn> theirs = byName.get(rival);
@@ -72,7 +78,7 @@ final class Results {
                     row,
                     load,
                     rival,
-                    cell.show(ours, theirs, Turn::writesPerSecond),
+                    cell.show(ours, theirs, Turn::callsPerSecond),
                     cell.show(ours, theirs, Turn::p50Millis),
                     cell.show(ours, theirs, Turn::cpuMicros));
         }));

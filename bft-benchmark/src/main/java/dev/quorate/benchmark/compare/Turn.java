@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The figures of one contender under one load, in one round.
  *
- * @param cpuMicros for a write, at the busiest member
- * @param syncs for a write, at each member
+ * @param cpuMicros for a call, at the busiest member
+ * @param syncs for a call, at each member
  */
-record Turn(double writesPerSecond, double p50Millis, double cpuMicros, List<Double> syncs) {}
+record Turn(double callsPerSecond, double p50Millis, double cpuMicros, List<Double> syncs) {}

@@ -60,6 +60,31 @@ class CompareCommandTest {
     }
 
     @Test
+    void bothProtocolsAreComparedOnBothKindsOfRead() throws Exception {
+        assumeInstalled("etcd");
+
+        String output = run(command("--protocol=pbft,minbft", "--calls=fast-reads,ordered-reads"), 0);
+
+        assertThat(output)
+                .containsSubsequence(
+                        "4 replicas: ordered-reads",
+                        "4 replicas: fast-reads",
+                        "3 replicas: ordered-reads",
+                        "3 replicas: fast-reads");
+        assertThat(output.lines())
+                .filteredOn(line -> line.matches(".* of which \\d?\\d\\.\\d % had to be ordered"))
+                .hasSize(2);
+        assertThat(output.lines())
+                .filteredOn(line -> line.matches("\\d+x\\d+ +etcd( +[0-9.]+ \\+- \\?){3}"))
+                .hasSize(12);
+    }
+
+    @Test
+    void unknownCallsAreRefused() throws Exception {
+        assertThat(run(command("--calls=reads"), 2)).contains("choose from [writes, ordered-reads, fast-reads]");
+    }
+
+    @Test
     void theSyncsOfAllClustersAreDelayedAndCounted() throws Exception {
         assumeInstalled("etcd");
         assumeInstalled("strace");

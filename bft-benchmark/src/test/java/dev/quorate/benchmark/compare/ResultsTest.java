@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class ResultsTest {
     @Test
     void ratiosAreTakenWithinEachRound() {
-        Results results = new Results(List.of("ours", "theirs"));
+        Results results = new Results(Call.WRITES, List.of("ours", "theirs"));
         for (int[] rates : new int[][] {{100, 50}, {200, 400}, {900, 300}}) {
             results.add(new Load(1, 64), "theirs", new Turn(rates[1], 1, 80, List.of(1.0)));
             results.add(new Load(1, 64), "ours", new Turn(rates[0], 3, 40, List.of(1.0, 0.5)));
