@@ -31,19 +31,10 @@ public interface BftClient extends AutoCloseable {
      * must return quickly. Cancelling it withdraws an operation that is still queued in the client. One that has been sent
      * proceeds, and the caller cannot tell which of the two happened.
      *
-     * <p>{@link InvocationException.Reason#OVERLOADED} means that the operation was not sent. The client sheds load in three cases:
+     * <p>{@link InvocationException.Reason#OVERLOADED} means that the operation was not sent, so it is safe to retry later. It would
+     * have missed its deadline, or 64 times {@code requestsPerSession} operations were already queued.
      *
-     * <ul>
-     *   <li>If 64 times {@code requestsPerSession} operations are queued besides those in flight, it refuses new ones at once.
-     *   <li>If operations wait for half their timeout, and results arrive for {@code clientRetryMillis} without shortening the queue,
-     *       it refuses those older than {@code clientRetryMillis} whenever newer ones wait, until the queue is empty. Meanwhile it
-     *       refuses new operations if the queue holds as many as it recently sent in that time, and at least twice {@code
-     *       requestsPerSession}, unless even the newest has waited for half of {@code clientRetryMillis}.
-     *   <li>If its turn to send comes after more than {@code clientRetryMillis}, it refuses operations with less time left than the
-     *       last call took, clamped to between one and three quarters of {@code clientTimeoutMillis}.
-     * </ul>
-     *
-     * <p>Most refusals fail the future before this method returns, so they do not delay the results of accepted operations.
+     * <p>A full queue fails the future before this method returns, so refusals do not delay the results of accepted operations.
      *
      * @param operation not null, at most {@code maxOperationBytes} long; copied
      * @throws IllegalArgumentException if it is too long

@@ -125,7 +125,7 @@ public record ClusterFolder(Path path) {
                 .toList();
         return config.toBuilder()
                 .clients(clients)
-                .limits(config.limits().forNewCluster(versions).withFewerCheckpoints(config.n(), versions))
+                .limits(config.limits().forNewCluster(versions).tunedFor(config.n(), versions))
                 .versions(versions)
                 .build();
     }

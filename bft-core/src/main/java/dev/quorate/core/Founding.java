@@ -143,7 +143,7 @@ public final class Founding {
                 replicas,
                 clients,
                 limits.orElseGet(() -> epoch.isFirst()
-                                ? Limits.defaults().withFewerCheckpoints(replicas.size(), versions)
+                                ? Limits.defaults().tunedFor(replicas.size(), versions)
                                 : Limits.defaults())
                         .forNewCluster(versions),
                 fastReads,

@@ -36,6 +36,7 @@ public final class Limits {
 
     private static final int KEYED_CALL_MIB_OF_NEW_CLUSTER = 256;
     private static final int PAGE_ENTRIES_OF_NEW_CLUSTER = 10_000;
+    private static final int REQUESTS_PER_SESSION_OF_NEW_CLUSTER = 512;
     private static final int SMALL_CLUSTER = 4;
     private static final int INTERVAL_OF_SMALL_CLUSTER = 128;
 
@@ -97,11 +98,19 @@ public final class Limits {
         return limits;
     }
 
+    /** These limits for the file of a new cluster of {@code n} replicas. Unless they say otherwise, one session can fill long links. */
+    Limits tunedFor(int n, Versions versions) {
+        Limits limits = withFewerCheckpoints(n, versions);
+        return changed.containsKey(Limit.REQUESTS_PER_SESSION) || !versions.has(Versions.Feature.DEEP_SESSIONS)
+                ? limits
+                : limits.with(Limit.REQUESTS_PER_SESSION, REQUESTS_PER_SESSION_OF_NEW_CLUSTER);
+    }
+
     /**
      * These limits for a new cluster of {@code n} replicas, with fewer checkpoints unless they set the interval or the window. A view change
      * proves each position since the last checkpoint to each replica, so it would take too long with still fewer, or in a large cluster.
      */
-    Limits withFewerCheckpoints(int n, Versions versions) {
+    private Limits withFewerCheckpoints(int n, Versions versions) {
         boolean isSet = changed.containsKey(Limit.CHECKPOINT_INTERVAL) || changed.containsKey(Limit.WINDOW);
         return isSet || n > SMALL_CLUSTER || !versions.has(Versions.Feature.DEFERRED_SYNCS)
                 ? this

@@ -12,7 +12,7 @@ public record Versions(int level, int service) {
     public static final Versions FIRST = new Versions(1, 0);
 
     private static final int OLDEST_LEVEL = 1;
-    private static final int NEWEST_LEVEL = 5;
+    private static final int NEWEST_LEVEL = 6;
 
     /** The features that each level adds. Later releases may add constants. */
     public enum Feature {
@@ -90,7 +90,9 @@ public record Versions(int level, int service) {
         /** Level 5: a journal's later rules keep its bounds, unread calls are abbreviated, and a client with a full share can release leases. */
         SAFE_JOURNAL_BOUNDS(5),
         /** Level 5: a NEW-VIEW of PBFT quotes the signature of each vote once. */
-        SHORT_NEW_VIEWS(5);
+        SHORT_NEW_VIEWS(5),
+        /** Level 6: a new cluster lets a session have 512 requests in flight. */
+        DEEP_SESSIONS(6);
 
         private final int level;
 

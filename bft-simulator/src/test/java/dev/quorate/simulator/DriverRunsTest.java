@@ -141,4 +141,13 @@ final class DriverRunsTest {
                         .reduced(Reduction.NONE))
                 .reach(Situation.RESERVATION_HELD, Situation.REPEAT_AFTER_PROBE, Situation.PROPOSALS_FILL_WINDOW);
     }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void largeResultsOnThinLinksAreFetchedInParts(Protocol protocol) {
+        Seeds.of(only(protocol, Feature.LARGE_RESULTS, Feature.THIN_LINKS, Feature.RANDOM_FAULTS)
+                        .reduced(Reduction.NONE))
+                .reach(Situation.ANSWER_IN_PARTS, Situation.SLOT_AWAITED);
+    }
 }

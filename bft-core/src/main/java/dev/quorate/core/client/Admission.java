@@ -18,8 +18,6 @@ import java.util.TreeMap;
  * executed, even after its caller has given up. A call that waits here costs the cluster nothing. All times are in nanoseconds.
  *
  * <p>The primary's answer admits the session, and so do those of {@code f+1} replicas. It stays admitted while its bulk is served quickly.
- *
- * <p>After a large answer that was slow, any call needs a turn. The primary does not see that queue, so its answer alone is not enough.
  */
 final class Admission {
     /** More bytes of operations than this are <i>bulk</i>. TCP sends about as much before it waits for a round trip. */
@@ -38,9 +36,6 @@ final class Admission {
 
     private boolean isAdmitted;
     private boolean wasSlow;
-
-    /** What the next turn costs at least, after a slow answer; otherwise 0. */
-    private int surcharge;
 
     /** When the session reserved its last turn, and when it got that. */
     private long admittedSince;
@@ -92,13 +87,7 @@ final class Admission {
     /** Whether the session may have so many bytes of operations outstanding. */
     boolean permits(long bytes) {
         isAdmitted &= times.now() - usedAt < times.longestBackOff();
-        return surcharge == 0 && (isAdmitted || !isBulk(bytes));
-    }
-
-    /** A large answer has arrived. If it was slow, {@code bytes} is the load on a replica's link that it counts for; otherwise 0. */
-    void onTransferred(int bytes) {
-        // Replicas assume that reserved bytes cross a link n-1 times.
-        surcharge = canReserve() ? bytes / Math.max(1, config.n() - 1) : 0;
+        return isAdmitted || !isBulk(bytes);
     }
 
     /** A request was executed while so many bytes were outstanding. Those from before the last turn do not end it. */
@@ -116,7 +105,7 @@ final class Admission {
     void reserve(Reservation wanted, List<ClientEffect> effects) {
         if (reservation == null || !reservation.request().equals(wanted.request())) {
             reservedAt = times.now();
-            reservation = new Reservation(wanted.request(), Math.max(wanted.bytes(), surcharge));
+            reservation = wanted;
             askAfresh();
         } else if (isTimerRunning) {
             return;
@@ -174,8 +163,7 @@ final class Admission {
         }
         // A primary that has moved on would get the request in vain.
         View ofPrimary = answered.get(view.primary(config.n()));
-        if (answered.size() > config.f() || (surcharge == 0 && ofPrimary != null && ofPrimary.compareTo(view) <= 0)) {
-            surcharge = 0;
+        if (answered.size() > config.f() || (ofPrimary != null && ofPrimary.compareTo(view) <= 0)) {
             reservation = null;
             isAdmitted = true;
             admittedSince = reservedAt;

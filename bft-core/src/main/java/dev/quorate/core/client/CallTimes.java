@@ -4,6 +4,9 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.smr.Recent;
 import java.time.Duration;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /**
  * The clock of a session, what the session has measured, and the timeouts that follow from that. Every estimate expires, and none
@@ -19,6 +22,7 @@ final class CallTimes {
     private static final int MOST_STEPS = 8;
 
     private static final int POLLS_IN_A_RETRY = 10;
+    private static final int DEADLINES_IN_A_TIMEOUT = 1_000;
 
     /** The time between two retransmissions doubles up to this many times {@code clientRetryMillis}. */
     private static final int MAX_BACK_OFF = 8;
@@ -31,6 +35,10 @@ final class CallTimes {
 
     private long retry;
     private long longestRetry;
+    private long timeout;
+
+    /** The deadlines of recent invocations. Those that were made at almost the same time share an entry. */
+    private final NavigableMap<Long, Long> deadlines = new TreeMap<>();
 
     private long usual;
     private long usualAt;
@@ -47,8 +55,8 @@ final class CallTimes {
     void configure(ClusterConfig config) {
 
         retry = config.limits().period(Limit.CLIENT_RETRY).toNanos();
-        longestRetry =
-                Math.max(retry, config.limits().period(Limit.CLIENT_TIMEOUT).toNanos() / 2);
+        timeout = config.limits().period(Limit.CLIENT_TIMEOUT).toNanos();
+        longestRetry = Math.max(retry, timeout / 2);
         usual = 0;
         lastWait = 0;
         confirmedWait = 0;
@@ -62,6 +70,28 @@ final class CallTimes {
 
     void setClock(long nanos) {
         now = nanos;
+    }
+
+    // --- deadlines
+
+    /** The configured {@code clientTimeoutMillis}. */
+    long timeout() {
+        return timeout;
+    }
+
+    void onInvoked(long invocation) {
+        if (deadlines.isEmpty()
+                || now + timeout - deadlines.lastEntry().getValue() > timeout / DEADLINES_IN_A_TIMEOUT) {
+            deadlines.put(invocation, now + timeout);
+            while (deadlines.firstEntry().getValue() - now < 0) {
+                deadlines.pollFirstEntry();
+            }
+        }
+    }
+
+    long deadlineOf(long invocation) {
+        Map.Entry<Long, Long> entry = deadlines.floorEntry(invocation);
+        return entry == null ? now : entry.getValue();
     }
 
     // --- samples
@@ -84,9 +114,14 @@ final class CallTimes {
         roundTrip.add(nanos, now);
     }
 
-    /** How long the last call took after it was sent. */
-    long lastWait() {
-        return lastWait;
+    /** When a call that is sent now should have ended, with a margin. One outage does not move this. */
+    long expectedEnd() {
+        return now + Math.min(timeout / 10 + confirmedWait + confirmedWait / 4, timeout - timeout / 4);
+    }
+
+    /** The same for a call that had to wait for its turn, so that the cluster is known to be overloaded. */
+    long expectedEndAfterTurn() {
+        return now + Math.max(timeout / 4, Math.min(lastWait, timeout - timeout / 4));
     }
 
     /** The smoothed time of an ordered call; 0 if there was none lately. */
@@ -127,8 +162,8 @@ final class CallTimes {
     }
 
     /** Caps a timeout that follows from samples. A sample may have measured an outage, so a long timeout takes two slow calls in a row. */
-    private long credible(long timeout) {
-        return Math.min(timeout, Math.max(longestBackOff(), 2 * confirmedWait));
+    private long credible(long measured) {
+        return Math.min(measured, Math.max(longestBackOff(), 2 * confirmedWait));
     }
 
     /** When a call that all replicas should have answered counts as lost: never before {@code clientRetryMillis}. */

@@ -8,6 +8,7 @@ import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.proof.ReceiptContent;
 import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
 import java.time.Duration;
 
 /** What a client wants to happen. */
@@ -32,6 +33,9 @@ public sealed interface ClientEffect {
 
     /** An invocation ended without a result. */
     record Fail(long ticket, InvocationException.Reason reason) implements ClientEffect {}
+
+    /** All parts of a large answer have arrived. The driver validates the frame like any other. This is an event's last effect. */
+    record Downloaded(ReplicaId replica, Bytes frame) implements ClientEffect {}
 
     /** A replica's answer differs from the one that enough others vouch for: it is faulty. */
     record Contradicted(ReplicaId replica) implements ClientEffect {}

@@ -5,6 +5,7 @@ import dev.quorate.core.KeyRange;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.AnswerPart;
 import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Reply;
@@ -71,6 +72,8 @@ public sealed interface ClientEvent {
 
     /** The caller does not wait for a {@link Watch} any more. */
     record CancelWatch(long ticket) implements ClientEvent {}
+
+    record PartReceived(Verified<AnswerPart> part) implements ClientEvent {}
 
     record WatchReplyReceived(Verified<WatchReply> reply) implements ClientEvent {}
 

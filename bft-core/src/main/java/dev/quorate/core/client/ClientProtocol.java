@@ -7,10 +7,13 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.Versions;
 import dev.quorate.core.View;
+import dev.quorate.core.message.AnswerPart;
+import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.smr.CongestionWindow;
@@ -21,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -31,7 +35,7 @@ import java.util.TreeSet;
  * <p>It dispatches events, and takes each invocation from its call to its result or deadline. {@link ClientSession} has requests
  * ordered. After an eviction, the client {@linkplain Repetitions repeats what is safe to repeat}.
  *
- * <p>Invocations for which the {@link CongestionWindow} or the {@link ResultWindow} has no room,
+ * <p>Invocations for which the {@link CongestionWindow} or the {@link AnswerBudget} has no room,
  * or which need {@link Admission}, {@linkplain WaitingInvocations wait in a queue}.
  */
 public final class ClientProtocol {
@@ -61,9 +65,9 @@ public final class ClientProtocol {
     private final CallTimes times = new CallTimes();
     private final Probes probes = new Probes(times, disconnected);
     private final Admission admission = new Admission(times);
-    private final ResultWindow results = new ResultWindow(times, admission, this::callsUnderWay);
-    private final OutstandingRequests outstanding =
-            new OutstandingRequests(times, admission, new QueuedReplies(times, probes, results));
+    private final AnswerBudget budget = new AnswerBudget();
+    private final Downloads downloads;
+    private final OutstandingRequests outstanding = new OutstandingRequests(times, admission);
     private final WaitingInvocations waiting = new WaitingInvocations();
     private final Repetitions repetitions = new Repetitions();
     /** Waiting invocations that may still become fast reads. */
@@ -74,7 +78,7 @@ public final class ClientProtocol {
     /** The request number of each started invocation whose deadline has not passed. */
     private final NavigableMap<Long, Long> numberOf = new TreeMap<>();
 
-    private final PendingProofs proofs = new PendingProofs(times, probes, results, disconnected);
+    private final PendingProofs proofs;
     private final SharedWatches watches;
 
     /** Whether the queue waits for large answers. Many kinds of events end those. */
@@ -93,10 +97,22 @@ public final class ClientProtocol {
     /** Creates a client with some parts replaced, for simulations. */
     public ClientProtocol(ClusterConfig config, ClientId self, long session, Sealer sealer, ClientParts parts) {
         this.self = self;
+        this.downloads = new Downloads(self, session, times, probes, this::awaiting);
+        this.proofs = new PendingProofs(times, probes, budget, downloads, disconnected);
         this.session = new ClientSession(
-                self, session, times, probes, outstanding, admission, results, disconnected, new Invocations());
+                self,
+                session,
+                times,
+                probes,
+                outstanding,
+                admission,
+                budget,
+                downloads,
+                disconnected,
+                new Invocations());
         this.parts = parts;
-        this.watches = new SharedWatches(new PendingWatches(self, session, times, probes, disconnected), times);
+        this.watches =
+                new SharedWatches(new PendingWatches(self, session, times, probes, downloads, disconnected), times);
 
         configure(config, sealer);
     }
@@ -111,9 +127,9 @@ public final class ClientProtocol {
         times.configure(config);
         session.configure(config, by, replyQuorum);
         probes.configure(config, by);
-        results.configure(config);
+        downloads.configure(config, by);
 
-        reads = new PendingReads(config, self, session.id(), by, parts, times, probes, results, disconnected);
+        reads = new PendingReads(config, self, session.id(), by, parts, times, probes, budget, downloads, disconnected);
         proofs.configure(config, by);
 
         watches.configure(config, by, parts.watchQuorum(quorums), replyQuorum);
@@ -121,7 +137,6 @@ public final class ClientProtocol {
         maxOutstanding = config.limits().get(Limit.REQUESTS_PER_SESSION);
         admission.configure(config, by);
         outstanding.configure(config, by);
-        waiting.configure(config.limits());
         timeout = config.limits().period(Limit.CLIENT_TIMEOUT);
     }
 
@@ -166,10 +181,29 @@ public final class ClientProtocol {
         probes.onEvent();
         List<ClientEffect> effects = new ArrayList<>();
         if (event instanceof ClientEvent.Connected connected) {
+            downloads.onConnected(connected.replica(), effects);
             outstanding.onConnected(connected.replica(), effects);
             admission.onConnected(connected.replica(), effects);
         }
         session.askOnce(effects);
+        Optional<ClientEffect> downloaded = Optional.empty();
+        if (event instanceof ClientEvent.PartReceived received) {
+            downloaded = receive(received.part().message(), effects);
+        } else {
+            dispatch(event, effects);
+        }
+        if (isHeldByResults) {
+            startWaiting(effects);
+        }
+        startLoneRead(effects);
+        session.sendStarted(effects);
+        outstanding.reserveForCopies(effects);
+        probes.send(self, session.id(), effects);
+        downloaded.ifPresent(effects::add);
+        return effects;
+    }
+
+    private void dispatch(ClientEvent event, List<ClientEffect> effects) {
         if (event instanceof ClientEvent.Invoke invoke) {
             invoke(invoke, effects);
         } else if (event instanceof ClientEvent.InvokeAll several) {
@@ -183,16 +217,20 @@ public final class ClientProtocol {
         } else if (event instanceof ClientEvent.Prove prove) {
             prove(prove, effects);
         } else if (event instanceof ClientEvent.ProofReplyReceived received) {
+            downloads.onAnswer(received.reply(), received.reply().message().fetch(), effects);
             receive(received.reply().message(), effects);
         } else if (event instanceof ClientEvent.Watch watch) {
             watches.start(watch, effects);
         } else if (event instanceof ClientEvent.CancelWatch cancel) {
             watches.cancel(cancel.ticket(), effects);
         } else if (event instanceof ClientEvent.WatchReplyReceived received) {
+            downloads.onAnswer(received.reply(), received.reply().message().watch(), effects);
             watches.receive(received.reply().message(), effects);
         } else if (event instanceof ClientEvent.ReplyReceived received) {
+            downloads.onAnswer(received.reply(), received.reply().message().request(), effects);
             receive(received.reply().message(), effects);
         } else if (event instanceof ClientEvent.ReadReplyReceived received) {
+            downloads.onAnswer(received.reply(), received.reply().message().read(), effects);
             receive(received.reply().message(), effects);
         } else if (event instanceof ClientEvent.Connected connected) {
             disconnected.remove(connected.replica());
@@ -206,14 +244,6 @@ public final class ClientProtocol {
         } else if (event instanceof ClientEvent.TimerFired fired) {
             onTimer(fired.timer(), effects);
         }
-        if (isHeldByResults) {
-            startWaiting(effects);
-        }
-        startLoneRead(effects);
-        session.sendStarted(effects);
-        outstanding.reserveForCopies(effects);
-        probes.send(self, session.id(), effects);
-        return effects;
     }
 
     private void onTimer(ClientTimer timer, List<ClientEffect> effects) {
@@ -229,6 +259,7 @@ public final class ClientProtocol {
             case WATCH_END -> watches.onWaitOver(timer.number(), effects);
             case WATCH_HEDGE -> watches.onHedge(timer.number(), effects);
             case WHOLE -> session.onWholeTimer(timer.number(), effects);
+            case DOWNLOADS -> downloads.onTimer(effects);
             case COMPLAIN -> session.onComplaintTimer(effects);
             case ADMISSION -> {
                 admission.onTimer(!waiting.isEmpty());
@@ -242,9 +273,17 @@ public final class ClientProtocol {
 
     private void invoke(ClientEvent.Invoke invoke, List<ClientEffect> effects) {
         long invocation = lastInvocation + 1;
+        onInvoked(invocation);
         if (admit(invocation, invoke, effects)) {
             lastInvocation = invocation;
             effects.add(new ClientEffect.StartTimer(deadline(invocation), timeout));
+        }
+    }
+
+    private void onInvoked(long invocation) {
+        times.onInvoked(invocation);
+        if (waiting.isEmpty() && callsUnderWay() == 0) {
+            budget.onIdle();
         }
     }
 
@@ -287,7 +326,7 @@ public final class ClientProtocol {
             effects.add(new ClientEffect.Fail(invoke.ticket(), InvocationException.Reason.OVERLOADED));
             return false;
         }
-        waiting.add(invocation, invoke, times.now(), false);
+        waiting.add(invocation, invoke, times.deadlineOf(invocation), false);
         startWaiting(effects);
         return true;
     }
@@ -310,7 +349,7 @@ public final class ClientProtocol {
             long next = waiting.first();
             ClientEvent.Invoke invoke = waiting.peek();
             int size = invoke.operation().length();
-            if (waiting.shedsFirst(times.now())) {
+            if (waiting.shedsFirst(times.expectedEnd())) {
                 shedFirst(effects);
             } else if (isPermitted(next, invoke)) {
                 startFirst(next, effects);
@@ -324,10 +363,8 @@ public final class ClientProtocol {
     }
 
     private boolean isPermitted(long invocation, ClientEvent.Invoke invoke) {
-        if (waitingReads.contains(invocation) || invoke.kind() == Request.Kind.CHECKPOINT) {
-            return admission.permits(0);
-        }
-        return !invoke.kind().isForService()
+        return waitingReads.contains(invocation)
+                || !invoke.kind().isForService()
                 || admission.permits(outstanding.bytes() + invoke.operation().length());
     }
 
@@ -336,21 +373,17 @@ public final class ClientProtocol {
         if (!waitingReads.remove(invocation)) {
             session.confirmIdIfStale(effects);
             if (session.isOpen()) {
-                startOrRefuse(invocation, waiting.startFirst(times.now()), effects);
+                startOrRefuse(invocation, waiting.remove(invocation), effects);
             }
         } else if (fastReads && reads.admitsNext()) {
             readInvocations.add(invocation);
-            reads.start(invocation, waiting.startFirst(times.now()), effects);
+            reads.start(invocation, waiting.remove(invocation), effects);
         }
     }
 
     /** Fast reads go on while nothing is ordered. So one at a time may pass the requests that fill the window or the queue. */
     private void startLoneRead(List<ClientEffect> effects) {
-        if (waitingReads.isEmpty()
-                || reads.size() > 0
-                || session.isClosing()
-                || session.awaitsSlowResult()
-                || !admission.permits(0)) {
+        if (waitingReads.isEmpty() || reads.size() > 0 || session.isClosing()) {
             return;
         }
         long invocation = waitingReads.pollFirst();
@@ -364,9 +397,8 @@ public final class ClientProtocol {
         return session.size() + reads.size() + proofs.size();
     }
 
-    /** A slow result closes the window even before its size is known. */
     private boolean hasRoomForResult() {
-        return results.hasRoom() && !session.awaitsSlowResult();
+        return callsUnderWay() < budget.maxCalls() && reads.hasRoom();
     }
 
     private void shedFirst(List<ClientEffect> effects) {
@@ -376,7 +408,7 @@ public final class ClientProtocol {
 
     /** The session's turn has come. If turns are scarce, it is not spent on calls that would expire before they are executed. */
     private void onAdmitted(List<ClientEffect> effects) {
-        while (admission.wasHeldBack() && !waiting.isEmpty() && waiting.isFirstStale(times.now(), times.lastWait())) {
+        while (admission.wasHeldBack() && !waiting.isEmpty() && waiting.isFirstStale(times.expectedEndAfterTurn())) {
             shedFirst(effects);
         }
         startWaiting(effects);
@@ -393,7 +425,7 @@ public final class ClientProtocol {
     }
 
     private boolean isFull() {
-        return waiting.size() >= mayWait() || waiting.shedsNew(times.now());
+        return waiting.size() >= mayWait();
     }
 
     /** The queue also holds the invocations that would be in flight if the session were open and nothing held them back. */
@@ -405,7 +437,7 @@ public final class ClientProtocol {
     private void read(ClientEvent.Read read, List<ClientEffect> effects) {
         ClientEvent.Invoke invoke =
                 new ClientEvent.Invoke(read.ticket(), read.operation(), Request.Kind.OPERATION, true);
-        boolean hasToWait = fastReads && !(hasRoomForResult() && admission.permits(0));
+        boolean hasToWait = fastReads && !hasRoomForResult();
         if (hasToWait && !isFull()) {
             waitingReads.add(lastInvocation + 1);
         }
@@ -413,7 +445,7 @@ public final class ClientProtocol {
             invoke(invoke, effects);
             return;
         }
-        lastInvocation++;
+        onInvoked(++lastInvocation);
         readInvocations.add(lastInvocation);
         reads.start(lastInvocation, invoke, effects);
         effects.add(new ClientEffect.StartTimer(deadline(lastInvocation), timeout));
@@ -454,6 +486,22 @@ public final class ClientProtocol {
         }
     }
 
+    private Optional<ClientEffect> receive(AnswerPart part, List<ClientEffect> effects) {
+        if (part.isOffer() && part.answer().type() == MessageType.WATCH_REPLY) {
+            watches.onOffer(part.replica(), part.answer().call());
+        }
+        return downloads.receive(part, effects).map(frame -> new ClientEffect.Downloaded(part.replica(), frame));
+    }
+
+    private Optional<Downloads.Awaited> awaiting(MessageType answer, RequestId call) {
+        return switch (answer) {
+            case READ_REPLY -> reads.awaiting(call);
+            case WATCH_REPLY -> watches.awaiting(call);
+            case PROOF_REPLY -> proofs.awaiting(call);
+            default -> session.awaiting(call);
+        };
+    }
+
     private static ClientTimer deadline(long invocation) {
         return new ClientTimer(ClientTimer.Kind.DEADLINE, invocation);
     }
@@ -469,6 +517,7 @@ public final class ClientProtocol {
     /** A read that needs this replica is ordered. */
     private void disconnect(ReplicaId replica, List<ClientEffect> effects) {
         disconnected.add(replica);
+        downloads.onDisconnected(replica);
         session.onDisconnected(replica, effects);
         reads.hopeless(effects).forEach(failed -> order(failed, effects));
         proofs.onChannelChanged(replica, effects);
@@ -514,7 +563,7 @@ public final class ClientProtocol {
             boolean isAwaited = numberOf.remove(request.invocation) != null;
             if (isAwaited && repetitions.isDue(request, result, config)) {
                 // It keeps its turn and its deadline.
-                waiting.add(request.invocation, request.invoke, times.now(), true);
+                waiting.add(request.invocation, request.invoke, times.deadlineOf(request.invocation), true);
             } else if (isAwaited && !proofs.onResult(request, result, effects)) {
                 effects.add(new ClientEffect.StopTimer(deadline(request.invocation)));
                 effects.add(outcome);

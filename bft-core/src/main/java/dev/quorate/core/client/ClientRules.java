@@ -4,7 +4,6 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
-import dev.quorate.core.message.MessageType;
 import dev.quorate.core.quorum.CertificateRules;
 import dev.quorate.core.wire.MessageRules;
 import java.util.Optional;
@@ -24,12 +23,6 @@ public final class ClientRules implements MessageRules {
         if (message instanceof Handover handover) {
             return certificates.proves(handover) ? Optional.empty() : Optional.of(RejectionReason.BAD_CERTIFICATE);
         }
-        boolean answer = message.type() == MessageType.REPLY
-                || message.type() == MessageType.READ_REPLY
-                || message.type() == MessageType.PROOF_REPLY
-                || message.type() == MessageType.BACKUP_PART
-                || message.type() == MessageType.WATCH_REPLY
-                || message.type() == MessageType.INSPECTION;
-        return answer ? Optional.empty() : Optional.of(RejectionReason.NOT_PERMITTED);
+        return message.type().isForClients() ? Optional.empty() : Optional.of(RejectionReason.NOT_PERMITTED);
     }
 }

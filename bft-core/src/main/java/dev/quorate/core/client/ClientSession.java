@@ -6,6 +6,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Answer;
+import dev.quorate.core.message.Credit;
 import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
@@ -19,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -52,7 +54,7 @@ final class ClientSession {
     private final CallTimes times;
     private final OutstandingRequests outstanding;
     private final Admission admission;
-    private final ResultWindow results;
+    private final AnswerBudget budget;
     private final Set<ReplicaId> disconnected;
     private final Caller caller;
     private final WholeResults wholes;
@@ -89,7 +91,8 @@ final class ClientSession {
             Probes probes,
             OutstandingRequests outstanding,
             Admission admission,
-            ResultWindow results,
+            AnswerBudget budget,
+            Downloads downloads,
             Set<ReplicaId> disconnected,
             Caller caller) {
         this.self = self;
@@ -97,10 +100,10 @@ final class ClientSession {
         this.times = times;
         this.outstanding = outstanding;
         this.admission = admission;
-        this.results = results;
+        this.budget = budget;
         this.disconnected = disconnected;
         this.caller = caller;
-        this.wholes = new WholeResults(times, probes, disconnected, this::forget);
+        this.wholes = new WholeResults(times, probes, downloads, disconnected, this::forget);
         this.complaints = new Complaints(self, times, outstanding, admission);
     }
 
@@ -149,8 +152,10 @@ final class ClientSession {
         return outstanding.size() + started.size();
     }
 
-    boolean awaitsSlowResult() {
-        return !outstanding.isEmpty() && results.isSlow(wholes.missingFor(outstanding.get(outstanding.oldest())));
+    Optional<Downloads.Awaited> awaiting(RequestId id) {
+        return Optional.ofNullable(outstanding.get(id.number()))
+                .filter(request -> isOwn(id) && !request.isAbandoned)
+                .map(request -> new Downloads.Awaited(request.firstSentAt, times.deadlineOf(request.invocation)));
     }
 
     void askOnce(List<ClientEffect> effects) {
@@ -164,7 +169,7 @@ final class ClientSession {
         asked = true;
         open = false;
         Verified<Request> question =
-                sealer.seal(new Request(new RequestId(self, session, RequestId.QUESTION), Bytes.EMPTY));
+                sealer.seal(new Request(new RequestId(self, session, RequestId.QUESTION), Credit.FIRST.encode()));
         effects.add(new ClientEffect.SendToAll(question));
         outstanding.add(
                 new Outstanding(NO_INVOCATION, new ClientEvent.Invoke(NO_INVOCATION, Bytes.EMPTY), question), effects);
@@ -277,7 +282,7 @@ final class ClientSession {
     private void complete(long number, Outstanding request, Answer agreed, List<ClientEffect> effects) {
         Result result = agreed.whole().orElseThrow();
         if (request.invoke.kind().isForService() && number != RequestId.QUESTION) {
-            results.onResult(0, result.value().length(), times.now() - request.sentAt, wholes.missingFor(request));
+            budget.onAnswer(result.value().length());
         }
         outstanding.remove(request, effects);
         caller.onResult(request, result, receipts.forCaller(request, agreed), effects);
@@ -295,7 +300,6 @@ final class ClientSession {
 
     /** Ends an executed request without its result. */
     private void forget(Outstanding request, List<ClientEffect> effects) {
-        results.onAbandoned(wholes.missingFor(request));
         outstanding.remove(request, effects);
         reopenIfEvicted(effects);
         caller.onRoom(effects);

@@ -18,6 +18,8 @@ public record ClientTimer(Kind kind, long number) {
         PROOF,
         /** Time to ask the next replica for the whole result of the request of that number. */
         WHOLE,
+        /** Time to review the downloads; number 0. */
+        DOWNLOADS,
         /** Time to check whether the session's calls are slow; number 0. */
         COMPLAIN,
         /** Time to repeat a reservation for new requests; number 0. */

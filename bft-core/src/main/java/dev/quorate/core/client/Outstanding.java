@@ -35,9 +35,6 @@ final class Outstanding {
     /** The latest attempt to get the whole result from each replica. */
     final Map<ReplicaId, WholeResults.Attempt> attempts = new TreeMap<>();
 
-    /** When the first attempt began. */
-    long missingSince;
-
     /** Whether its caller has given up. */
     boolean isAbandoned;
 
@@ -66,7 +63,7 @@ final class Outstanding {
 
     /** The bytes of its operation. */
     int size() {
-        return request.message().operation().length();
+        return invoke.operation().length();
     }
 
     /** Whether a replica says that the result is large. */

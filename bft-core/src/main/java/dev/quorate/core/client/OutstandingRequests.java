@@ -1,8 +1,6 @@
 package dev.quorate.core.client;
 
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.Limit;
-import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.client.Outstanding.State;
 import dev.quorate.core.message.Reply;
@@ -35,7 +33,10 @@ import java.util.TreeSet;
 final class OutstandingRequests {
     private static final ClientTimer TIMER = new ClientTimer(ClientTimer.Kind.RETRY, 0);
 
-    /** Requests may spend this fraction of the retransmission timeout, or of the client's timeout, in the cluster's queues. */
+    /**
+     * Requests may queue in the cluster for {@code clientRetryMillis}, up to this fraction of the client's timeout. That exceeds the
+     * primary's own target, so one session can keep the primary's window full.
+     */
     private static final int TARGET_DIVISOR = 4;
 
     /** A request that was sent again counts at most this many times its last wait: before that, it may have been lost. */
@@ -55,7 +56,6 @@ final class OutstandingRequests {
     private final CallTimes times;
 
     private final Admission admission;
-    private final QueuedReplies queued;
 
     private List<ReplicaId> replicas;
     private Sealer sealer;
@@ -73,21 +73,16 @@ final class OutstandingRequests {
 
     private long timerFiresAt;
 
-    OutstandingRequests(CallTimes times, Admission admission, QueuedReplies queued) {
-        this.queued = queued;
+    OutstandingRequests(CallTimes times, Admission admission) {
         this.admission = admission;
         this.times = times;
     }
 
     void configure(ClusterConfig config, Sealer by) {
-        Limits limits = config.limits();
         replicas = config.replicas().stream().map(ClusterConfig.ReplicaInfo::id).toList();
         sealer = by;
-        queued.configure(config);
-        window.configure(Math.min(
-                        times.configuredRetry(),
-                        limits.period(Limit.CLIENT_TIMEOUT).toNanos())
-                / TARGET_DIVISOR);
+        window.configure(
+                Math.min(times.configuredRetry() / Integer.getInteger("td", 1), times.timeout() / TARGET_DIVISOR));
     }
 
     /** The {@linkplain Request#weight weight} of the outstanding requests. */
@@ -161,6 +156,7 @@ final class OutstandingRequests {
             lost.remove(request);
         } else if (request.state == State.IN_FLIGHT) {
             measure(request);
+
             window.onResult(request.size(), times.now() - request.sentAt);
         }
         request.state = State.EXECUTED;
@@ -173,7 +169,6 @@ final class OutstandingRequests {
         // The question for a session id is not ordered, and so it is faster than any request can be.
         if (!request.id().isQuestion()) {
             admission.onExecuted(request, bytes);
-            times.onWait(times.now() - request.firstSentAt);
             times.onCall(Math.min(times.now() - request.firstSentAt, MOST_FOR_RESENT * (times.now() - request.sentAt)));
             if (!request.wasResent) {
                 window.onMeasured(times.now() - request.sentAt, times.now());
@@ -183,6 +178,9 @@ final class OutstandingRequests {
 
     /** An {@linkplain #onExecuted executed} request has its whole result. */
     void remove(Outstanding request, List<ClientEffect> effects) {
+        if (!request.id().isQuestion()) {
+            times.onWait(times.now() - request.firstSentAt);
+        }
         boolean wasOldest = request.id().number() == oldest();
         byNumber.remove(request.id().number());
         bytes -= request.size();
@@ -204,8 +202,6 @@ final class OutstandingRequests {
         }
         if (times.now() - expiresAt < 0) {
             startTimer(effects);
-        } else if (queued.mayArrive(this, timeout)) {
-            expireIn(times.pollInterval(), effects);
         } else {
             loseAll(effects);
             timeout = Math.max(timeout, Math.min(2 * timeout, times.longestBackOff()));

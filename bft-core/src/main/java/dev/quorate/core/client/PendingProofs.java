@@ -11,8 +11,10 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateProof;
 import dev.quorate.core.message.FetchProof;
+import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
@@ -88,16 +90,19 @@ final class PendingProofs {
 
     private final CallTimes times;
     private final Probes probes;
-    private final ResultWindow window;
+    private final AnswerBudget budget;
+    private final Downloads downloads;
     private final Set<ReplicaId> disconnected;
     private ClusterConfig config;
     private Sealer sealer;
 
     /** @param disconnected the replicas to which the channel broke; kept up to date by the caller */
-    PendingProofs(CallTimes times, Probes probes, ResultWindow window, Set<ReplicaId> disconnected) {
+    PendingProofs(
+            CallTimes times, Probes probes, AnswerBudget budget, Downloads downloads, Set<ReplicaId> disconnected) {
         this.times = times;
         this.probes = probes;
-        this.window = window;
+        this.budget = budget;
+        this.downloads = downloads;
         this.disconnected = disconnected;
     }
 
@@ -109,6 +114,13 @@ final class PendingProofs {
     /** How many proofs are being fetched. */
     int size() {
         return open.isEmpty() ? 0 : fetching().size();
+    }
+
+    Optional<Downloads.Awaited> awaiting(RequestId id) {
+        return open.values().stream()
+                .filter(fetch -> fetch.latest != null && fetch.message.id().equals(id))
+                .map(fetch -> new Downloads.Awaited(fetch.latest.at(), times.deadlineOf(fetch.invocation)))
+                .findFirst();
     }
 
     boolean mayAdd() {
@@ -167,14 +179,14 @@ final class PendingProofs {
                 .filter(replica -> !fetch.asked.contains(replica) && !disconnected.contains(replica))
                 .toList();
         long sending = fetch.unanswered.keySet().stream()
-                .filter(replica -> isInTransit(replica, fetch.latest))
+                .filter(replica -> isInTransit(fetch, replica, fetch.latest))
                 .count();
         if (!unasked.isEmpty() && sending > config.f()) {
             effects.add(new ClientEffect.StartTimer(timer(fetch.invocation), Duration.ofNanos(times.pollInterval())));
             return;
         }
         fetch.current = unasked.stream()
-                .filter(replica -> !isInTransit(replica, fetch.unanswered.get(replica)))
+                .filter(replica -> !isInTransit(fetch, replica, fetch.unanswered.get(replica)))
                 .findFirst()
                 .orElse(null);
         if (fetch.current != null) {
@@ -193,8 +205,10 @@ final class PendingProofs {
                         new ClientEffect.StartTimer(timer(fetch.invocation), Duration.ofNanos(fetch.patience))));
     }
 
-    private boolean isInTransit(ReplicaId replica, Sent question) {
-        return question != null && probes.isInTransit(replica, question.mark(), question.at());
+    private boolean isInTransit(Fetch fetch, ReplicaId replica, Sent question) {
+        return question != null
+                && (downloads.isOffered(replica, MessageType.PROOF_REPLY, fetch.message.id())
+                        || probes.isInTransit(replica, question.mark(), question.at()));
     }
 
     /** What a whole round has shown, if anything. */
@@ -227,7 +241,7 @@ final class PendingProofs {
 
     private void measure(ProofReply reply, long delay) {
         int bytes = reply.result().value().length();
-        window.onResult(0, bytes, delay, delay);
+        budget.onAnswer(bytes);
         if (bytes > Admission.BULK_BYTES) {
             probes.onDelivered(reply.replica(), delay);
         }

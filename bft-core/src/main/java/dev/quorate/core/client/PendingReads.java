@@ -6,12 +6,14 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.Versions;
 import dev.quorate.core.message.Answer;
+import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.Read;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.quorum.QuorumSystem;
+import dev.quorate.core.smr.CongestionWindow;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import java.time.Duration;
@@ -53,6 +55,8 @@ final class PendingReads {
         /** When {@code n-f} replicas had answered. */
         private long answeredAt;
 
+        private boolean isAbandoned;
+
         private boolean hasDigest() {
             return replies.values().stream()
                     .anyMatch(reply -> reply.answer().whole().isEmpty());
@@ -82,12 +86,16 @@ final class PendingReads {
 
     private final CallTimes times;
     private final Probes probes;
-    private final ResultWindow window;
+    private final AnswerBudget budget;
+    private final Downloads downloads;
+    /** Bounds the bytes of the operations in flight. */
+    private final CongestionWindow window = new CongestionWindow();
     /** The replicas to which there is no channel, as the client keeps them. */
     private final Set<ReplicaId> disconnected;
 
     private final Map<Long, Pending> pending = new TreeMap<>();
     private long lastNumber;
+    private long operationBytes;
     /** How many reads have failed since the last success, and how many more are ordered at once because of that. */
     private int failures;
 
@@ -101,7 +109,8 @@ final class PendingReads {
             ClientParts parts,
             CallTimes times,
             Probes probes,
-            ResultWindow window,
+            AnswerBudget budget,
+            Downloads downloads,
             Set<ReplicaId> disconnected) {
         this.self = self;
         this.session = session;
@@ -116,12 +125,24 @@ final class PendingReads {
                 : 0;
         this.times = times;
         this.probes = probes;
-        this.window = window;
+        this.budget = budget;
+        this.downloads = downloads;
         this.disconnected = disconnected;
+        window.configure(times.configuredRetry());
     }
 
     int size() {
         return pending.size();
+    }
+
+    boolean hasRoom() {
+        return operationBytes < window.bytes();
+    }
+
+    Optional<Downloads.Awaited> awaiting(RequestId id) {
+        return Optional.ofNullable(pending.get(id.number()))
+                .filter(read -> isOwn(id) && !read.isAbandoned)
+                .map(read -> new Downloads.Awaited(read.sentAt, times.deadlineOf(read.invocation)));
     }
 
     /** Decides whether the next read takes the fast way. Otherwise it is ordered. */
@@ -136,7 +157,7 @@ final class PendingReads {
     void start(long invocation, ClientEvent.Invoke invoke, List<ClientEffect> effects) {
         long number = ++lastNumber;
         pending.put(number, new Pending(invocation, invoke, times.now()));
-        window.addReadBytes(invoke.operation().length());
+        operationBytes += invoke.operation().length();
         effects.add(new ClientEffect.SendToAll(message(number)));
         startTimer(number, times.retry(invoke.operation().length()), effects);
     }
@@ -152,7 +173,7 @@ final class PendingReads {
 
     /** A small read costs less than a probe, and no replica sends its result twice. */
     private void repeat(long number, Pending read, List<ClientEffect> effects) {
-        if (window.readBytes() <= Admission.BULK_BYTES) {
+        if (operationBytes <= Admission.BULK_BYTES) {
             effects.add(new ClientEffect.SendToAll(message(number)));
         } else {
             for (int i = 0; i < config.n(); i++) {
@@ -179,17 +200,22 @@ final class PendingReads {
     Optional<Completed> receive(ReadReply reply, List<ClientEffect> effects) {
         long number = reply.read().number();
         Pending read = pending.get(number);
-        if (read == null || read.replies.putIfAbsent(reply.replica(), reply) != null) {
+        if (read == null) {
             return Optional.empty();
         }
-        if (read.replies.size() <= available) {
+        ReadReply earlier = read.replies.get(reply.replica());
+        if (earlier != null && (earlier.answer().whole().isPresent() || !parts.agree(earlier, reply))) {
+            return Optional.empty();
+        }
+        read.replies.put(reply.replica(), reply); // A downloaded result replaces its digest.
+        if (earlier == null && read.replies.size() <= available) {
             read.answeredAt = times.now();
         }
         List<Answer> matching = matching(read, reply);
         Optional<Result> result =
                 matching.stream().flatMap(answer -> answer.whole().stream()).findFirst();
         if (matching.size() < quorum || result.isEmpty() || result.get().outcome() != Result.Outcome.OK) {
-            if (read.replies.size() == available && isPossible(read)) {
+            if (earlier == null && read.replies.size() == available && isPossible(number, read)) {
                 effects.add(new ClientEffect.StartTimer(timer(number), times.hedge(times.now() - read.sentAt)));
             }
             return Optional.empty();
@@ -198,7 +224,11 @@ final class PendingReads {
             probes.onDelivered(Reply.chosen(reply.read(), config), times.now() - read.answeredAt);
         }
         long latency = times.now() - read.sentAt;
-        window.onResult(read.size(), result.get().value().length(), latency, latency);
+        if (operationBytes > Admission.BULK_BYTES) {
+            window.onMeasured(latency, times.now());
+            window.resize(read.size(), latency, operationBytes);
+        }
+        budget.onAnswer(result.get().value().length());
         failures = 0;
         toSkip = 0;
         end(number, effects);
@@ -223,7 +253,7 @@ final class PendingReads {
     /** Returns the read of that number if it can no longer complete. */
     Optional<Failed> hopeless(long number, List<ClientEffect> effects) {
         Pending read = pending.get(number);
-        return read == null || isPossible(read) ? Optional.empty() : Optional.of(fail(number, read, effects));
+        return read == null || isPossible(number, read) ? Optional.empty() : Optional.of(fail(number, read, effects));
     }
 
     private Stream<ReplicaId> awaited(Pending read) {
@@ -234,9 +264,15 @@ final class PendingReads {
                         && (read.replies.size() < available || !probes.isSilent(replica)));
     }
 
-    private boolean isPossible(Pending read) {
+    private boolean isOffered(long number, Pending read) {
+        RequestId id = new RequestId(self, session, number);
+        return read.replies.keySet().stream()
+                .anyMatch(replica -> downloads.isOffered(replica, MessageType.READ_REPLY, id));
+    }
+
+    private boolean isPossible(long number, Pending read) {
         long open = awaited(read).count();
-        return open > 0
+        return (open > 0 || isOffered(number, read))
                 && (open >= quorum
                         || read.replies.values().stream()
                                 .anyMatch(said ->
@@ -267,11 +303,11 @@ final class PendingReads {
                 repeat(number, read, effects);
                 return Optional.empty();
             }
-            window.onResult(read.size(), 0, latency, latency);
+            window.onLoss();
         } else if (read.hasDigest()) {
             long left = read.answeredAt + probes.patience() - times.now();
-            if (left > 0) {
-                startTimer(number, left, effects);
+            if (left > 0 || downloads.isArriving(MessageType.READ_REPLY, new RequestId(self, session, number))) {
+                startTimer(number, left > 0 ? left : times.pollInterval(), effects);
                 return Optional.empty();
             }
             probes.probe(Reply.chosen(new RequestId(self, session, number), config));
@@ -282,10 +318,11 @@ final class PendingReads {
 
     /** The deadline of an invocation has passed. Returns the ticket of its read, which is still in flight. */
     Optional<Long> abandoned(long invocation) {
-        return pending.values().stream()
+        Optional<Pending> late = pending.values().stream()
                 .filter(read -> read.invocation == invocation)
-                .map(read -> read.invoke.ticket())
                 .findFirst();
+        late.ifPresent(read -> read.isAbandoned = true);
+        return late.map(read -> read.invoke.ticket());
     }
 
     private Failed fail(long number, Pending read, List<ClientEffect> effects) {
@@ -296,7 +333,7 @@ final class PendingReads {
     }
 
     private void end(long number, List<ClientEffect> effects) {
-        window.addReadBytes(-pending.remove(number).size());
+        operationBytes -= pending.remove(number).size();
         effects.add(new ClientEffect.StopTimer(timer(number)));
     }
 

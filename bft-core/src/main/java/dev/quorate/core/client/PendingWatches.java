@@ -7,6 +7,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Watch;
@@ -18,6 +19,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -100,6 +102,7 @@ final class PendingWatches {
     private final long session;
     private final CallTimes times;
     private final Probes probes;
+    private final Downloads downloads;
 
     /** The replicas whose answers are late, each with a {@linkplain Probes#mark mark} behind its last WATCH. */
     private final Map<ReplicaId, Long> paused = new TreeMap<>();
@@ -118,9 +121,16 @@ final class PendingWatches {
     private long retriesPerRenewal;
     private long retriesUntilTimeout;
 
-    PendingWatches(ClientId self, long session, CallTimes times, Probes probes, Set<ReplicaId> disconnected) {
+    PendingWatches(
+            ClientId self,
+            long session,
+            CallTimes times,
+            Probes probes,
+            Downloads downloads,
+            Set<ReplicaId> disconnected) {
         this.times = times;
         this.probes = probes;
+        this.downloads = downloads;
         this.self = self;
         this.session = session;
         this.disconnected = disconnected;
@@ -167,7 +177,7 @@ final class PendingWatches {
         watch.quiet.clear();
         watch.answered.clear();
         watch.askedAt = times.now();
-        if (paused.isEmpty()) {
+        if (paused.isEmpty() && offers(watch) == 0) {
             config.replicas().forEach(replica -> watch.awaited.put(replica.id(), times.now()));
             effects.add(new ClientEffect.SendToAll(message(watch, watch.kind)));
         } else {
@@ -177,6 +187,9 @@ final class PendingWatches {
     }
 
     private void ask(Open watch, ReplicaId replica, List<ClientEffect> effects) {
+        if (isOffered(watch, replica)) {
+            return;
+        }
         watch.awaited.putIfAbsent(replica, times.now());
         if (!paused.containsKey(replica) || !probes.isInTransit(replica, paused.get(replica))) {
             watch.awaited.put(replica, times.now());
@@ -208,6 +221,37 @@ final class PendingWatches {
     }
 
     // --- answers
+
+    /** A report may take the client's whole timeout from now. */
+    Optional<Downloads.Awaited> awaiting(RequestId id) {
+        return id.session() == session && open.containsKey(id.number())
+                ? Optional.of(new Downloads.Awaited(times.now(), times.now() + times.timeout()))
+                : Optional.empty();
+    }
+
+    /** A replica offers a large report. */
+    void onOffer(ReplicaId replica, RequestId id) {
+        if (id.client().equals(self) && id.session() == session && !open.containsKey(id.number())) {
+            late.add(id.number(), replica);
+        }
+    }
+
+    private boolean isOffered(Open watch, ReplicaId replica) {
+        return downloads.isOffered(replica, MessageType.WATCH_REPLY, new RequestId(self, session, watch.wish.ticket()));
+    }
+
+    /** How many replicas' reports are being downloaded. */
+    private long offers(Open watch) {
+        return config.replicas().stream()
+                .filter(replica -> isOffered(watch, replica.id()))
+                .count();
+    }
+
+    /** Whether a correct replica has changes to report, and a download may still confirm them. */
+    private boolean awaitsDownload(Open watch) {
+        long offers = offers(watch);
+        return offers > 0 && offers + watch.reports.withChanges() >= witnesses;
+    }
 
     void receive(WatchReply reply, List<ClientEffect> effects) {
         if (!reply.watch().client().equals(self) || reply.watch().session() != session) {
@@ -306,7 +350,7 @@ final class PendingWatches {
         } else if (watch.kind == Watch.Kind.POLL
                 && watch.quiet.size() >= available()
                 && isRecent(watch, watch.cursor)
-                && !watch.reports.haveChanges()
+                && watch.reports.withChanges() + offers(watch) == 0
                 && mayEndQuietly(watch)) {
             tell(watch, agreed, effects);
         }
@@ -360,7 +404,8 @@ final class PendingWatches {
 
     /** Ends a call that does not wait, with what is known. Returns whether it could. */
     private boolean endQuietly(Open watch, List<ClientEffect> effects) {
-        boolean isPatient = watch.isPatient || times.now() - watch.openedAt < probes.patience();
+        boolean isPatient =
+                watch.isPatient || awaitsDownload(watch) || times.now() - watch.openedAt < probes.patience();
         if (watch.kind == Watch.Kind.POLL && mayEndQuietly(watch) && (watch.isAnswered || !isPatient)) {
             if (!watch.isAnswered) {
                 late.expect(watch.wish, watch.cursor, watch.heard);

@@ -14,6 +14,8 @@ enum Question {
     VIEW(19),
     /** Takes turns with {@link #REPETITION}. */
     NEXT_REPETITION(20),
+    /** Carries a {@link dev.quorate.core.message.Credit}. */
+    CREDIT(21),
     /** The first id of {@link Probes}, which also use those above it. */
     PROBE(32);
 

@@ -6,6 +6,7 @@ import dev.quorate.core.KeyRange;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Watch;
 import dev.quorate.core.message.WatchReply;
 import dev.quorate.core.wire.Sealer;
@@ -270,6 +271,14 @@ final class SharedWatches {
 
     void receive(WatchReply reply, List<ClientEffect> effects) {
         step(out -> pending.receive(reply, out), effects);
+    }
+
+    Optional<Downloads.Awaited> awaiting(RequestId watch) {
+        return pending.awaiting(watch);
+    }
+
+    void onOffer(ReplicaId replica, RequestId watch) {
+        pending.onOffer(replica, watch);
     }
 
     void onRetry(long number, List<ClientEffect> effects) {

@@ -54,9 +54,11 @@ final class WatchReports {
                 .count();
     }
 
-    /** Whether any replica claims a change. */
-    boolean haveChanges() {
-        return reports.values().stream().anyMatch(report -> !report.changes().isEmpty());
+    /** How many replicas claim a change. */
+    long withChanges() {
+        return reports.values().stream()
+                .filter(report -> !report.changes().isEmpty())
+                .count();
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.quorate.core.client;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.Reply;
 import java.time.Duration;
 import java.util.Collection;
@@ -13,7 +14,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
 /**
- * Gets a large result that enough replicas vouch for by its digest. The {@linkplain Reply#chosen chosen replica} sends it unasked. The
+ * Gets a large result that enough replicas vouch for by its digest. The {@linkplain Reply#chosen chosen replica} sends or offers it. The
  * client asks another one when every copy is {@linkplain Probes lost or overdue}. But it has at most {@code f+1} copies in transit,
  * because one of those comes from a correct replica. All times are in nanoseconds.
  */
@@ -27,6 +28,7 @@ final class WholeResults {
 
     private final CallTimes times;
     private final Probes probes;
+    private final Downloads downloads;
     private final Set<ReplicaId> disconnected;
     private final BiConsumer<Outstanding, List<ClientEffect>> forget;
 
@@ -39,10 +41,12 @@ final class WholeResults {
     WholeResults(
             CallTimes times,
             Probes probes,
+            Downloads downloads,
             Set<ReplicaId> disconnected,
             BiConsumer<Outstanding, List<ClientEffect>> forget) {
         this.times = times;
         this.probes = probes;
+        this.downloads = downloads;
         this.disconnected = disconnected;
         this.forget = forget;
     }
@@ -60,7 +64,6 @@ final class WholeResults {
         ReplicaId chosen = Reply.chosen(request.id(), config);
         Attempt attempt = request.attempts.get(reply.replica());
         if (request.attempts.isEmpty()) {
-            request.missingSince = times.now();
             Attempt first = attempt(request);
             request.attempts.put(chosen, request.replies.containsKey(chosen) ? first.failed() : first);
             if (request.replies.containsKey(chosen) || disconnected.contains(chosen) || probes.isSilent(chosen)) {
@@ -102,20 +105,22 @@ final class WholeResults {
     }
 
     private void review(Outstanding request, List<ClientEffect> effects) {
+        if (request.isAbandoned) {
+            effects.add(new ClientEffect.StopTimer(timer(request)));
+            forget.accept(request, effects);
+            return;
+        }
         List<ReplicaId> sending = request.attempts.keySet().stream()
-                .filter(replica -> isSending(replica, request.attempts.get(replica)))
+                .filter(replica -> isSending(replica, request))
                 .toList();
         long wait = sending.stream()
                 .filter(replica -> !probes.isSilent(replica))
                 .mapToLong(replica -> untilOverdue(request.attempts.get(replica)))
                 .max()
                 .orElse(0);
-        if (wait <= 0 && request.isAbandoned && sending.size() <= config.f()) {
-            effects.add(new ClientEffect.StopTimer(timer(request)));
-            forget.accept(request, effects);
-            return;
-        }
-        if (wait <= 0) {
+        if (wait <= 0 && downloads.isArriving(MessageType.REPLY, request.id())) {
+            wait = times.pollInterval();
+        } else if (wait <= 0) {
             sending.forEach(probes::probe);
             request.attempts.keySet().stream()
                     .filter(replica -> !request.replies.containsKey(replica))
@@ -132,8 +137,10 @@ final class WholeResults {
                 new ClientEffect.StartTimer(timer(request), Duration.ofNanos(Math.min(wait, times.configuredRetry()))));
     }
 
-    private boolean isSending(ReplicaId replica, Attempt attempt) {
-        return !attempt.hasFailed() && probes.isInTransit(replica, attempt.mark(), attempt.since());
+    private boolean isSending(ReplicaId replica, Outstanding request) {
+        Attempt attempt = request.attempts.get(replica);
+        return downloads.isOffered(replica, MessageType.REPLY, request.id())
+                || (!attempt.hasFailed() && probes.isInTransit(replica, attempt.mark(), attempt.since()));
     }
 
     private long untilOverdue(Attempt attempt) {
@@ -146,7 +153,10 @@ final class WholeResults {
             return Optional.empty();
         }
         int chosen = Reply.chosen(request.id(), config).value();
+        // Spreads the share of a dead replica over all others.
+        long round = request.id().number() / config.n() * request.id().session();
         return IntStream.rangeClosed(1, config.n())
+                .map(i -> i == config.n() ? 0 : 1 + Math.floorMod(i - 1 + round, config.n() - 1))
                 .mapToObj(i -> new ReplicaId((chosen + i) % config.n()))
                 .filter(replica -> !sending.contains(replica) && !disconnected.contains(replica))
                 .filter(replica -> sinceAsked(request, replica) >= times.configuredRetry())
@@ -165,11 +175,6 @@ final class WholeResults {
         request.attempts.put(replica, attempt);
         effects.add(new ClientEffect.Send(replica, request.request));
         return untilOverdue(attempt);
-    }
-
-    /** For how long a request has lacked only its whole result. */
-    long missingFor(Outstanding request) {
-        return request.attempts.isEmpty() ? 0 : times.now() - request.missingSince;
     }
 
     /** A replica's reply has completed the request. */

@@ -7,6 +7,7 @@ import dev.quorate.core.SignedChange;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.client.ClientTimer;
+import dev.quorate.core.message.AnswerPart;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Inspect;
 import dev.quorate.core.message.Message;
@@ -80,6 +81,7 @@ public final class ClientDriver {
             case READ_REPLY -> handle(new ClientEvent.ReadReplyReceived(message.as(ReadReply.class)));
             case PROOF_REPLY -> handle(new ClientEvent.ProofReplyReceived(message.as(ProofReply.class)));
             case WATCH_REPLY -> handle(new ClientEvent.WatchReplyReceived(message.as(WatchReply.class)));
+            case ANSWER_PART -> handle(new ClientEvent.PartReceived(message.as(AnswerPart.class)));
             case HANDOVER -> follow(message.as(Handover.class));
             default -> host.answered(message);
         }
@@ -161,8 +163,19 @@ public final class ClientDriver {
             timers.start(start.timer(), host.nanoTime() + start.delay().toNanos());
         } else if (effect instanceof ClientEffect.StopTimer stop) {
             timers.stop(stop.timer());
+        } else if (effect instanceof ClientEffect.Downloaded answer) {
+            takeDownloaded(answer);
         } else if (!changes.take(effect, core.protocol().config())) {
             host.deliver(effect);
+        }
+    }
+
+    private void takeDownloaded(ClientEffect.Downloaded answer) {
+        if (validate(answer.frame(), new Peer.OfReplica(answer.replica())) instanceof Validation.Accepted accepted
+                && accepted.message().message().type().isAnswer()) {
+            take(accepted.message());
+        } else {
+            host.deliver(new ClientEffect.Contradicted(answer.replica()));
         }
     }
 

@@ -152,7 +152,7 @@ final class EffectApplier {
         } else if (effect instanceof Effect.Broadcast broadcast) {
             broadcast(broadcast.message());
         } else if (effect instanceof Effect.SendToClient reply) {
-            network.sendToClient(reply.to(), reply.session(), reply.reply());
+            network.sendToClient(reply.to(), reply.session(), reply.sent());
         } else if (effect instanceof Effect.ForService work) {
             driver.service().carryOut(work, rounds::postResult);
         } else if (effect instanceof Effect.StartTimer start) {

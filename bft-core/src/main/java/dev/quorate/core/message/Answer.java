@@ -21,6 +21,10 @@ public record Answer(Optional<Result> whole, Digest digest) {
         return new Answer(Optional.empty(), digestOf(result));
     }
 
+    public Answer digestOnly() {
+        return new Answer(Optional.empty(), digest);
+    }
+
     private static Digest digestOf(Result result) {
         byte[] outcome = {(byte) result.outcome().code()};
         return Digest.sha256(outcome, result.value().unsafeArray());

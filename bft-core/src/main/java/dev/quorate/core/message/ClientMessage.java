@@ -4,6 +4,6 @@ import dev.quorate.core.ClientId;
 
 /** What a client says. */
 public sealed interface ClientMessage extends Message
-        permits Request, Read, FetchProof, FetchBackup, Watch, Complaint, Inspect {
+        permits Request, Read, FetchProof, FetchBackup, FetchAnswer, Watch, Complaint, Inspect {
     ClientId client();
 }

@@ -47,7 +47,9 @@ public enum MessageType {
     BACKUP_PART(41, Sender.REPLICA, Proof.CHANNEL),
     COMPLAINT(42, Sender.CLIENT, Proof.CHANNEL),
     CROSS_CHECK(43, Sender.REPLICA, Proof.CHANNEL),
-    STRIPE(44, Sender.REPLICA, Proof.SIGNATURE);
+    STRIPE(44, Sender.REPLICA, Proof.SIGNATURE),
+    FETCH_ANSWER(45, Sender.CLIENT, Proof.CHANNEL),
+    ANSWER_PART(46, Sender.REPLICA, Proof.CHANNEL);
 
     /** Who sends a type of message. */
     public enum Sender {
@@ -94,12 +96,14 @@ public enum MessageType {
         return proof != Proof.CHANNEL;
     }
 
+    /** Whether it answers a call of a session, and so may travel in {@linkplain AnswerPart parts}. */
+    public boolean isAnswer() {
+        return this == REPLY || this == READ_REPLY || this == PROOF_REPLY || this == WATCH_REPLY;
+    }
+
     /** Whether a client may get it. */
     public boolean isForClients() {
-        return switch (this) {
-            case REPLY, READ_REPLY, PROOF_REPLY, WATCH_REPLY, BACKUP_PART, INSPECTION, HANDOVER -> true;
-            default -> false;
-        };
+        return isAnswer() || this == ANSWER_PART || this == BACKUP_PART || this == INSPECTION || this == HANDOVER;
     }
 
     /** Whether a replica may get it. */

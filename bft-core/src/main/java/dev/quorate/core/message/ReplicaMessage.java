@@ -24,6 +24,7 @@ public sealed interface ReplicaMessage extends Message
                 ReadReply,
                 ProofReply,
                 BackupPart,
+                AnswerPart,
                 WatchReply,
                 Stable,
                 MinPrepare,

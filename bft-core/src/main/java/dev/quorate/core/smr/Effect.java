@@ -51,8 +51,21 @@ public sealed interface Effect {
     /** Send to all other replicas. (The replica has handled its own copy already.) */
     record Broadcast(Verified<? extends Message> message) implements Effect {}
 
-    /** Send to a client, wherever it is connected; dropped if it is not. */
-    record SendToClient(ClientId to, long session, Verified<? extends ReplicaMessage> reply) implements Effect {}
+    /**
+     * Send to a client, wherever it is connected; dropped if it is not.
+     *
+     * @param sent the reply itself, or an offer that lets the client fetch it
+     */
+    record SendToClient(
+            ClientId to,
+            long session,
+            Verified<? extends ReplicaMessage> reply,
+            Verified<? extends ReplicaMessage> sent)
+            implements Effect {
+        public SendToClient(ClientId to, long session, Verified<? extends ReplicaMessage> reply) {
+            this(to, session, reply, reply);
+        }
+    }
 
     /**
      * Store a record; nothing that follows may happen before it is written, so that it survives the process.

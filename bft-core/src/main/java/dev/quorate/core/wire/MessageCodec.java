@@ -134,6 +134,8 @@ final class MessageCodec {
                 case WATCH -> WatchCodec.watch(envelope.sender(), Wire.Watch.parseFrom(payload));
                 case WATCH_REPLY -> WatchCodec.reply(envelope.sender(), Wire.WatchReply.parseFrom(payload));
                 case PROOF_REPLY -> ProofCodec.reply(envelope.sender(), Wire.ProofReply.parseFrom(payload));
+                case FETCH_ANSWER -> AnswerCodec.fetch(envelope.sender(), Wire.FetchAnswer.parseFrom(payload));
+                case ANSWER_PART -> AnswerCodec.part(envelope.sender(), Wire.AnswerPart.parseFrom(payload));
                 case FETCH_BACKUP -> BackupCodec.fetch(envelope.sender(), Wire.FetchBackup.parseFrom(payload));
                 case BACKUP_PART -> BackupCodec.part(envelope.sender(), Wire.BackupPart.parseFrom(payload));
                 case PRE_PREPARE -> prePrepare(envelope.sender(), Wire.Vote.parseFrom(payload));

@@ -14,6 +14,7 @@ import dev.quorate.core.StateProof;
 import dev.quorate.core.Versions;
 import dev.quorate.core.map.ChangeHistory;
 import dev.quorate.core.map.NodeId;
+import dev.quorate.core.message.AnswerPart;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Checkpoint;
@@ -417,6 +418,7 @@ public final class MessageValidator {
                     case WATCH_REPLY -> ChangeHistory.MAX_ANSWER_BYTES;
                     case FETCH_PROOF, WATCH -> 2 * ProofQuery.MAX_BOUND_BYTES;
                     case PROOF_REPLY -> StateProof.MAX_BYTES;
+                    case ANSWER_PART -> AnswerPart.MAX_BYTES;
                     case MIN_BEGIN -> sizes.beginning();
                     case MIN_PAST -> sizes.past();
                     case VIEW_CHANGE -> sizes.viewChange();

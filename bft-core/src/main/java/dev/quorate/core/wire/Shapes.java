@@ -21,6 +21,10 @@ final class Shapes {
     private static final WireShape READ_REPLY = new WireShape(UINT32, UINT64, UINT64, UINT64, UINT32, BYTES, BYTES);
     private static final WireShape FETCH_PROOF = new WireShape(UINT64, UINT64, BYTES, BYTES, UINT32, UINT64, UINT64);
     private static final WireShape PROOF_REPLY = new WireShape(UINT32, UINT64, UINT64, UINT32, BYTES);
+    private static final WireShape FETCH_ANSWER =
+            new WireShape(UINT64, UINT64, UINT32, BYTES, UINT32, UINT32, UINT32, UINT32);
+    private static final WireShape ANSWER_PART =
+            new WireShape(UINT32, UINT64, UINT64, UINT32, BYTES, UINT32, UINT32, BYTES);
     private static final WireShape FETCH_BACKUP = new WireShape(UINT64, UINT64, UINT32, UINT64, UINT32, BYTES);
     private static final WireShape BACKUP_PART = new WireShape(UINT32, UINT64, UINT64, BOOL, BYTES, REPEATED_BYTES);
     private static final WireShape WATCH = new WireShape(UINT64, UINT64, UINT32, BYTES, BYTES, UINT64);
@@ -92,6 +96,8 @@ final class Shapes {
             case READ_REPLY -> READ_REPLY;
             case FETCH_PROOF -> FETCH_PROOF;
             case PROOF_REPLY -> PROOF_REPLY;
+            case FETCH_ANSWER -> FETCH_ANSWER;
+            case ANSWER_PART -> ANSWER_PART;
             case FETCH_BACKUP -> FETCH_BACKUP;
             case BACKUP_PART -> BACKUP_PART;
             case WATCH -> WATCH;

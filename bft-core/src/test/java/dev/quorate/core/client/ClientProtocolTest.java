@@ -398,6 +398,7 @@ class ClientProtocolTest {
                     || type == MessageType.READ_REPLY
                     || type == MessageType.PROOF_REPLY
                     || type == MessageType.BACKUP_PART
+                    || type == MessageType.ANSWER_PART
                     || type == MessageType.WATCH_REPLY
                     || type == MessageType.INSPECTION;
             assertThat(rules.violation(SomeMessage.of(type)).isEmpty())

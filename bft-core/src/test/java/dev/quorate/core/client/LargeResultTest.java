@@ -88,7 +88,7 @@ class LargeResultTest {
         client.hedgeEndsAfter(5).whatever().replies(1, 1, "large").whatever();
         long second = nextTurnOfReplica0(1);
         client.invokes(10 + second, "c").whatever().repliesByDigest(1, second, "large");
-        client.repliesByDigest(2, second, "large").sends(1, second, "c").nothingElse();
+        client.repliesByDigest(2, second, "large").sends(2, second, "c").nothingElse();
         client.replies(0, second, "large").whatever();
 
         long third = nextTurnOfReplica0(second);
@@ -220,16 +220,11 @@ class LargeResultTest {
     }
 
     @Test
-    void aRequestWhoseRepliesMayBeQueuedIsRepeatedOnlyAfterProbes() {
-        client.repliesByDigest(1, 1, "large").waits(900).nothingElse();
-        client.answersProbe(1).answersProbe(2).waits(100).nothingElse();
-        client.answersProbe(3).waits(10).sendsToAll(1, "a").nothingElse();
-    }
-
-    @Test
     void probesThatAnOutageDelayedAreForgotten() {
-        completes(client.repliesByDigest(1, 1, "large").waits(100).replies(0, 1, "large"));
-        client.waits(3_000).answersProbe(1).answersProbe(2).waits(20_000);
+        client.waits(5).repliesByDigest(1, 1, "large").repliesByDigest(2, 1, "large");
+        client.hedgeEndsAfter(5).whatever().hedgeEndsAfter(10).whatever();
+        completes(client.replies(2, 1, "large"));
+        client.waits(3_000).answersProbe(0).answersProbe(1).waits(20_000);
 
         client.invokes(12, "b")
                 .whatever()

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Retransmission, the congestion window and load shedding. The retransmission timeout is 100 ms, so the target is 25 ms. */
+/** Retransmission, the congestion window and load shedding. The retransmission timeout is 100 ms, and so is the target. */
 class OverloadTest {
     /** One of these fills the smallest window. */
     private static final String LARGE = "x".repeat(CongestionWindow.MIN_BYTES);
@@ -115,7 +115,12 @@ class OverloadTest {
         assertThat(withheld).hasSize(16);
 
         client.waits(900).nothingElse();
-        withheld.forEach(number -> client.fires(ClientTimer.Kind.WHOLE, number).sends(1, number, LARGE));
+        assertThat(withheld)
+                .map(number -> (ClientEffect.Send)
+                        client.fires(ClientTimer.Kind.WHOLE, number).take().get(0))
+                .extracting(send -> send.to().value())
+                .as("those that replied share the work")
+                .containsOnly(1, 2);
         withheld.forEach(number -> client.replies(1, number, "A").whatever());
         invokesLarge(64);
         assertThat(sent()).hasSizeGreaterThan(16);
@@ -181,22 +186,22 @@ class OverloadTest {
     void theWindowDoublesWhileRequestsDoNotQueueHoweverLongTheLinksAre() {
         invokesLarge(40);
         assertThat(sent()).containsExactly(1L);
-        assertThat(List.of(roundTrip(90), roundTrip(90), roundTrip(90))).containsExactly(2, 4, 8);
+        assertThat(List.of(roundTrip(360), roundTrip(360), roundTrip(360))).containsExactly(2, 4, 8);
     }
 
     @Test
     void theWindowStaysAtTheTargetAndHalvesAtMostAboveIt() {
         invokesLarge(60).whatever();
         assertThat(List.of(roundTrip(5), roundTrip(5), roundTrip(5))).containsExactly(2, 4, 8);
-        assertThat(List.of(roundTrip(30), roundTrip(95), roundTrip(95), roundTrip(95)))
+        assertThat(List.of(roundTrip(105), roundTrip(380), roundTrip(380), roundTrip(380)))
                 .containsExactly(8, 4, 2, 1);
-        assertThat(List.of(roundTrip(95), roundTrip(95), roundTrip(95)))
+        assertThat(List.of(roundTrip(380), roundTrip(380), roundTrip(380)))
                 .as("at the smallest window, the links themselves are slower")
                 .containsExactly(2, 4, 8);
     }
 
     @ParameterizedTest
-    @CsvSource({"5, 6", "20, 3"})
+    @CsvSource({"20, 6", "80, 3"})
     void anUnusedWindowGrowsOnlyToWhatTheMeasuredRateCarriesInTheTarget(long millis, int requests) {
         for (int number = 1; number <= 10; number++) {
             client.invokes(100 + number, LARGE).whatever();
@@ -231,8 +236,8 @@ class OverloadTest {
 
     @Test
     void aResultJustAfterARetransmissionIsNotTakenForTheLowestLatency() {
-        invokesLarge(20).whatever().waits(100).whatever();
-        assertThat(List.of(roundTrip(0), roundTrip(90))).containsExactly(2, 4);
+        invokesLarge(20).whatever().waits(500).sendsToAll(1, LARGE);
+        assertThat(List.of(roundTrip(0), roundTrip(360))).containsExactly(2, 4);
     }
 
     @Test
@@ -241,7 +246,7 @@ class OverloadTest {
         roundTrip(1);
         client.epochBegins().whatever();
         invokesLarge(20).whatever();
-        assertThat(roundTrip(90)).isEqualTo(2);
+        assertThat(roundTrip(360)).isEqualTo(2);
     }
 
     @Test
@@ -268,43 +273,20 @@ class OverloadTest {
     }
 
     @Test
-    void ifALongQueueDoesNotBecomeShorterOldInvocationsAreRefusedInFavourOfNewOnes() {
-        queueAfter(5_001, 100);
+    void anInvocationThatWouldMissItsDeadlineIsRefusedInFavourOfANewOne() {
+        queueAfter(8_776, 100); // A call takes 100 ms, and the margin is a quarter of that and a second.
         answer(2).stopsTimer(-2).completes(2, "A");
         client.stopsTimer(-4).fails(4, Reason.OVERLOADED).sends(0, 4, LARGE);
         client.whatever().timerFires(-4).nothingElse();
     }
 
     @ParameterizedTest
-    @CsvSource({"5000, 100", "5001, 99"})
+    @CsvSource({"5001, 100", "8775, 100"})
     void nothingIsRefusedBeforeThat(long millis, long later) {
         queueAfter(millis, later);
         assertThat(answer(3).take()).noneMatch(ClientEffect.Fail.class::isInstance);
         assertThat(answer(2).take()).noneMatch(ClientEffect.Fail.class::isInstance);
         assertThat(inFlight()).isNotEmpty();
-    }
-
-    /** Answers the requests in flight, and returns the tickets that are refused meanwhile. */
-    private List<Long> refusedInARoundTrip() {
-        return inFlight().stream()
-                .flatMap(request -> answer(request).take().stream())
-                .filter(ClientEffect.Fail.class::isInstance)
-                .map(fail -> ((ClientEffect.Fail) fail).ticket())
-                .toList();
-    }
-
-    @Test
-    void afterThatTheQueueStaysShortUntilItIsEmpty() {
-        queueAfter(5_001, 100);
-        client.invokesAll(7, LARGE, LARGE, LARGE).whatever();
-        assertThat(refusedInARoundTrip()).containsExactly(4L);
-        client.waits(101).whatever().invokes(10, LARGE).whatever();
-        assertThat(refusedInARoundTrip()).as("5 to 8 have started meanwhile").containsExactly(9L);
-
-        client.invokesAll(11, LARGE, LARGE, LARGE, LARGE).whatever().waits(101).whatever();
-        client.invokes(15, "new").whatever();
-        assertThat(refusedInARoundTrip()).isEmpty();
-        assertThat(refusedInARoundTrip()).isEmpty();
     }
 
     /** The cluster answers one request every 40 ms, in the order in which they come, and is offered three. */
@@ -313,7 +295,7 @@ class OverloadTest {
     void atThreeTimesItsCapacityAClusterGetsNothingTwiceAndAnswersInTime() {
         Deque<Long> inCluster = new ArrayDeque<>();
         List<Long> latencies = new ArrayList<>();
-        for (int step = 0; step < 300; step++) {
+        for (int step = 0; step < 500; step++) {
             client.invokesAll(3L * step, LARGE, LARGE, LARGE);
             inCluster.addAll(sent());
             client.waits(40).nothingElse();
@@ -324,10 +306,9 @@ class OverloadTest {
                     inCluster.add(((Request) send.message().message()).id().number());
                 }
             }
-            assertThat(inCluster).hasSizeBetween(1, 3);
+            assertThat(inCluster).hasSizeBetween(1, 5);
         }
-        assertThat(latencies).hasSize(300).allMatch(millis -> millis < 6_000);
-        assertThat(latencies.subList(200, 300)).allMatch(millis -> millis <= 240);
+        assertThat(latencies).hasSize(500).allMatch(millis -> millis < 9_100);
     }
 
     /** Every 10 ms, answers the oldest request, and offers an operation every {@code nth} time. Returns the failures. */
@@ -385,43 +366,5 @@ class OverloadTest {
         assertThat(client.client().isRefusing()).isTrue();
         answer(1).whatever();
         assertThat(client.client().isRefusing()).isFalse();
-    }
-
-    /** Offers new invocations until one is refused, and returns how many were taken. */
-    private int fillQueue() {
-        int taken = 0;
-        while (client.invokes(100 + taken, "a").take().stream().noneMatch(ClientEffect.Fail.class::isInstance)) {
-            taken++;
-        }
-        return taken;
-    }
-
-    @Test
-    void anOverloadedQueueTakesWhatStartsWithinARetransmissionTimeout() {
-        queueAfter(5_001, 100);
-        client.invokesAll(7, LARGE, LARGE, LARGE).whatever();
-        assertThat(refusedInARoundTrip()).containsExactly(4L);
-        assertThat(fillQueue()).as("one waits already").isEqualTo(2 * 64 - 1);
-        assertThat(client.client().isRefusing()).isTrue();
-
-        int waiting = 2 * 64;
-        for (int trip = 0; trip < 12; trip++) {
-            client.waits(25).whatever();
-            refusedInARoundTrip();
-            waiting += fillQueue() - inFlight().size();
-        }
-        assertThat(waiting).as("four round trips in 100 ms").isEqualTo(4 * 64);
-    }
-
-    @Test
-    void refusingNewInvocationsDoesNotKeepOldOnesFromBeingShed() {
-        queueAfter(5_001, 100);
-        client.invokesAll(7, LARGE, LARGE, LARGE).whatever();
-        refusedInARoundTrip();
-        fillQueue();
-        client.waits(101).whatever();
-
-        assertThat(fillQueue()).isEqualTo(1);
-        assertThat(refusedInARoundTrip()).hasSize(2 * 64);
     }
 }

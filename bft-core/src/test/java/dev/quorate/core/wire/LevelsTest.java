@@ -21,6 +21,7 @@ import dev.quorate.core.TestCluster;
 import dev.quorate.core.Versions;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.Credit;
 import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.Origin;
 import dev.quorate.core.message.Reply;
@@ -62,7 +63,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Ties the level to the formats. Replicas of two releases run side by side, so whatever they exchange, hash or store must be the
  * same in both. Each file {@code level-N.txt} lists what level N has added, one fact in a line. And {@code any-level.txt}
- * lists messages that nothing depends on, so that an earlier release may drop them.
+ * lists messages that nothing depends on, so that an earlier release may drop them, and those that only members who ask for them get.
  */
 class LevelsTest {
     private static final Path LEVELS = Path.of("src/test/resources/levels");
@@ -199,6 +200,7 @@ class LevelsTest {
                         + new Reservation(WireFixture.REQUEST_ID, 9, true)
                                 .encode()
                                 .toHex(),
+                "credit: " + Credit.FIRST.encode().toHex(),
                 "position of a probe: "
                         + FetchCommitted.probe(WireFixture.replica(2), 1)
                                 .after()

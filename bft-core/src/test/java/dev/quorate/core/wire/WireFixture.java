@@ -20,6 +20,7 @@ import dev.quorate.core.TestUsigs;
 import dev.quorate.core.View;
 import dev.quorate.core.map.NodeId;
 import dev.quorate.core.message.Answer;
+import dev.quorate.core.message.AnswerPart;
 import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
@@ -30,6 +31,7 @@ import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.CrossCheck;
+import dev.quorate.core.message.FetchAnswer;
 import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.FetchBatch;
 import dev.quorate.core.message.FetchCommitted;
@@ -37,6 +39,7 @@ import dev.quorate.core.message.FetchLog;
 import dev.quorate.core.message.FetchProof;
 import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.Handover;
+import dev.quorate.core.message.HeldAnswer;
 import dev.quorate.core.message.Inspect;
 import dev.quorate.core.message.Inspection;
 import dev.quorate.core.message.Message;
@@ -116,6 +119,7 @@ final class WireFixture {
     static final Beginning BEGINNING = new Beginning(
             new View(5), new SequenceNumber(256), List.of(Batches.nullBatch().digest(), DIGEST), 300);
     static final RequestId REQUEST_ID = new RequestId(new ClientId(2), 7, 8);
+    private static final HeldAnswer HELD = new HeldAnswer(MessageType.REPLY, REQUEST_ID, Digest.sha256(), 3_000);
 
     static final ProposedValues VALUES =
             new ProposedValues(1_800_000_000_000L, Bytes.wrap(new byte[ProposedValues.SEED_BYTES]), text("rate"));
@@ -168,6 +172,8 @@ final class WireFixture {
                         3,
                         NodeId.split(Bytes.wrap(new byte[NodeId.BYTES]))),
                 new BackupPart(replica(1), REQUEST_ID, true, text("part"), List.of(text("handover"))),
+                new FetchAnswer(HELD, 100, 4, 2_500),
+                new AnswerPart(replica(1), HELD, 100, text("part")),
                 new ProofReply(replica(1), REQUEST_ID, Result.ok(text("proof"))),
                 new Watch(REQUEST_ID, Watch.Kind.POLL, KeyRange.withPrefix(text("a")), new SequenceNumber(256)),
                 new WatchReply(

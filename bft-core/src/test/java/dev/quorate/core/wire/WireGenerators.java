@@ -13,6 +13,7 @@ import dev.quorate.core.SupportedVersions;
 import dev.quorate.core.View;
 import dev.quorate.core.map.NodeId;
 import dev.quorate.core.message.Answer;
+import dev.quorate.core.message.AnswerPart;
 import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
@@ -21,11 +22,13 @@ import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.CrossCheck;
+import dev.quorate.core.message.FetchAnswer;
 import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.FetchBatch;
 import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.FetchProof;
 import dev.quorate.core.message.FetchState;
+import dev.quorate.core.message.HeldAnswer;
 import dev.quorate.core.message.Inspect;
 import dev.quorate.core.message.Inspection;
 import dev.quorate.core.message.Message;
@@ -177,6 +180,20 @@ final class WireGenerators {
                         .as(Watch::new);
             case WATCH_REPLY ->
                 Combinators.combine(replicas(), requestIds(), watchAnswers()).as(WatchReply::new);
+            case FETCH_ANSWER ->
+                Combinators.combine(
+                                heldAnswers(),
+                                Arbitraries.integers().between(0, 300),
+                                Arbitraries.integers().between(0, 300),
+                                Arbitraries.integers().greaterOrEqual(0))
+                        .as(FetchAnswer::new);
+            case ANSWER_PART ->
+                Combinators.combine(
+                                replicas(),
+                                heldAnswers(),
+                                Arbitraries.integers().between(0, 300),
+                                bytes(300))
+                        .as(AnswerPart::new);
             case FETCH_BACKUP ->
                 Combinators.combine(
                                 requestIds(),
@@ -376,5 +393,14 @@ final class WireGenerators {
                         SequenceNumber.ZERO, List.of(new MapChanges.Change(at, key, value)), at, executed));
         return Arbitraries.oneOf(
                 reports, bytes(20).map(WatchReply.Refusal::new), Arbitraries.just(new WatchReply.Overloaded()));
+    }
+
+    private static Arbitrary<HeldAnswer> heldAnswers() {
+        return Combinators.combine(
+                        Arbitraries.of(MessageType.class).filter(MessageType::isAnswer),
+                        requestIds(),
+                        digests(),
+                        Arbitraries.integers().greaterOrEqual(600))
+                .as(HeldAnswer::new);
     }
 }

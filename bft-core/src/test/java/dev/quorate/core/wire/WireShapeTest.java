@@ -53,6 +53,8 @@ class WireShapeTest {
                     case FETCH_PROOF -> Wire.FetchProof.getDescriptor();
                     case WATCH -> Wire.Watch.getDescriptor();
                     case WATCH_REPLY -> Wire.WatchReply.getDescriptor();
+                    case FETCH_ANSWER -> Wire.FetchAnswer.getDescriptor();
+                    case ANSWER_PART -> Wire.AnswerPart.getDescriptor();
                     case FETCH_BACKUP -> Wire.FetchBackup.getDescriptor();
                     case BACKUP_PART -> Wire.BackupPart.getDescriptor();
                     case PROOF_REPLY -> Wire.ProofReply.getDescriptor();

@@ -49,6 +49,8 @@ public enum ByzantineKind {
     REPROPOSES(20, LIES),
     FORGES_REQUESTS(25, LIES),
     LIES_IN_REPLIES(20, LIES),
+    /** Withholds, delays or corrupts the parts of large answers. */
+    SPOILS_PARTS(20, LIES),
     LIES_IN_CHECKPOINTS(20, LIES),
     LIES_IN_STATUS(20, PBFT, LIES),
     EQUIVOCATES_IN_VIEW_CHANGES(25, PBFT, LIES),
@@ -211,6 +213,7 @@ public enum ByzantineKind {
             case FLOODS_FUTURE -> new Meddling.FloodFuture();
             case REPROPOSES -> new Repropose(false, false);
             case FORGES_REQUESTS -> new Repropose(true, false);
+            case SPOILS_PARTS -> new SpoilParts(random.pick(List.of(SpoilParts.Way.values())));
             case LIES_IN_REPLIES -> new Lies.InReplies();
             case LIES_IN_CHECKPOINTS -> new Lies.InCheckpoints(random.chance(0.5));
             case LIES_IN_STATUS -> new Lies.InStatus();

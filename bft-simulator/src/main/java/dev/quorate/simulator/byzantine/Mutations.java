@@ -4,6 +4,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Answer;
+import dev.quorate.core.message.AnswerPart;
 import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
@@ -102,6 +103,8 @@ final class Mutations {
             return new ProofReply(sender, p.fetch(), p.result());
         } else if (message instanceof WatchReply w) {
             return new WatchReply(sender, w.watch(), w.content());
+        } else if (message instanceof AnswerPart p) {
+            return new AnswerPart(sender, p.answer(), p.offset(), p.content());
         } else if (message instanceof BackupPart p) {
             return new BackupPart(sender, p.fetch(), p.isBusy(), p.content(), p.handovers());
         } else if (message instanceof Stable s) {

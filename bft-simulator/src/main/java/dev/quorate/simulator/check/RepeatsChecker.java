@@ -1,5 +1,6 @@
 package dev.quorate.simulator.check;
 
+import dev.quorate.core.message.AnswerPart;
 import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
@@ -147,7 +148,7 @@ public final class RepeatsChecker {
         earlier.add(new Copy(frame.from(), message.type(), frame.atNanos()));
     }
 
-    /** A transfer asks every peer for the manifest, which also leases the state. A small answer costs no more than a vote. */
+    /** A transfer asks every peer for the manifest, which also leases the state.  */
     private static boolean isFirstManifestOfSender(SimEvent.Delivered frame, Message message, List<Copy> earlier) {
         return message instanceof StatePart part
                 && part.part() == 0
@@ -168,6 +169,8 @@ public final class RepeatsChecker {
                     part.part(),
                     part.nodes(),
                     part.content().length());
+        } else if (message instanceof AnswerPart part && part.answer().type() == MessageType.REPLY) {
+            return List.of(part.answer().call(), part.offset());
         } else if (message instanceof Request request) {
             return request.id();
         }

@@ -109,6 +109,9 @@ final class SitesCommand implements Callable<Integer> {
                 description = "The limit stripeBytes (default: 0, no stripes).")
         private int stripeBytes;
 
+        @Option(names = "--fast-reads", description = "Make the calls fast reads instead of writes.")
+        private boolean fastReads;
+
         @Option(
                 names = "--seconds",
                 paramLabel = "S",
@@ -116,7 +119,8 @@ final class SitesCommand implements Callable<Integer> {
         private int seconds = 15;
 
         Deployment deployment() {
-            return new Deployment(replicas, mbit, delayMillis, clients, depth, requestBytes, resultBytes, stripeBytes);
+            return new Deployment(
+                    replicas, mbit, delayMillis, clients, depth, requestBytes, resultBytes, stripeBytes, fastReads);
         }
     }
 

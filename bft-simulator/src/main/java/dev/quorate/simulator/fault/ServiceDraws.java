@@ -83,7 +83,8 @@ final class ServiceDraws {
             plan.limit(Limit.MAX_RESULT_BYTES, 2 * plan.maxPaddingBytes);
             return;
         }
-        plan.maxPaddingBytes = random.pick(List.of(2_000, 12_000, 40_000));
+        plan.maxPaddingBytes = random.pick(List.of(2_000, 12_000, 40_000, 100_000));
+        plan.addLie(ByzantineKind.SPOILS_PARTS, random);
         LimitDraws.vary(plan, Limit.MAX_RESULT_BYTES, 0.7, List.of(plan.maxPaddingBytes * 3 / 4), random);
         int least = Math.max(
                 plan.limits.get(Limit.MAX_RESULT_BYTES) + Limits.RESULT_OVERHEAD, Limit.KEPT_RESULT_BYTES.min());

@@ -1,5 +1,7 @@
 package dev.quorate.simulator.situation;
 
+import dev.quorate.core.message.FetchAnswer;
+import dev.quorate.core.message.AnswerPart;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.Committed;
@@ -48,6 +50,8 @@ final class FlowSituations {
             Message message = received.message().message();
             if (message instanceof Committed answer && answer.probe().isPresent()) {
                 answers.merge(answer.replica(), 1, Integer::sum);
+            } else if (message instanceof FetchAnswer fetch) {
+                replica.reaches(Situation.SLOT_AWAITED, fetch.millisLeft() > 0);
             } else if (message instanceof Request question
                     && question.id().isQuestion()
                     && Reservation.in(question).isPresent()) {
@@ -57,7 +61,9 @@ final class FlowSituations {
     }
 
     void applied(Effect effect) {
-        if (effect instanceof Effect.SendToClient send && send.reply().message() instanceof Reply reply) {
+        if (effect instanceof Effect.SendToClient send && send.sent().message() instanceof AnswerPart part) {
+            replica.reaches(Situation.ANSWER_IN_PARTS, !part.content().isEmpty());
+        } else if (effect instanceof Effect.SendToClient send && send.reply().message() instanceof Reply reply) {
             Long arrived = reservations.remove(reply.request());
             replica.reaches(Situation.RESERVATION_HELD, arrived != null && arrived < events);
         } else if (effect instanceof Effect.Send send

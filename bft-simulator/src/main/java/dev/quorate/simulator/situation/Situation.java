@@ -61,6 +61,8 @@ public enum Situation {
     // --- flow control
     RESERVATION_HELD("replica holds a reservation, and answers it later"),
     REPEAT_AFTER_PROBE("replica repeats a message after its peer has answered a probe"),
+    ANSWER_IN_PARTS("client fetches a large answer in parts"),
+    SLOT_AWAITED("client asks for a slot for a slow transfer"),
     PROPOSALS_FILL_WINDOW("primary's open proposals fill its initial congestion window"),
 
     // --- stripes

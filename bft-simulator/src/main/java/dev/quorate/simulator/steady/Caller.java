@@ -31,7 +31,7 @@ final class Caller implements SimNetwork.Node {
     private Bytes operation;
     private long pauseNanos;
     private Consumer<Call> listener = call -> {};
-    private boolean isStopped;
+    private int maxDepth = Integer.MAX_VALUE;
 
     /** When the calls that are under way began, by ticket. */
     private final NavigableMap<Long, Long> began = new TreeMap<>();
@@ -75,11 +75,16 @@ final class Caller implements SimNetwork.Node {
 
     /** Begins no more calls. */
     void stop() {
-        isStopped = true;
+        limitDepth(0);
+    }
+
+    /** Ends the loops beyond so many. */
+    void limitDepth(int calls) {
+        maxDepth = calls;
     }
 
     private void call() {
-        if (isStopped) {
+        if (began.size() >= maxDepth) {
             return;
         }
         long ticket = ++lastTicket;

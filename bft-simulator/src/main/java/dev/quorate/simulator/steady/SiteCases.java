@@ -33,6 +33,7 @@ final class SiteCases {
         return Stream.of(
                         loads(),
                         changingLoads(),
+                        ClientCases.all(),
                         outages(FULL, ""),
                         failovers(),
                         transfers(),
@@ -236,7 +237,7 @@ final class SiteCases {
                 VIEWS.atLeast(1));
     }
 
-    private static Case full(String name, Deployment deployment, int seconds, double share) {
+    static Case full(String name, Deployment deployment, int seconds, double share) {
         return scripted(name, deployment, steady(seconds), NO_FAILURE, SHARE.atLeast(share));
     }
 
@@ -267,15 +268,15 @@ final class SiteCases {
                 CATCH_UP.atMost(20_000));
     }
 
-    private static Case scripted(String name, Deployment deployment, Consumer<SiteRun> script, Goal... goals) {
+    static Case scripted(String name, Deployment deployment, Consumer<SiteRun> script, Goal... goals) {
         return scripted(name, new Trial.AtSites(deployment, script), goals);
     }
 
-    private static Case scripted(String name, Trial trial, Goal... goals) {
+    static Case scripted(String name, Trial trial, Goal... goals) {
         return new Case(name, trial, trial, (setting, control) -> List.of(goals), setting -> setting.f() == 1);
     }
 
-    private static Consumer<SiteRun> steady(int seconds) {
+    static Consumer<SiteRun> steady(int seconds) {
         return run -> {
             run.settle();
             run.pass(seconds);

@@ -3,6 +3,7 @@ package dev.quorate.simulator.steady;
 import static dev.quorate.simulator.steady.Testbed.MILLI;
 import static dev.quorate.simulator.steady.Testbed.SECOND;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.message.StatePart;
@@ -73,10 +74,14 @@ final class SiteRun {
                 SimulatedSignatures.Padded.PADDED_NAME,
                 deployment.replicas(),
                 deployment.clients() + Testbed.FAULTY_CLIENTS,
-                deployment.limits(setting.limits()));
+                deployment.limits(setting.limits()),
+                deployment.fastReads());
         Workload calls = Workload.of(1, 0)
                 .withClients(deployment.clients(), 1)
-                .withCalls(Workload.Calls.WRITES, deployment.requestBytes(), deployment.resultBytes());
+                .withCalls(
+                        deployment.fastReads() ? Workload.Calls.FAST_READS : Workload.Calls.WRITES,
+                        deployment.requestBytes(),
+                        deployment.resultBytes());
         testbed = new Testbed(seed, members, calls, services);
         world = testbed.world();
         network = world.network();
@@ -134,6 +139,10 @@ final class SiteRun {
             network.narrow(replica.peer(), next * BYTES_PER_MILLI_OF_A_MBIT);
         }
         mbit = next;
+    }
+
+    void narrowClient(int id, int thinMbit) {
+        network.narrow(new Peer.OfClient(new ClientId(id)), thinMbit * BYTES_PER_MILLI_OF_A_MBIT);
     }
 
     void setFrameMillis(int millis) {

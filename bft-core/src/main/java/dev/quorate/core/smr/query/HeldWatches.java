@@ -15,7 +15,7 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.execution.Execution;
-import dev.quorate.core.wire.Sealer;
+import dev.quorate.core.smr.request.Uploads;
 import dev.quorate.core.wire.Verified;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -90,7 +90,7 @@ final class HeldWatches {
 
     private final ReplicaId self;
     private final long lifeTicks;
-    private final Sealer sealer;
+    private final Uploads uploads;
     private final Execution execution;
     private final Effects effects;
     private final BooleanSupplier hasDiverged;
@@ -102,13 +102,13 @@ final class HeldWatches {
     HeldWatches(
             ReplicaId self,
             Limits limits,
-            Sealer sealer,
+            Uploads uploads,
             Execution execution,
             Effects effects,
             BooleanSupplier hasDiverged) {
         this.self = self;
         this.lifeTicks = 1 + Watch.HELD_MILLIS / limits.get(Limit.STATUS_INTERVAL);
-        this.sealer = sealer;
+        this.uploads = uploads;
         this.execution = execution;
         this.effects = effects;
         this.hasDiverged = hasDiverged;
@@ -232,7 +232,7 @@ final class HeldWatches {
     }
 
     private void send(RequestId id, WatchReply.Content content) {
-        effects.add(new Effect.SendToClient(id.client(), id.session(), sealer.seal(new WatchReply(self, id, content))));
+        uploads.send(id, new WatchReply(self, id, content));
     }
 
     /** A status interval has passed. */

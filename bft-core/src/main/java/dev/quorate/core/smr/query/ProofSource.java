@@ -19,6 +19,7 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.checkpoint.Checkpoints;
+import dev.quorate.core.smr.request.Uploads;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
@@ -59,6 +60,7 @@ final class ProofSource {
     private final int waitingPerClient;
     private final long longestWaitTicks;
     private final Sealer sealer;
+    private final Uploads uploads;
     private final Checkpoints checkpoints;
     private final Effects effects;
 
@@ -77,7 +79,13 @@ final class ProofSource {
     private boolean isReading;
     private long tick;
 
-    ProofSource(ClusterConfig config, ReplicaId self, Sealer sealer, Checkpoints checkpoints, Effects effects) {
+    ProofSource(
+            ClusterConfig config,
+            ReplicaId self,
+            Sealer sealer,
+            Uploads uploads,
+            Checkpoints checkpoints,
+            Effects effects) {
         Limits limits = config.limits();
         this.config = config;
         this.self = self;
@@ -85,6 +93,7 @@ final class ProofSource {
         this.waitingPerClient = limits.get(Limit.REQUESTS_PER_SESSION);
         this.longestWaitTicks = 1 + limits.ticks(Limit.CLIENT_TIMEOUT);
         this.sealer = sealer;
+        this.uploads = uploads;
         this.checkpoints = checkpoints;
         this.effects = effects;
     }
@@ -206,7 +215,6 @@ final class ProofSource {
 
     private void answer(RequestId fetch, Result result) {
         given.merge(fetch.client(), (long) Math.max(result.value().length(), LEAST_BYTES), Long::sum);
-        effects.add(new Effect.SendToClient(
-                fetch.client(), fetch.session(), sealer.seal(new ProofReply(self, fetch, result))));
+        uploads.send(fetch, new ProofReply(self, fetch, result));
     }
 }

@@ -13,6 +13,7 @@ import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.checkpoint.Checkpoints;
 import dev.quorate.core.smr.execution.Execution;
 import dev.quorate.core.smr.request.Replies;
+import dev.quorate.core.smr.request.Uploads;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import java.util.function.Supplier;
@@ -29,14 +30,15 @@ public final class Queries {
             ReplicaId self,
             Sealer sealer,
             Replies replies,
+            Uploads uploads,
             Execution execution,
             Checkpoints checkpoints,
             Effects effects,
             Supplier<Mode> mode) {
         reads = new FastReads(config, replies, execution, effects, mode);
-        proofs = new ProofSource(config, self, sealer, checkpoints, effects);
+        proofs = new ProofSource(config, self, sealer, uploads, checkpoints, effects);
         backups = new BackupSource(config, self, sealer, checkpoints, execution.checkpointRequests(), effects);
-        watches = new HeldWatches(self, config.limits(), sealer, execution, effects, checkpoints::hasDiverged);
+        watches = new HeldWatches(self, config.limits(), uploads, execution, effects, checkpoints::hasDiverged);
     }
 
     /** Handles a message if it is a query. Returns whether it was one. */

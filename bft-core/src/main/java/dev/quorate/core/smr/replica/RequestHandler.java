@@ -1,6 +1,7 @@
 package dev.quorate.core.smr.replica;
 
 import dev.quorate.core.RejectionReason;
+import dev.quorate.core.message.Credit;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Reservation;
@@ -72,6 +73,7 @@ final class RequestHandler {
             parts.effects.reject(RejectionReason.UNEXPECTED, request);
             return;
         } else if (id.isQuestion()) {
+            Credit.in(request.message()).ifPresent(credit -> parts.uploads.onCredit(id, credit));
             Reservation.in(request.message())
                     .ifPresentOrElse(wish -> onReservation(request, wish), () -> answerQuestion(id));
             return;

@@ -13,8 +13,6 @@ import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
-import dev.quorate.core.smr.Effect;
-import dev.quorate.core.smr.Effects;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
 import java.nio.ByteBuffer;
@@ -39,7 +37,7 @@ public final class Replies {
     private final ClusterConfig config;
     private final int wholeBytes;
     private final Sealer sealer;
-    private final Effects effects;
+    private final Uploads uploads;
     private final boolean backupsSuffice;
     private final long timeoutTicks;
     /** For how many more status intervals this replica replies even as the primary. */
@@ -56,7 +54,7 @@ public final class Replies {
     /** The clients that got a reply to a forwarded request in this interval. */
     private final Set<ClientId> answeredForOthers = new LinkedHashSet<>();
 
-    public Replies(ReplicaId self, ClusterConfig config, Sealer sealer, Effects effects) {
+    public Replies(ReplicaId self, ClusterConfig config, Sealer sealer, Uploads uploads) {
         Limits limits = config.limits();
         this.self = self;
         this.config = config;
@@ -67,7 +65,7 @@ public final class Replies {
         this.timeoutTicks = 1 + limits.ticks(Limit.CLIENT_TIMEOUT);
         this.wholeBytes = limits.get(Limit.WHOLE_REPLY_BYTES);
         this.sealer = sealer;
-        this.effects = effects;
+        this.uploads = uploads;
     }
 
     /** A request has just been executed. */
@@ -119,8 +117,10 @@ public final class Replies {
     }
 
     public void read(RequestId read, SequenceNumber stamp, Result result) {
-        ReadReply reply = new ReadReply(self, read, stamp, answer(read, result));
-        effects.add(new Effect.SendToClient(read.client(), read.session(), sealer.seal(reply)));
+        Answer answer = answer(read, result);
+        if (!uploads.send(read, new ReadReply(self, read, stamp, answer))) {
+            uploads.send(read, new ReadReply(self, read, stamp, answer.digestOnly()));
+        }
     }
 
     /**
@@ -148,7 +148,12 @@ public final class Replies {
         return Reply.chosen(request, config).equals(self);
     }
 
+    /** If the result has to be fetched, its digest follows the offer: the client's quorum should not wait for a transfer. */
     private void send(RequestId request, Reply reply) {
-        effects.add(new Effect.SendToClient(request.client(), request.session(), sealer.seal(reply)));
+        if (!uploads.send(request, reply)) {
+            uploads.send(
+                    request,
+                    new Reply(self, reply.view(), request, reply.answer().digestOnly(), reply.signature()));
+        }
     }
 }

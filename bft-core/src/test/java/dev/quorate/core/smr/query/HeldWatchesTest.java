@@ -13,6 +13,7 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Step;
 import dev.quorate.core.smr.TestParts;
+import dev.quorate.core.smr.request.Uploads;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -23,8 +24,13 @@ class HeldWatchesTest extends TestParts {
     private static final ClientId CLIENT = new ClientId(0);
 
     private boolean hasDiverged;
-    private final HeldWatches watches =
-            new HeldWatches(SELF, SMALL, parts.sealer, parts.execution, parts.effects, () -> hasDiverged);
+    private final HeldWatches watches = new HeldWatches(
+            SELF,
+            SMALL,
+            new Uploads(SELF, SMALL, parts.sealer, parts.effects),
+            parts.execution,
+            parts.effects,
+            () -> hasDiverged);
 
     private Step hold(long number) {
         Watch watch = new Watch(

@@ -29,6 +29,7 @@ import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Window;
 import dev.quorate.core.smr.checkpoint.Checkpoints;
 import dev.quorate.core.smr.execution.EpochEnd;
+import dev.quorate.core.smr.request.Uploads;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.smr.state.TestImages;
@@ -55,7 +56,13 @@ class ProofSourceTest {
     private final Window window = new Window(config.limits(), SequenceNumber.ZERO);
     private final Checkpoints checkpoints = new Checkpoints(
             SELF, 3, keys.replicaSealer(1), window, new EpochEnd(config, window), new Effects(), () -> Mode.NORMAL);
-    private final ProofSource source = new ProofSource(config, SELF, keys.replicaSealer(1), checkpoints, effects);
+    private final ProofSource source = new ProofSource(
+            config,
+            SELF,
+            keys.replicaSealer(1),
+            new Uploads(SELF, config.limits(), keys.replicaSealer(1), effects),
+            checkpoints,
+            effects);
 
     private void write(long position, StateImage state) {
         SequenceNumber at = new SequenceNumber(position);

@@ -43,7 +43,11 @@ class PrimaryRepliesTest extends TestParts {
     @Test
     void aPrimaryWithoutBackupsReplies() {
         TestCluster alone = TestCluster.pbft(1);
-        Replies replies = new Replies(id(0), alone.config(), alone.replicaSealer(0), parts.effects);
+        Replies replies = new Replies(
+                id(0),
+                alone.config(),
+                alone.replicaSealer(0),
+                new Uploads(id(0), alone.config().limits(), alone.replicaSealer(0), parts.effects));
         replies.executed(new RequestId(new ClientId(0), 1, 2), OK, View.ZERO);
         assertThat(step().of(Effect.SendToClient.class)).hasSize(1);
     }

@@ -86,8 +86,16 @@ public final class Grammar {
         }
         return switch (type) {
             case REQUEST -> request();
-            case READ, FETCH_PROOF, FETCH_BACKUP, WATCH, COMPLAINT, CROSS_CHECK, INSPECT, INSPECTION ->
-                choices.pick(parts.known(type, Message.class));
+            case READ,
+                    FETCH_PROOF,
+                    FETCH_BACKUP,
+                    FETCH_ANSWER,
+                    ANSWER_PART,
+                    WATCH,
+                    COMPLAINT,
+                    CROSS_CHECK,
+                    INSPECT,
+                    INSPECTION -> choices.pick(parts.known(type, Message.class));
             case MIN_PAST -> minBft.past();
             default -> parts.seal(message(type));
         };
@@ -136,6 +144,8 @@ public final class Grammar {
                     READ,
                     FETCH_PROOF,
                     FETCH_BACKUP,
+                    FETCH_ANSWER,
+                    ANSWER_PART,
                     WATCH,
                     COMPLAINT,
                     CROSS_CHECK,

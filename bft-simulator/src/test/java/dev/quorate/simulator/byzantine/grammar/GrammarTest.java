@@ -37,6 +37,8 @@ final class GrammarTest {
     private static final Set<MessageType> ONLY_PASSED_ON = EnumSet.of(
             MessageType.READ,
             MessageType.FETCH_PROOF,
+            MessageType.FETCH_ANSWER,
+            MessageType.ANSWER_PART,
             MessageType.FETCH_BACKUP,
             MessageType.WATCH,
             MessageType.COMPLAINT,

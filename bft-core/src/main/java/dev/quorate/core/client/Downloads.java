@@ -1,0 +1,211 @@
+package dev.quorate.core.client;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.message.AnswerPart;
+import dev.quorate.core.message.Credit;
+import dev.quorate.core.message.HeldAnswer;
+import dev.quorate.core.message.MessageType;
+import dev.quorate.core.message.ReplicaMessage;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.wire.Sealer;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The client's half of the flow control for answers (docs/internals/links.md). Each replica has a {@link Credit} for large answers, and
+ * offers those that exceed it. The session fetches an offered answer only while its call waits for it, and from only one replica at a
+ * time. All times are in nanoseconds.
+ *
+ * <p>Bound: one offer from each replica for each open call.
+ */
+final class Downloads {
+    private static final ClientTimer TIMER = new ClientTimer(ClientTimer.Kind.DOWNLOADS, 0);
+
+    /** A call that waits for an answer. */
+    record Awaited(long sentAt, long deadline) {}
+
+    /** Knows which calls are open. */
+    interface Calls {
+        Optional<Awaited> awaiting(MessageType answer, RequestId call);
+    }
+
+    private final RequestId question;
+    private final CallTimes times;
+    private final Probes probes;
+    private final Calls calls;
+    private final Map<ReplicaId, DownloadLink> links = new TreeMap<>();
+
+    /** There are only a few different credits, so each is signed once. */
+    private final Map<Credit, Verified<Request>> signed = new LinkedHashMap<>();
+
+    private Sealer sealer;
+    private int maxAnswerBytes;
+    private boolean isTimerRunning;
+
+    Downloads(ClientId self, long session, CallTimes times, Probes probes, Calls calls) {
+        this.question = Question.CREDIT.beside(new RequestId(self, session, RequestId.QUESTION));
+        this.times = times;
+        this.probes = probes;
+        this.calls = calls;
+    }
+
+    /** The replicas of a new epoch hold no answers. */
+    void configure(ClusterConfig config, Sealer by) {
+        sealer = by;
+        maxAnswerBytes = HeldAnswer.maxBytes(config.limits());
+        links.clear();
+        signed.clear();
+    }
+
+    private DownloadLink link(ReplicaId replica) {
+        return links.computeIfAbsent(replica, first -> new DownloadLink(replica, times, probes, sealer));
+    }
+
+    /** Whether that replica's answer to a call is offered, and not complete yet. */
+    boolean isOffered(ReplicaId replica, MessageType answer, RequestId call) {
+        return links.containsKey(replica) && links.get(replica).get(answer, call) != null;
+    }
+
+    /** Whether an answer is arriving, and will be complete before another replica's would be overdue. */
+    boolean isArriving(MessageType answer, RequestId call) {
+        return links.values().stream().anyMatch(link -> {
+            Download download = link.get(answer, call);
+            return download != null
+                    && !download.inFlight.isEmpty()
+                    && download.missingBytes() < download.name.bytes()
+                    && link.nanosToFinish(download) < probes.patience();
+        });
+    }
+
+    // --- credits
+
+    /** The replica may have restarted, and forgotten its credit. */
+    void onConnected(ReplicaId replica, List<ClientEffect> effects) {
+        grant(link(replica), Credit.FIRST, effects);
+    }
+
+    void onDisconnected(ReplicaId replica) {
+        links.remove(replica);
+    }
+
+    /** A whole answer has arrived. Credit only saves a round trip, so a replica gets none while its answers are slow. */
+    void onAnswer(Verified<? extends ReplicaMessage> answer, RequestId call, List<ClientEffect> effects) {
+        int length = answer.frame().length();
+        if (!Credit.isNeeded(call, length) || !isOwn(call)) {
+            return;
+        }
+        DownloadLink link = link(answer.message().replica());
+        Credit full = new Credit(link.windowBytes());
+        link.credit -= length;
+        if (link.credit < Math.max(length, full.bytes() / 2)) {
+            boolean isQuick = calls.awaiting(answer.message().type(), call)
+                    .filter(awaited -> times.now() - awaited.sentAt() < 2 * times.configuredRetry())
+                    .isPresent();
+            grant(link, isQuick && link.all().isEmpty() ? full : new Credit(0), effects);
+            link.credit = full.bytes();
+        }
+    }
+
+    private void grant(DownloadLink link, Credit credit, List<ClientEffect> effects) {
+        link.credit = credit.bytes();
+        effects.add(new ClientEffect.Send(
+                link.replica,
+                signed.computeIfAbsent(credit, first -> sealer.seal(new Request(question, credit.encode())))));
+    }
+
+    private boolean isOwn(RequestId call) {
+        return call.client().equals(question.client())
+                && RequestId.sessionName(call.session()) == RequestId.sessionName(question.session());
+    }
+
+    // --- parts
+
+    /** Returns the frame that this part completes. */
+    Optional<Bytes> receive(AnswerPart part, List<ClientEffect> effects) {
+        HeldAnswer name = part.answer();
+        if (!isOwn(name.call())) {
+            return Optional.empty();
+        }
+        DownloadLink link = link(part.replica());
+        Download download = link.get(name.type(), name.call());
+        Optional<Bytes> whole = Optional.empty();
+        if (download != null && download.name.equals(name)) {
+            whole = part.isOffer() ? whole : onPart(link, download, part, effects);
+        } else if (part.isOffer()) {
+            calls.awaiting(name.type(), name.call())
+                    .filter(awaited -> download == null && name.bytes() <= maxAnswerBytes)
+                    .ifPresentOrElse(
+                            awaited -> link.add(new Download(name, times.now(), awaited.deadline())),
+                            () -> link.release(name, effects));
+        }
+        proceed(link, effects);
+        return whole;
+    }
+
+    private Optional<Bytes> onPart(DownloadLink link, Download download, AnswerPart part, List<ClientEffect> effects) {
+        download.add(part).ifPresent(fetch -> {
+            link.onArrived(download, fetch);
+            probes.onDelivered(link.replica, times.now() - download.offeredAt);
+        });
+        if (download.missingBytes() == 0 || part.content().isEmpty()) {
+            link.remove(download, effects);
+        }
+        return download.missingBytes() == 0 ? Optional.of(download.frame()) : Optional.empty();
+    }
+
+    private void proceed(DownloadLink link, List<ClientEffect> effects) {
+        if (!link.isMeasured()) {
+            // Under overload, a try on each link would only take bandwidth from the others.
+            link.isSlow = links.values().stream().anyMatch(other -> other.isMeasured() && other.isSlow);
+        }
+        link.fill(download -> isAwaited(download) && !isBetterElsewhere(link, download), effects);
+        if (!isTimerRunning && !link.all().isEmpty()) {
+            isTimerRunning = true;
+            effects.add(new ClientEffect.StartTimer(TIMER, Duration.ofNanos(times.pollInterval())));
+        }
+    }
+
+    private boolean isAwaited(Download download) {
+        return calls.awaiting(download.name.type(), download.name.call()).isPresent();
+    }
+
+    /** Of two copies, the one that is further along goes on, unless the other would finish in half its time. A watch needs several. */
+    private boolean isBetterElsewhere(DownloadLink link, Download download) {
+        if (download.name.type() == MessageType.WATCH_REPLY) {
+            return false;
+        }
+        for (DownloadLink other : links.values()) {
+            Download rival = other.get(download.name.type(), download.name.call());
+            if (other != link && rival != null && !rival.inFlight.isEmpty()) {
+                double handicap = rival.missingBytes() <= download.missingBytes() ? 2 : 0.5;
+                if (other.nanosToFinish(rival) <= handicap * link.nanosToFinish(download)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    void onTimer(List<ClientEffect> effects) {
+        isTimerRunning = false;
+        for (DownloadLink link : links.values()) {
+            for (Download download : List.copyOf(link.all())) {
+                if (isAwaited(download)) {
+                    link.repeatLost(download, effects);
+                } else {
+                    link.remove(download, effects);
+                }
+            }
+            proceed(link, effects);
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package dev.quorate.core.message;
+
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.StateProof;
+import dev.quorate.crypto.Digest;
+
+/**
+ * Names a large answer that travels in {@linkplain AnswerPart parts}.
+ *
+ * @param call the request, read, proof or watch that it answers
+ * @param digest of its frame, so that parts of different answers are never combined
+ * @param bytes the length of its frame
+ */
+public record HeldAnswer(MessageType type, RequestId call, Digest digest, int bytes) {
+    /** More than a frame has around its result. */
+    private static final int OVERHEAD_BYTES = 2 << 10;
+
+    public HeldAnswer {
+        if (!type.isAnswer() || bytes < 1) {
+            throw new IllegalArgumentException("a held " + type + " of " + bytes + " bytes");
+        }
+    }
+
+    /** The length of the longest answer. The answer to a watch is smaller than the largest proof. */
+    public static int maxBytes(Limits limits) {
+        return Math.max(limits.get(Limit.MAX_RESULT_BYTES), StateProof.MAX_BYTES) + OVERHEAD_BYTES;
+    }
+
+    void requireRange(int offset, int length) {
+        if (offset < 0 || length < 0 || length > Math.min(AnswerPart.MAX_BYTES, bytes - offset)) {
+            throw new IllegalArgumentException(length + " bytes at " + offset + " of " + bytes);
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package dev.quorate.core.smr.request;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.message.FetchAnswer;
+import dev.quorate.core.smr.Throughput;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/**
+ * Lets slow transfers take turns. If too many share an uplink equally, all of them miss their deadlines. So a client whose own
+ * measurements predict that asks for a <i>slot</i>. Other transfers never wait here, whatever faulty clients do.
+ *
+ * <p>A slot is free while those in use could finish within a quarter of {@code clientTimeoutMillis}, at their recent rate or the
+ * {@linkplain Throughput#floorPerTick floor}. They are half done on average, so a transfer takes half of that timeout. Clients take
+ * turns, and each may use half of the capacity. A transfer without enough time left is passed over, unless no slot is in use.
+ */
+final class UploadSlots {
+    /** Further fetches of one answer are ignored while it waits. The client repeats them. */
+    private static final int MAX_WAITING_FETCHES = 16;
+
+    private record Waiting(Upload upload, long deadlineTick, Map<Integer, FetchAnswer> fetches) {}
+
+    private final BiConsumer<Upload, FetchAnswer> send;
+    private final Throughput throughput;
+    private final int tickMillis;
+    private final long transferTicks;
+    private final long maxIdleTicks;
+    private final Map<Upload, Waiting> waiting = new LinkedHashMap<>();
+
+    /** The slots in use, each with the tick at which it was granted. */
+    private final Map<Upload, Long> inUse = new LinkedHashMap<>();
+
+    private final Map<ClientId, Long> lastTurn = new TreeMap<>();
+    private long tick;
+
+    UploadSlots(Limits limits, BiConsumer<Upload, FetchAnswer> send) {
+        this.send = send;
+        this.throughput = new Throughput(limits, 2); // One copy crosses the uplink.
+        this.tickMillis = limits.get(Limit.STATUS_INTERVAL);
+        this.transferTicks = Math.max(2, limits.ticks(Limit.CLIENT_TIMEOUT) / 2);
+        this.maxIdleTicks = 1 + 2 * limits.ticks(Limit.CLIENT_RETRY);
+    }
+
+    void onFetch(Upload upload, FetchAnswer fetch) {
+        if (upload.isAdmitted) {
+            serve(upload, fetch);
+            return;
+        }
+        Map<Integer, FetchAnswer> fetches = waiting.computeIfAbsent(
+                        upload, first -> new Waiting(upload, tick + fetch.millisLeft() / tickMillis, new TreeMap<>()))
+                .fetches();
+        if (fetches.size() < MAX_WAITING_FETCHES) {
+            fetches.put(fetch.offset(), fetch);
+        }
+    }
+
+    private void serve(Upload upload, FetchAnswer fetch) {
+        throughput.onOrdered(fetch.length());
+        send.accept(upload, fetch);
+    }
+
+    void remove(Upload upload) {
+        waiting.remove(upload);
+        inUse.remove(upload);
+    }
+
+    /** A status interval has passed. A transfer that stalls or overruns goes on, but frees its slot. */
+    void onTick() {
+        tick++;
+        throughput.onTick();
+        inUse.entrySet()
+                .removeIf(slot -> slot.getKey().idleTicks > maxIdleTicks || tick - slot.getValue() > 2 * transferTicks);
+        if (!waiting.isEmpty()) {
+            grantSlots();
+        }
+    }
+
+    private void grantSlots() {
+        Map<ClientId, Long> missingOf = new TreeMap<>();
+        inUse.keySet().forEach(upload -> missingOf.merge(upload.client(), upload.missingBytes(), Long::sum));
+        long missing = missingOf.values().stream().mapToLong(Long::longValue).sum();
+        List<Waiting> queue = new ArrayList<>(waiting.values());
+        queue.sort(Comparator.comparingLong(
+                next -> lastTurn.getOrDefault(next.upload().client(), 0L)));
+        for (Waiting next : queue) {
+            Upload upload = next.upload();
+            if (missing < capacity(transferTicks)
+                    && missing + upload.missingBytes() <= capacity(ticksForWhole(next))
+                    && missingOf.getOrDefault(upload.client(), 0L) < capacity(transferTicks) / 2) {
+                missing += upload.missingBytes();
+                missingOf.merge(upload.client(), upload.missingBytes(), Long::sum);
+                grant(next);
+            }
+        }
+        if (inUse.isEmpty()) {
+            grant(queue.get(0));
+        }
+    }
+
+    /** How long the whole answer may take at a pace that gets its rest there in time. */
+    private long ticksForWhole(Waiting next) {
+        return (next.deadlineTick() - tick)
+                * next.upload().name.bytes()
+                / next.upload().missingBytes();
+    }
+
+    /** The missing bytes beside which a new transfer takes about so long. */
+    private long capacity(long ticks) {
+        return Math.max(throughput.floorPerTick(), throughput.bytesPerTick()) * Math.min(ticks, 2 * transferTicks) / 2;
+    }
+
+    private void grant(Waiting next) {
+        Upload upload = next.upload();
+        waiting.remove(upload);
+        inUse.put(upload, tick);
+        lastTurn.put(upload.client(), tick);
+        upload.isAdmitted = true;
+        next.fetches().values().forEach(fetch -> serve(upload, fetch));
+    }
+}

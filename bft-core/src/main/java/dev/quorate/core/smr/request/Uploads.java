@@ -1,0 +1,178 @@
+package dev.quorate.core.smr.request;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.message.AnswerPart;
+import dev.quorate.core.message.Credit;
+import dev.quorate.core.message.FetchAnswer;
+import dev.quorate.core.message.HeldAnswer;
+import dev.quorate.core.message.ReplicaMessage;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Effects;
+import dev.quorate.core.wire.Sealer;
+import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * The replica's half of the flow control for answers (docs/internals/links.md). Every result, fast read, proof and watch report leaves
+ * through here. A large answer that exceeds its session's {@link Credit} is held and offered, and the client fetches the parts that it
+ * still wants. Sessions of earlier releases grant no credit, and get every answer at once.
+ *
+ * <p>Bounds: {@value #HELD_BYTES} bytes of answers, or four of the largest size. Beyond that, the client that has most loses its newest.
+ * An answer is dropped {@code clientTimeoutMillis} after its last use. Each client has credits for {@code 2 * S_c} sessions.
+ */
+public final class Uploads {
+    static final int HELD_BYTES = 32 << 20;
+
+    private static final class Client {
+        /** By the session's name, the least recently used first. */
+        private final Map<Long, Long> credits = new LinkedHashMap<>(4, 0.75f, true);
+
+        /** By serial number. */
+        private final NavigableMap<Long, Upload> uploads = new TreeMap<>();
+
+        private long bytes;
+    }
+
+    private final ReplicaId self;
+    private final Sealer sealer;
+    private final Effects effects;
+    private final long maxBytes;
+    private final int creditsPerClient;
+    private final long lifeTicks;
+    private final UploadSlots slots;
+    private final Map<ClientId, Client> clients = new TreeMap<>();
+    private final Map<HeldAnswer, Upload> held = new LinkedHashMap<>();
+
+    private long bytes;
+    private long lastSerial;
+
+    public Uploads(ReplicaId self, Limits limits, Sealer sealer, Effects effects) {
+        this.self = self;
+        this.sealer = sealer;
+        this.effects = effects;
+        this.maxBytes = Math.max(HELD_BYTES, 4L * HeldAnswer.maxBytes(limits));
+        this.creditsPerClient = 2 * limits.get(Limit.SESSIONS_PER_CLIENT);
+        this.lifeTicks = 1 + limits.ticks(Limit.CLIENT_TIMEOUT);
+        this.slots = new UploadSlots(limits, this::sendPart);
+    }
+
+    public void onCredit(RequestId question, Credit credit) {
+        Map<Long, Long> credits = clients.computeIfAbsent(question.client(), first -> new Client()).credits;
+        credits.put(RequestId.sessionName(question.session()), credit.bytes());
+        if (credits.size() > creditsPerClient) {
+            credits.remove(credits.keySet().iterator().next());
+        }
+    }
+
+    /** Sends or offers the answer to a call. Returns whether it was sent whole. */
+    public boolean send(RequestId call, ReplicaMessage message) {
+        Verified<ReplicaMessage> answer = sealer.seal(message);
+        int length = answer.frame().length();
+        boolean isWhole = !Credit.isNeeded(call, length) || tryCharge(call, length);
+        if (isWhole) {
+            effects.add(new Effect.SendToClient(call.client(), call.session(), answer));
+        } else if (makeRoom(clients.get(call.client()), length)) {
+            offer(call, answer);
+        }
+        return isWhole;
+    }
+
+    private boolean tryCharge(RequestId call, int length) {
+        Client client = clients.get(call.client());
+        long session = RequestId.sessionName(call.session());
+        Long credit = client == null ? null : client.credits.get(session);
+        if (credit != null && credit >= length) {
+            client.credits.put(session, credit - length);
+        }
+        return credit == null || credit >= length;
+    }
+
+    private boolean makeRoom(Client client, int length) {
+        while (bytes + length > maxBytes) {
+            Client largest = Collections.max(clients.values(), Comparator.comparingLong(other -> other.bytes));
+            if (largest.bytes <= client.bytes + length + Limits.RESULT_OVERHEAD) {
+                return false;
+            }
+            withdraw(largest.uploads.lastEntry().getValue().name);
+        }
+        return true;
+    }
+
+    private void offer(RequestId call, Verified<ReplicaMessage> answer) {
+        Bytes frame = answer.frame();
+        HeldAnswer name = new HeldAnswer(answer.message().type(), call, Digest.sha256(frame), frame.length());
+        if (!held.containsKey(name)) {
+            Upload upload = new Upload(name, frame, ++lastSerial);
+            Client client = clients.get(call.client());
+            held.put(name, upload);
+            client.uploads.put(upload.serial, upload);
+            client.bytes += name.bytes();
+            bytes += name.bytes();
+        }
+        effects.add(new Effect.SendToClient(
+                call.client(), call.session(), answer, sealer.seal(AnswerPart.offer(self, name))));
+    }
+
+    public void onFetch(FetchAnswer fetch) {
+        Upload upload = held.get(fetch.answer());
+        if (fetch.length() == 0) {
+            drop(fetch.answer());
+        } else if (upload == null || upload.isExhausted()) {
+            withdraw(fetch.answer());
+        } else {
+            upload.idleTicks = 0;
+            if (fetch.millisLeft() == 0) {
+                sendPart(upload, fetch);
+            } else {
+                slots.onFetch(upload, fetch);
+            }
+        }
+    }
+
+    private void sendPart(Upload upload, FetchAnswer fetch) {
+        emit(new AnswerPart(self, upload.name, fetch.offset(), upload.read(fetch.offset(), fetch.length())));
+    }
+
+    private void withdraw(HeldAnswer name) {
+        drop(name);
+        emit(AnswerPart.withdrawal(self, name));
+    }
+
+    private void emit(AnswerPart part) {
+        RequestId call = part.answer().call();
+        effects.add(new Effect.SendToClient(call.client(), call.session(), sealer.seal(part)));
+    }
+
+    private void drop(HeldAnswer name) {
+        Upload upload = held.remove(name);
+        if (upload != null) {
+            Client client = clients.get(upload.client());
+            client.uploads.remove(upload.serial);
+            client.bytes -= name.bytes();
+            bytes -= name.bytes();
+            slots.remove(upload);
+        }
+    }
+
+    /** A status interval has passed. */
+    public void onTick() {
+        for (Upload upload : List.copyOf(held.values())) {
+            if (++upload.idleTicks > lifeTicks) {
+                drop(upload.name);
+            }
+        }
+        slots.onTick();
+    }
+}

@@ -1,0 +1,70 @@
+package dev.quorate.core.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.message.Request;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** How a session limits its calls in flight by the size of their answers. */
+class AnswerBudgetTest {
+    private static final String BULK = "r".repeat(1 << 20);
+
+    private final ClientSteps client = ClientSteps.withManyOutstanding().showsReservations();
+
+    private List<Request> sent() {
+        return ClientSteps.messagesIn(client.take(), Request.class);
+    }
+
+    @Test
+    void afterALargeResultCallsStartAsResultsArrive() {
+        client.invokes(1, "a")
+                .whatever()
+                .repliesByDigest(1, 1, BULK)
+                .replies(0, 1, BULK)
+                .whatever();
+        client.invokesAll(2, Collections.nCopies(20, "b").toArray(String[]::new));
+        assertThat(sent()).hasSize(16);
+
+        client.repliesByDigest(2, 2, BULK).replies(1, 2, BULK);
+        assertThat(sent()).extracting(request -> request.id().number()).containsExactly(18L);
+    }
+
+    @Test
+    void eachBurstBeginsWithFewCallsUntilItsFirstResultIsKnown() {
+        AnswerBudget budget = new AnswerBudget();
+        assertThat(budget.maxCalls()).isEqualTo(64);
+        budget.onAnswer(16 << 10);
+        assertThat(budget.maxCalls()).isEqualTo(1_024);
+
+        budget.onIdle();
+        assertThat(budget.maxCalls()).isEqualTo(64);
+        budget.onAnswer(64 << 20);
+        assertThat(budget.maxCalls()).isOne();
+    }
+
+    @Test
+    void aReadThatHadToWaitIsStillFast() {
+        ClientSteps reader = ClientSteps.withFastReads();
+        reader.reads(1, BULK).whatever().reads(2, "b").startsTimer(-2, 10_000).nothingElse();
+        reader.repliesToRead(0, 1, 5, "v").repliesToRead(1, 1, 5, "v").repliesToRead(2, 1, 5, "v");
+        reader.stopsReadTimer(1).stopsTimer(-1).completes(1, "v").sendsReadToAll(2, "b");
+    }
+
+    @Test
+    void fastReadsGoOnOneAtATimeWhileNothingIsOrdered() {
+        ClientSteps reader = ClientSteps.withManyFastReads();
+        reader.reads(1, "a").whatever();
+        reader.repliesToRead(0, 1, 5, BULK).repliesToRead(1, 1, 5, BULK).repliesToRead(2, 1, 5, BULK);
+        reader.whatever()
+                .invokesAll(2, Collections.nCopies(17, "put").toArray(String[]::new))
+                .whatever();
+
+        reader.reads(19, "b").startsTimer(-19, 10_000).sendsReadToAll(2, "b").whatever();
+        reader.reads(20, "c").startsTimer(-20, 10_000).nothingElse();
+
+        reader.repliesToRead(0, 2, 5, "v").repliesToRead(1, 2, 5, "v").repliesToRead(2, 2, 5, "v");
+        reader.stopsReadTimer(2).stopsTimer(-19).completes(19, "v").sendsReadToAll(3, "c");
+    }
+}

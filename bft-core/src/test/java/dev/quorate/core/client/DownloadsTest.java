@@ -1,0 +1,160 @@
+package dev.quorate.core.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.message.Answer;
+import dev.quorate.core.message.AnswerPart;
+import dev.quorate.core.message.Credit;
+import dev.quorate.core.message.FetchAnswer;
+import dev.quorate.core.message.HeldAnswer;
+import dev.quorate.core.message.MessageType;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.smr.CongestionWindow;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** How a session fetches the answers that replicas offer. Replica 0 is chosen for request 1, a retry is 100 ms, and the timeout 10 s. */
+class DownloadsTest {
+    private static final String LARGE = "r".repeat(200_000);
+    private static final RequestId FIRST = new RequestId(ClientSteps.SELF, ClientSteps.SESSION, 1);
+
+    private ClientSteps client =
+            ClientSteps.withManyOutstanding().invokes(1, "a").whatever();
+    private final Map<HeldAnswer, Bytes> frames = new HashMap<>();
+
+    private ClientSteps receive(AnswerPart part) {
+        return client.on(new ClientEvent.PartReceived(
+                client.cluster().replicaSealer(part.replica().value()).seal(part)));
+    }
+
+    private List<FetchAnswer> fetches() {
+        return ClientSteps.messagesIn(client.take(), FetchAnswer.class);
+    }
+
+    private List<FetchAnswer> offer(int replica, MessageType type, RequestId call, int bytes) {
+        byte[] frame = new byte[bytes];
+        new Random(replica).nextBytes(frame);
+        HeldAnswer name = new HeldAnswer(type, call, Digest.sha256(frame), bytes);
+        frames.put(name, Bytes.wrap(frame));
+        receive(AnswerPart.offer(new ReplicaId(replica), name));
+        return fetches();
+    }
+
+    private List<FetchAnswer> offer(int replica, int bytes) {
+        return offer(replica, MessageType.REPLY, FIRST, bytes);
+    }
+
+    private ClientSteps serve(int replica, FetchAnswer fetch) {
+        Bytes content = frames.get(fetch.answer())
+                .first(fetch.offset() + fetch.length())
+                .last(fetch.length());
+        return receive(new AnswerPart(new ReplicaId(replica), fetch.answer(), fetch.offset(), content));
+    }
+
+    private List<FetchAnswer> fetchesAfter(long millis) {
+        client.waits(millis).whatever().fires(ClientTimer.Kind.DOWNLOADS, 0);
+        return fetches();
+    }
+
+    @Test
+    void partsAreAssembledInAnyOrderAndCountOnce() {
+        List<FetchAnswer> asked = offer(0, 40_000);
+        HeldAnswer name = asked.get(0).answer();
+        IntStream.of(2, 0, 0).forEach(part -> serve(0, asked.get(part)).nothingElse());
+        serve(1, asked.get(1)).nothingElse();
+
+        List<ClientEffect> effects = serve(0, asked.get(1)).take();
+        assertThat(ClientSteps.messagesIn(effects, FetchAnswer.class)).containsExactly(FetchAnswer.release(name));
+        assertThat(effects).endsWith(new ClientEffect.Downloaded(new ReplicaId(0), frames.get(name)));
+    }
+
+    @Test
+    void onlyAWindowIsInFlightAndNothingMoreIsFetchedAfterTheDeadline() {
+        List<FetchAnswer> asked = offer(0, 200_000);
+        assertThat(asked.stream().mapToInt(FetchAnswer::length).sum()).isEqualTo(CongestionWindow.MIN_BYTES);
+
+        client.timerFires(-1).whatever();
+        serve(0, asked.get(0)).nothingElse();
+        assertThat(fetchesAfter(10))
+                .containsExactly(FetchAnswer.release(asked.get(0).answer()));
+    }
+
+    @Test
+    void offersThatAreUnwantedOrTooLargeAreReleased() {
+        assertThat(offer(0, MessageType.READ_REPLY, FIRST, 5_000))
+                .extracting(FetchAnswer::length)
+                .containsExactly(0);
+        assertThat(offer(0, 3 << 20)).extracting(FetchAnswer::length).containsExactly(0);
+        assertThat(offer(0, 5_000)).extracting(FetchAnswer::length).containsExactly(5_000);
+        assertThat(offer(0, 6_000)).extracting(FetchAnswer::length).containsExactly(0);
+    }
+
+    @Test
+    void aSecondCopyIsFetchedOnlyOnceTheFirstIsLate() {
+        offer(0, 5_000);
+        assertThat(offer(1, 5_001)).isEmpty();
+        assertThat(fetchesAfter(10)).extracting(FetchAnswer::length).containsExactly(5_001);
+    }
+
+    @Test
+    void aFetchIsRepeatedOnlyIfAProbeOvertakesIt() {
+        List<FetchAnswer> asked = offer(0, 20_000);
+        serve(0, asked.get(1));
+        assertThat(fetchesAfter(1_000)).isEmpty();
+
+        client.answersProbe(0);
+        assertThat(fetchesAfter(10)).containsExactly(asked.get(0));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500, 0", "700, 9300"})
+    void aTransferAsksForASlotOnlyIfItsDeadlineIsAtRisk(long millisForAPart, int millisLeft) {
+        FetchAnswer first = offer(0, 200_000).get(0);
+        client.waits(millisForAPart).whatever();
+        serve(0, first);
+        assertThat(fetches()).extracting(FetchAnswer::millisLeft).containsOnly(millisLeft);
+    }
+
+    @Test
+    void theDigestBehindAnOfferIsNoFailureButAWithdrawalIs() {
+        client.waits(20);
+        HeldAnswer name = offer(0, 200_000).get(0).answer();
+        client.repliesByDigest(0, 1, LARGE).repliesByDigest(1, 1, LARGE).nothingElse();
+
+        receive(AnswerPart.withdrawal(new ReplicaId(0), name)).whatever();
+        client.fires(ClientTimer.Kind.WHOLE, 1).sends(1, 1, "a");
+    }
+
+    @Test
+    void aFastReadWaitsForItsOfferedResult() {
+        client = ClientSteps.withFastReads().reads(1, "a").whatever();
+        offer(0, MessageType.READ_REPLY, FIRST, 200_000);
+        Answer digest = Answer.byDigest(Result.ok(ClientSteps.bytes(LARGE)));
+        IntStream.range(0, 4)
+                .forEach(replica -> client.repliesToRead(replica, 1, 5, digest).nothingElse());
+
+        client.repliesToRead(0, 1, 5, LARGE).stopsReadTimer(1).stopsTimer(-1).completes(1, LARGE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"199, 65536", "200, 0"})
+    void aUsedCreditIsRenewedOnlyWhileAnswersAreQuick(long millis, int credit) {
+        client.waits(millis).whatever().replies(1, 1, "r".repeat(40_000));
+        assertThat(client.creditOf(1)).isEqualTo(new Credit(credit));
+    }
+
+    @Test
+    void aReplicaGetsACreditWhenItConnects() {
+        assertThat(client.regains(3).creditOf(3)).isEqualTo(Credit.FIRST);
+    }
+}

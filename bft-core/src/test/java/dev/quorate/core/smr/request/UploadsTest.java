@@ -1,0 +1,188 @@
+package dev.quorate.core.smr.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Limits;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.TestCluster;
+import dev.quorate.core.View;
+import dev.quorate.core.message.AnswerPart;
+import dev.quorate.core.message.Credit;
+import dev.quorate.core.message.FetchAnswer;
+import dev.quorate.core.message.HeldAnswer;
+import dev.quorate.core.message.Message;
+import dev.quorate.core.message.MessageType;
+import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Effects;
+import dev.quorate.core.wire.Sealer;
+import dev.quorate.crypto.Bytes;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** What a replica sends of large answers. The floor is 100 KB a tick, and the client's timeout 100 ticks. */
+class UploadsTest {
+    private static final ReplicaId SELF = new ReplicaId(1);
+    private static final int MB = 1_000_000;
+    private static final int PART = 16 << 10;
+    private static final Sealer SEALER =
+            TestCluster.of(Protocol.PBFT, 4, 1, Limits.defaults()).replicaSealer(1);
+
+    private final Effects effects = new Effects();
+    private final Uploads uploads = new Uploads(SELF, Limits.defaults(), SEALER, effects);
+    private long number;
+
+    private List<Message> sent() {
+        return effects.take().stream()
+                .<Message>map(effect -> ((Effect.SendToClient) effect).sent().message())
+                .toList();
+    }
+
+    private List<AnswerPart> parts() {
+        return sent().stream().map(AnswerPart.class::cast).toList();
+    }
+
+    private void grant(int client, int bytes) {
+        uploads.onCredit(
+                new RequestId(new ClientId(client), 7 + RequestId.SESSION_STEP, RequestId.QUESTION), new Credit(bytes));
+    }
+
+    private Reply answer(int client, int bytes) {
+        Reply reply = new Reply(
+                SELF,
+                View.ZERO,
+                new RequestId(new ClientId(client), 7, ++number),
+                Result.ok(Bytes.wrap(new byte[bytes])));
+        uploads.send(reply.request(), reply);
+        return reply;
+    }
+
+    private HeldAnswer offer(int client, int bytes) {
+        grant(client, 0);
+        answer(client, bytes);
+        return parts().get(0).answer();
+    }
+
+    private boolean isServed(HeldAnswer name) {
+        uploads.onFetch(new FetchAnswer(name, 0, Math.min(PART, name.bytes()), 0));
+        return !parts().get(0).content().isEmpty();
+    }
+
+    private HeldAnswer awaitSlot(int client, int millisLeft) {
+        HeldAnswer name = offer(client, MB);
+        uploads.onFetch(new FetchAnswer(name, 0, PART, millisLeft));
+        assertThat(sent()).isEmpty();
+        return name;
+    }
+
+    private List<Integer> clientsServedIn(int ticks) {
+        IntStream.range(0, ticks).forEach(tick -> uploads.onTick());
+        return parts().stream()
+                .map(part -> part.answer().call().client().value())
+                .toList();
+    }
+
+    @Test
+    void aSessionOfAnEarlierReleaseGetsEverythingWhole() {
+        Reply reply = answer(0, MB);
+        assertThat(sent()).containsExactly(reply);
+    }
+
+    @Test
+    void largeAnswersBeyondTheCreditAreOfferedAndSmallOnesPassThem() {
+        grant(0, 64 << 10);
+        IntStream.of(40_000, 40_000, 25_000, 1_000).forEach(bytes -> answer(0, bytes));
+        assertThat(sent())
+                .extracting(Message::type)
+                .containsExactly(MessageType.REPLY, MessageType.ANSWER_PART, MessageType.REPLY, MessageType.REPLY);
+    }
+
+    @Test
+    void aPartIsThatRangeOfTheFrame() {
+        grant(0, 0);
+        Bytes frame = SEALER.seal(answer(0, 5_000)).frame();
+        HeldAnswer name = parts().get(0).answer();
+        uploads.onFetch(new FetchAnswer(name, 20, 30, 0));
+        assertThat(sent())
+                .containsExactly(new AnswerPart(SELF, name, 20, frame.first(50).last(30)));
+    }
+
+    @Test
+    void noOtherClientCanFetchAnAnswer() {
+        HeldAnswer name = offer(0, 5_000);
+        assertThat(isServed(
+                        new HeldAnswer(name.type(), new RequestId(new ClientId(1), 7, 1), name.digest(), name.bytes())))
+                .isFalse();
+        assertThat(isServed(name)).isTrue();
+    }
+
+    @Test
+    void anAnswerIsSentAtMostTwice() {
+        HeldAnswer name = offer(0, 5_000);
+        assertThat(List.of(isServed(name), isServed(name), isServed(name))).containsExactly(true, true, false);
+    }
+
+    @Test
+    void anAnswerIsDroppedWhenItIsReleasedOrUnusedForTheTimeout() {
+        HeldAnswer released = offer(0, 5_000);
+        HeldAnswer unused = offer(0, 5_000);
+        HeldAnswer used = offer(0, 5_000);
+        uploads.onFetch(FetchAnswer.release(released));
+        assertThat(isServed(released)).isFalse();
+
+        assertThat(clientsServedIn(101)).isEmpty();
+        assertThat(isServed(used)).isTrue();
+        uploads.onTick();
+        assertThat(List.of(isServed(unused), isServed(used))).containsExactly(false, true);
+    }
+
+    @Test
+    void whenMemoryIsFullTheClientThatHasMostLosesItsNewest() {
+        List<HeldAnswer> hoard = IntStream.range(0, Uploads.HELD_BYTES / MB)
+                .mapToObj(i -> offer(0, MB))
+                .toList();
+        answer(0, MB);
+        assertThat(sent()).isEmpty();
+
+        grant(1, 0);
+        answer(1, MB);
+        List<AnswerPart> parts = parts();
+        assertThat(parts.get(0)).isEqualTo(AnswerPart.withdrawal(SELF, hoard.get(hoard.size() - 1)));
+        assertThat(isServed(parts.get(1).answer())).isTrue();
+    }
+
+    @Test
+    void slowTransfersTakeTurnsAndOthersDoNotWaitForThem() {
+        HeldAnswer first = awaitSlot(0, 10_000);
+        IntStream.range(1, 5).forEach(client -> awaitSlot(client, 10_000));
+        assertThat(clientsServedIn(2)).containsExactly(0, 1, 2);
+        assertThat(isServed(offer(5, MB))).isTrue();
+
+        uploads.onFetch(FetchAnswer.release(first));
+        assertThat(clientsServedIn(1)).containsExactly(3);
+    }
+
+    @Test
+    void aTransferWithoutEnoughTimeLeftGetsOnlyAnIdleLink() {
+        awaitSlot(0, 1_000);
+        HeldAnswer timely = awaitSlot(1, 10_000);
+        assertThat(clientsServedIn(1)).containsExactly(1);
+
+        uploads.onFetch(FetchAnswer.release(timely));
+        assertThat(clientsServedIn(1)).containsExactly(0);
+    }
+
+    @Test
+    void aClientThatHoardsSlotsGetsHalfLosesThemAndGoesLast() {
+        IntStream.range(0, 6).forEach(i -> awaitSlot(0, 10_000));
+        assertThat(clientsServedIn(1)).containsExactly(0, 0);
+        IntStream.range(1, 4).forEach(client -> awaitSlot(client, 10_000));
+        assertThat(clientsServedIn(11)).containsExactly(1);
+        assertThat(clientsServedIn(1)).containsExactly(2, 3);
+    }
+}

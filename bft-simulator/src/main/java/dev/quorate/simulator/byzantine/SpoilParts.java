@@ -1,0 +1,51 @@
+package dev.quorate.simulator.byzantine;
+
+import dev.quorate.core.Limit;
+import dev.quorate.core.message.AnswerPart;
+import dev.quorate.crypto.Bytes;
+import java.util.List;
+
+/** Offers large answers, and then wastes the time of the clients that fetch them. */
+public final class SpoilParts implements Behaviour {
+    /** What becomes of the parts. */
+    public enum Way {
+        WITHHOLDS,
+        TRICKLES,
+        WITHHOLDS_LAST,
+        CORRUPTS_LAST
+    }
+
+    private final Way way;
+
+    public SpoilParts(Way way) {
+        this.way = way;
+    }
+
+    @Override
+    public List<Outgoing> send(Outgoing original, Adversary adversary) {
+        return original.as(AnswerPart.class)
+                .filter(part -> !part.content().isEmpty())
+                .map(part -> spoil(part, original, adversary))
+                .orElse(List.of(original));
+    }
+
+    private List<Outgoing> spoil(AnswerPart part, Outgoing original, Adversary adversary) {
+        boolean isLast =
+                part.offset() + part.content().length() == part.answer().bytes();
+        return switch (way) {
+            case WITHHOLDS -> List.of();
+            case TRICKLES ->
+                List.of(original.later(
+                        adversary.config().limits().period(Limit.CLIENT_RETRY).toNanos()));
+            case WITHHOLDS_LAST -> isLast ? List.of() : List.of(original);
+            case CORRUPTS_LAST ->
+                List.of(isLast ? original.saying(adversary.sealer().seal(corrupted(part))) : original);
+        };
+    }
+
+    private static AnswerPart corrupted(AnswerPart part) {
+        byte[] content = part.content().toArray();
+        content[content.length / 2]++;
+        return new AnswerPart(part.replica(), part.answer(), part.offset(), Bytes.wrap(content));
+    }
+}
