@@ -28,7 +28,7 @@ public record ClientTimer(Kind kind, long number) {
         WATCH,
         /** The last replicas have had their time to answer the watch with that ticket. */
         WATCH_HEDGE,
-        /** The watch with that ticket has waited as long as its caller wants. */
+        /** The watch with that ticket has waited as long as its caller wants. Number 0 expires the recent changes. */
         WATCH_END,
         /** Time for the driver to ask whether the epoch has ended; number 0. */
         EPOCH

@@ -178,7 +178,7 @@ final class DownloadLink {
             download.hasSlot = true; // The wait for it says nothing about the link.
         } else {
             measuredBytes = DECAY * measuredBytes + length;
-            measuredNanos = DECAY * measuredNanos + (times.now() - waitingSince);
+            measuredNanos = DECAY * measuredNanos + silence();
             window.onMeasured(times.now() - fetch.sentAt(), times.now());
             window.resize(length, times.now() - fetch.sentAt(), inFlightBytes);
             isSlow &= download.name.bytes() * nanosPerByte() > QUICK_SHARE * times.timeout();
@@ -197,6 +197,10 @@ final class DownloadLink {
         }
     }
 
+    long silence() {
+        return times.now() - waitingSince;
+    }
+
     boolean isMeasured() {
         return measuredBytes > 0;
     }
@@ -213,7 +217,7 @@ final class DownloadLink {
             return measured;
         }
         long waited = times.now() - download.waitingSince;
-        double stalled = (times.now() - waitingSince) * Math.max(1.0, (double) download.missingBytes() / partBytes());
+        double stalled = silence() * Math.max(1.0, (double) download.missingBytes() / partBytes());
         return Math.max(measured, Math.max(waited, stalled));
     }
 }

@@ -86,6 +86,11 @@ final class Downloads {
         });
     }
 
+    /** Whether parts keep arriving from a replica. */
+    boolean isDelivering(ReplicaId replica) {
+        return link(replica).silence() < times.longestRetry();
+    }
+
     // --- credits
 
     /** The replica may have restarted, and forgotten its credit. */

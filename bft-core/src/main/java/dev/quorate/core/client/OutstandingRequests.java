@@ -81,8 +81,7 @@ final class OutstandingRequests {
     void configure(ClusterConfig config, Sealer by) {
         replicas = config.replicas().stream().map(ClusterConfig.ReplicaInfo::id).toList();
         sealer = by;
-        window.configure(
-                Math.min(times.configuredRetry() / Integer.getInteger("td", 1), times.timeout() / TARGET_DIVISOR));
+        window.configure(Math.min(times.configuredRetry(), times.timeout() / TARGET_DIVISOR));
     }
 
     /** The {@linkplain Request#weight weight} of the outstanding requests. */

@@ -52,6 +52,8 @@ final class PendingWatches {
     /** Far more positions than a quorum can lag behind, and far fewer than lie between restored clusters. */
     private static final long FOREIGN_DISTANCE = 1L << 24;
 
+    private static final long NO_DEADLINE_NANOS = Duration.ofDays(1).toNanos();
+
     private static final class Open {
         private final ClientEvent.Watch wish;
         private final WatchReports reports = new WatchReports();
@@ -187,7 +189,7 @@ final class PendingWatches {
     }
 
     private void ask(Open watch, ReplicaId replica, List<ClientEffect> effects) {
-        if (isOffered(watch, replica)) {
+        if (isOffered(watch, replica) || awaitsWitness(watch, replica)) {
             return;
         }
         watch.awaited.putIfAbsent(replica, times.now());
@@ -222,17 +224,24 @@ final class PendingWatches {
 
     // --- answers
 
-    /** A report may take the client's whole timeout from now. */
+    /** A watch has no deadline, so the session's calls go before its reports. */
     Optional<Downloads.Awaited> awaiting(RequestId id) {
         return id.session() == session && open.containsKey(id.number())
-                ? Optional.of(new Downloads.Awaited(times.now(), times.now() + times.timeout()))
+                ? Optional.of(new Downloads.Awaited(times.now(), times.now() + NO_DEADLINE_NANOS))
                 : Optional.empty();
     }
 
     /** A replica offers a large report. */
     void onOffer(ReplicaId replica, RequestId id) {
-        if (id.client().equals(self) && id.session() == session && !open.containsKey(id.number())) {
+        if (!id.client().equals(self) || id.session() != session) {
+            return;
+        }
+        Open watch = open.get(id.number());
+        if (watch == null) {
             late.add(id.number(), replica);
+        } else {
+            watch.awaited.remove(replica);
+            watch.quiet.remove(replica);
         }
     }
 
@@ -251,6 +260,11 @@ final class PendingWatches {
     private boolean awaitsDownload(Open watch) {
         long offers = offers(watch);
         return offers > 0 && offers + watch.reports.withChanges() >= witnesses;
+    }
+
+    /** Whether a replica's changes wait only for another's download, so that asking it again would waste its link. */
+    private boolean awaitsWitness(Open watch, ReplicaId replica) {
+        return watch.reports.hasChanges(replica) && offers(watch) > 0;
     }
 
     void receive(WatchReply reply, List<ClientEffect> effects) {
@@ -280,9 +294,7 @@ final class PendingWatches {
         if (since != null && isBulk(watch, from)) {
             probes.onDelivered(from, times.now() - since);
         }
-        if (watch.heard.add(from) && watch.heard.size() >= available()) {
-            watch.heard.clear();
-            watch.silentRetries = 0;
+        if (hear(watch, from)) {
             watch.isAnswered = true;
         }
         if (report.changes().isEmpty()) {
@@ -299,6 +311,16 @@ final class PendingWatches {
             effects.add(new ClientEffect.StartTimer(
                     timer(ClientTimer.Kind.WATCH_HEDGE, watch), times.hedge(times.now() - watch.askedAt)));
         }
+    }
+
+    /** Returns whether enough replicas have now been heard to restart the timeout. */
+    private boolean hear(Open watch, ReplicaId replica) {
+        boolean isEnough = watch.heard.add(replica) && watch.heard.size() >= available();
+        if (isEnough) {
+            watch.heard.clear();
+            watch.silentRetries = 0;
+        }
+        return isEnough;
     }
 
     private static boolean isBulk(Open watch, ReplicaId replica) {
@@ -423,6 +445,12 @@ final class PendingWatches {
             return;
         }
         watch.awaited.keySet().forEach(this::pause);
+        config.replicas().stream()
+                .map(ClusterConfig.ReplicaInfo::id)
+                .filter(replica ->
+                        isOffered(watch, replica) ? downloads.isDelivering(replica) : awaitsWitness(watch, replica))
+                .toList()
+                .forEach(replica -> hear(watch, replica));
         boolean isStuck = isStuck(watch);
         if (isStuck && watch.cursor.equals(watch.stuckAt)) {
             tellGap(watch, effects);

@@ -54,6 +54,10 @@ final class WatchReports {
                 .count();
     }
 
+    boolean hasChanges(ReplicaId replica) {
+        return reports.containsKey(replica) && !reports.get(replica).changes().isEmpty();
+    }
+
     /** How many replicas claim a change. */
     long withChanges() {
         return reports.values().stream()

@@ -9,16 +9,22 @@ import static dev.quorate.simulator.steady.SiteCases.full;
 import static dev.quorate.simulator.steady.SiteCases.scripted;
 import static dev.quorate.simulator.steady.SiteCases.steady;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.simulator.byzantine.SpoilParts;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The cases of {@code simulate sites} in which many callers share a client, or answers fill the links. */
 final class ClientCases {
     private static final int MB = 1_000_000;
+    private static final int WATCHERS = 250;
+    private static final int WRITES = 30;
+    private static final int VALUE_BYTES = 1_300;
     private static final Goal NO_FAILURE = FAILED.atMost(0);
     private static final Goal SENT_ONCE = COPIES.atMost(1.25);
 
@@ -30,6 +36,10 @@ final class ClientCases {
                         answers("results", UnaryOperator.identity()),
                         answers("reads", Deployment::withFastReads),
                         networks(),
+                        List.of(
+                                watchers("watchers-of-one-range", 1, 10),
+                                watchers("watchers-of-many-ranges", WATCHERS, 50),
+                                watchers("watchers-on-thin-links", WATCHERS, 10)),
                         spoiledParts())
                 .flatMap(List::stream)
                 .toList();
@@ -126,6 +136,33 @@ final class ClientCases {
                         NO_FAILURE,
                         SHARE.atLeast(0.55)))
                 .toList();
+    }
+
+    /** Four clients watch what a fifth writes. Each change that a watcher misses counts as a failure. */
+    private static Case watchers(String name, int ranges, int mbit) {
+        Deployment deployment = Deployment.of(4, 5, VALUE_BYTES).withLinks(mbit, 10);
+        return scripted(
+                name,
+                new Trial.AtSites(deployment, Watchers.Service::new, run -> watch(run, ranges)),
+                NO_FAILURE,
+                COPIES.atMost(1.5));
+    }
+
+    private static void watch(SiteRun run, int ranges) {
+        List<Watchers> clients = IntStream.rangeClosed(1, 4)
+                .mapToObj(id -> new Watchers(run.testbed().world(), new ClientId(id), WATCHERS, ranges))
+                .toList();
+        LongSupplier changes =
+                () -> clients.stream().mapToLong(Watchers::changes).sum();
+        run.keepClients(1);
+        run.awaitResults(WRITES);
+        run.keepClients(0);
+        long due = (long) WRITES * WATCHERS * clients.size();
+        run.awaitCatchUp(() -> changes.getAsLong() >= due);
+        double sent = clients.stream().mapToDouble(Watchers::receivedBytes).sum()
+                / run.testbed().replicas().size();
+        run.state(FAILED, (double) (due - changes.getAsLong()));
+        run.state(COPIES, sent / (changes.getAsLong() * VALUE_BYTES));
     }
 
     private static Deployment fetching(int clients, int resultBytes) {

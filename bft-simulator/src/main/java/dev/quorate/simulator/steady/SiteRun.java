@@ -227,8 +227,12 @@ final class SiteRun {
     }
 
     private void awaitPosition(int id, LongSupplier position) {
+        awaitCatchUp(() -> testbed.replicas().get(id).executed() >= position.getAsLong());
+    }
+
+    void awaitCatchUp(BooleanSupplier hasCaughtUp) {
         long since = world.now();
-        if (await(() -> testbed.replicas().get(id).executed() >= position.getAsLong())) {
+        if (await(hasCaughtUp)) {
             state(Figure.CATCH_UP, (double) (world.now() - since) / MILLI);
         }
     }

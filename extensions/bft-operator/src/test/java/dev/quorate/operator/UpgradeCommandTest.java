@@ -49,13 +49,13 @@ class UpgradeCommandTest {
                 cluster.awaitCaughtUp();
             }
             assertThat(terminal.expect(1, "upgrade", "service", dir, "1"))
-                    .contains("replica 3 runs up to level 5 and service version 0");
+                    .contains("replica 3 runs up to level 6 and service version 0");
             cluster.stop(3);
             cluster.start(3, new Newer());
             cluster.awaitCaughtUp();
 
             terminal.expect(0, "upgrade", "service", dir, "1");
-            assertThat(terminal.expect(0, "upgrade", dir)).contains("level 5, service version 1");
+            assertThat(terminal.expect(0, "upgrade", dir)).contains("level 6, service version 1");
         }
     }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Clients write while a cluster of the previous release gets this one. Build {@code 84570080} in another checkout, and give the
+ * Clients write while a cluster of the previous release gets this one. Build {@code 52317ae7} in another checkout, and give the
  * absolute path of its {@code bft-sample-kv/target/kv.jar} as {@code -Dkv.test.previous}.
  */
 @Timeout(1200)
@@ -61,7 +61,7 @@ class RollingUpgradeTest {
             upgrade(1);
             awaitReady();
 
-            operate("upgrade", "level", folder.path().toString(), "5");
+            operate("upgrade", "level", folder.path().toString(), "6");
             writers.awaitMore(WRITES_BETWEEN);
             awaitReady();
             killAll();
@@ -69,13 +69,13 @@ class RollingUpgradeTest {
             assertThat(replicas.get(0).waitFor())
                     .as("the previous release does not speak the level")
                     .isNotZero();
-            assertThat(log("replica-0")).content().contains("level 5");
+            assertThat(log("replica-0")).content().contains("level 6");
             startAll(n, id -> CURRENT);
             writers.awaitMore(WRITES_BETWEEN);
             awaitReady();
 
             writers.stopAndCheck();
-            assertThat(folder.config().versions().level()).isEqualTo(5);
+            assertThat(folder.config().versions().level()).isEqualTo(6);
             for (int id = 0; id < n; id++) {
                 assertThat(log("replica-" + id)).content().doesNotContainIgnoringCase("rejoin");
             }
@@ -96,7 +96,7 @@ class RollingUpgradeTest {
                 "--clients=" + (WRITERS + 1));
         assertThat(init.waitFor()).as(Files.readString(log("init"))).isZero();
         EarlierReleasesTest.moveToReservedPorts(folder);
-        assertThat(folder.config().versions().level()).isEqualTo(4);
+        assertThat(folder.config().versions().level()).isEqualTo(5);
     }
 
     /** As docs/operate/upgrading.md says. */
