@@ -1,34 +1,42 @@
 package dev.quorate.core.client;
 
+import java.util.function.IntSupplier;
+
 /**
  * Bounds the calls that a session has in flight by the memory that their answers take at the replicas. An answer's size is not known
- * in advance, so each call counts with the mean of the recent ones.
+ * in advance, so each call counts with the mean of the recent ones. That says little about a sudden burst, which therefore gets a
+ * slow start.
  */
 final class AnswerBudget {
-    static final int BYTES = 16 << 20;
+    private static final int BYTES = 16 << 20;
 
-    /** A burst begins with at most so many calls, since earlier results say little about it. Replicas keep that many of any default size. */
-    static final int FIRST_CALLS = 64;
+    /** With the default limits, replicas keep so many results of any size. */
+    private static final int FIRST_CALLS = 64;
 
-    /** The latest answer counts for this fraction of the mean. */
+    /** The latest answer counts for at least this fraction of the mean. */
     private static final int SMOOTHING = 16;
 
+    private final IntSupplier callsUnderWay;
     private long meanBytes;
+    private int provenCalls = FIRST_CALLS;
 
-    /** Since the session was last idle, up to {@link #SMOOTHING}. */
-    private int answers;
-
-    void onAnswer(int bytes) {
-        answers = Math.min(SMOOTHING, answers + 1);
-        meanBytes += (bytes - meanBytes) / answers;
+    AnswerBudget(IntSupplier callsUnderWay) {
+        this.callsUnderWay = callsUnderWay;
     }
 
-    void onIdle() {
-        answers = 0;
+    /** A call is about to end. */
+    void onAnswer(int bytes) {
+        int calls = Math.max(1, callsUnderWay.getAsInt());
+        meanBytes += (bytes - meanBytes) / Math.min(SMOOTHING, calls);
+        provenCalls = Math.max(FIRST_CALLS, Math.min(provenCalls + 1, 2 * calls));
     }
 
     long maxCalls() {
-        long calls = Math.max(1, BYTES / Math.max(1, meanBytes));
-        return answers == 0 ? Math.min(FIRST_CALLS, calls) : calls;
+        return Math.min(provenCalls, Math.max(1, BYTES / Math.max(1, meanBytes)));
+    }
+
+    /** How many more calls may start. */
+    long room() {
+        return maxCalls() - callsUnderWay.getAsInt();
     }
 }

@@ -9,8 +9,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The clock of a session, what the session has measured, and the timeouts that follow from that. Every estimate expires, and none
- * depends on one backup. All times are in nanoseconds.
+ * The clock of a session, what the session has measured, and the timeouts that follow from that. Every estimate expires. One
+ * backup affects them only by the bounded time that a large result may take. All times are in nanoseconds.
  */
 final class CallTimes {
     /** A call passes five links, and one between two replicas may be as long as a whole round trip from the client. */

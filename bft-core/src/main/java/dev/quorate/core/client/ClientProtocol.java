@@ -65,7 +65,7 @@ public final class ClientProtocol {
     private final CallTimes times = new CallTimes();
     private final Probes probes = new Probes(times, disconnected);
     private final Admission admission = new Admission(times);
-    private final AnswerBudget budget = new AnswerBudget();
+    private final AnswerBudget budget = new AnswerBudget(this::callsUnderWay);
     private final Downloads downloads;
     private final OutstandingRequests outstanding = new OutstandingRequests(times, admission);
     private final WaitingInvocations waiting = new WaitingInvocations();
@@ -273,17 +273,10 @@ public final class ClientProtocol {
 
     private void invoke(ClientEvent.Invoke invoke, List<ClientEffect> effects) {
         long invocation = lastInvocation + 1;
-        onInvoked(invocation);
+        times.onInvoked(invocation);
         if (admit(invocation, invoke, effects)) {
             lastInvocation = invocation;
             effects.add(new ClientEffect.StartTimer(deadline(invocation), timeout));
-        }
-    }
-
-    private void onInvoked(long invocation) {
-        times.onInvoked(invocation);
-        if (waiting.isEmpty() && callsUnderWay() == 0) {
-            budget.onIdle();
         }
     }
 
@@ -333,12 +326,10 @@ public final class ClientProtocol {
 
     /** Every invocation goes through the queue, so none overtakes another. Called whenever room may have become free. */
     private void startWaiting(List<ClientEffect> effects) {
-        isHeldByResults = false;
-        // Avoids TCP's silly window syndrome: if each result started one request, each would need a signature of its
-        // own.
-        if (!session.isOpen()
-                || session.isClosing()
-                || session.room() < Math.min(waiting.size(), maxOutstanding / GROUPS_IN_A_WINDOW)) {
+        // Avoids TCP's silly window syndrome, in which each result starts one request with a signature of its own.
+        long group = Math.min(waiting.size(), Math.min(maxOutstanding, budget.maxCalls()) / GROUPS_IN_A_WINDOW);
+        isHeldByResults = group > 0 && budget.room() < group;
+        if (!session.isOpen() || session.isClosing() || session.room() < group || isHeldByResults) {
             return;
         }
         while (session.isOpen() && !waiting.isEmpty() && session.room() > 0 && outstanding.hasRoom()) {
@@ -398,7 +389,7 @@ public final class ClientProtocol {
     }
 
     private boolean hasRoomForResult() {
-        return callsUnderWay() < budget.maxCalls() && reads.hasRoom();
+        return budget.room() > 0 && reads.hasRoom();
     }
 
     private void shedFirst(List<ClientEffect> effects) {
@@ -445,7 +436,7 @@ public final class ClientProtocol {
             invoke(invoke, effects);
             return;
         }
-        onInvoked(++lastInvocation);
+        times.onInvoked(++lastInvocation);
         readInvocations.add(lastInvocation);
         reads.start(lastInvocation, invoke, effects);
         effects.add(new ClientEffect.StartTimer(deadline(lastInvocation), timeout));

@@ -33,6 +33,9 @@ final class Download {
     /** Whether the replica has given it a slot for slow transfers. */
     boolean hasSlot;
 
+    /** Whether the replica has made an offer for this call before. Nobody waits for such a copy. */
+    boolean isRepeat;
+
     Download(HeldAnswer name, long offeredAt, long deadline) {
         this.name = name;
         this.offeredAt = offeredAt;

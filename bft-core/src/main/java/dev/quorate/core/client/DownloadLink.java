@@ -65,7 +65,7 @@ final class DownloadLink {
     /** Whether fetches ask for a slot: from when a transfer is at risk, until one is quick. */
     boolean isSlow;
 
-    /** What is left of the credit that the replica was last given. */
+    /** What is left of the replica's credit. If it got none, the bytes after which the client decides again. */
     long credit = Credit.FIRST.bytes();
 
     DownloadLink(ReplicaId replica, CallTimes times, Probes probes, Sealer sealer) {
@@ -176,6 +176,7 @@ final class DownloadLink {
         int length = fetch.message().length();
         if (fetch.message().millisLeft() > 0 && !download.hasSlot) {
             download.hasSlot = true; // The wait for it says nothing about the link.
+            isSlow &= download.missingBytes() > 0 || times.now() - fetch.sentAt() > QUICK_SHARE * times.timeout();
         } else {
             measuredBytes = DECAY * measuredBytes + length;
             measuredNanos = DECAY * measuredNanos + silence();
@@ -216,7 +217,7 @@ final class DownloadLink {
         if (download.inFlight.isEmpty()) {
             return measured;
         }
-        long waited = times.now() - download.waitingSince;
+        double waited = (double) (times.now() - download.waitingSince);
         double stalled = silence() * Math.max(1.0, (double) download.missingBytes() / partBytes());
         return Math.max(measured, Math.max(waited, stalled));
     }

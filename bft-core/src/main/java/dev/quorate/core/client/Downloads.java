@@ -15,9 +15,11 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -38,6 +40,11 @@ final class Downloads {
         Optional<Awaited> awaiting(MessageType answer, RequestId call);
     }
 
+    private record Offer(ReplicaId replica, MessageType type, RequestId call) {}
+
+    /** The offers for open calls. They outlast their links, or a faulty replica could reconnect to restart the clocks. */
+    private final Set<Offer> seen = new LinkedHashSet<>();
+
     private final RequestId question;
     private final CallTimes times;
     private final Probes probes;
@@ -48,6 +55,7 @@ final class Downloads {
     private final Map<Credit, Verified<Request>> signed = new LinkedHashMap<>();
 
     private Sealer sealer;
+    private int f;
     private int maxAnswerBytes;
     private boolean isTimerRunning;
 
@@ -61,8 +69,10 @@ final class Downloads {
     /** The replicas of a new epoch hold no answers. */
     void configure(ClusterConfig config, Sealer by) {
         sealer = by;
+        f = config.f();
         maxAnswerBytes = HeldAnswer.maxBytes(config.limits());
         links.clear();
+        seen.clear();
         signed.clear();
     }
 
@@ -75,14 +85,17 @@ final class Downloads {
         return links.containsKey(replica) && links.get(replica).get(answer, call) != null;
     }
 
-    /** Whether an answer is arriving, and will be complete before another replica's would be overdue. */
+    /** Whether an answer is arriving so fast that starting over elsewhere would not help. Its sender can at most double the wait. */
     boolean isArriving(MessageType answer, RequestId call) {
+        long patience = Math.max(probes.patience(), times.configuredRetry());
         return links.values().stream().anyMatch(link -> {
             Download download = link.get(answer, call);
             return download != null
+                    && !download.isRepeat
                     && !download.inFlight.isEmpty()
                     && download.missingBytes() < download.name.bytes()
-                    && link.nanosToFinish(download) < probes.patience();
+                    && link.nanosToFinish(download)
+                            < Math.min(patience, download.offeredAt + 2 * patience - times.now());
         });
     }
 
@@ -116,12 +129,11 @@ final class Downloads {
                     .filter(awaited -> times.now() - awaited.sentAt() < 2 * times.configuredRetry())
                     .isPresent();
             grant(link, isQuick && link.all().isEmpty() ? full : new Credit(0), effects);
-            link.credit = full.bytes();
         }
     }
 
     private void grant(DownloadLink link, Credit credit, List<ClientEffect> effects) {
-        link.credit = credit.bytes();
+        link.credit = Math.max(credit.bytes(), Credit.FIRST.bytes());
         effects.add(new ClientEffect.Send(
                 link.replica,
                 signed.computeIfAbsent(credit, first -> sealer.seal(new Request(question, credit.encode())))));
@@ -149,11 +161,16 @@ final class Downloads {
             calls.awaiting(name.type(), name.call())
                     .filter(awaited -> download == null && name.bytes() <= maxAnswerBytes)
                     .ifPresentOrElse(
-                            awaited -> link.add(new Download(name, times.now(), awaited.deadline())),
+                            awaited -> add(link, new Download(name, times.now(), awaited.deadline())),
                             () -> link.release(name, effects));
         }
         proceed(link, effects);
         return whole;
+    }
+
+    private void add(DownloadLink link, Download download) {
+        download.isRepeat = !seen.add(new Offer(link.replica, download.name.type(), download.name.call()));
+        link.add(download);
     }
 
     private Optional<Bytes> onPart(DownloadLink link, Download download, AnswerPart part, List<ClientEffect> effects) {
@@ -170,7 +187,10 @@ final class Downloads {
     private void proceed(DownloadLink link, List<ClientEffect> effects) {
         if (!link.isMeasured()) {
             // Under overload, a try on each link would only take bandwidth from the others.
-            link.isSlow = links.values().stream().anyMatch(other -> other.isMeasured() && other.isSlow);
+            link.isSlow = links.values().stream()
+                            .filter(other -> other.isMeasured() && other.isSlow)
+                            .count()
+                    > f;
         }
         link.fill(download -> isAwaited(download) && !isBetterElsewhere(link, download), effects);
         if (!isTimerRunning && !link.all().isEmpty()) {
@@ -190,7 +210,7 @@ final class Downloads {
         }
         for (DownloadLink other : links.values()) {
             Download rival = other.get(download.name.type(), download.name.call());
-            if (other != link && rival != null && !rival.inFlight.isEmpty()) {
+            if (other != link && rival != null && !rival.isRepeat && !rival.inFlight.isEmpty()) {
                 double handicap = rival.missingBytes() <= download.missingBytes() ? 2 : 0.5;
                 if (other.nanosToFinish(rival) <= handicap * link.nanosToFinish(download)) {
                     return true;
@@ -202,6 +222,7 @@ final class Downloads {
 
     void onTimer(List<ClientEffect> effects) {
         isTimerRunning = false;
+        seen.removeIf(offer -> calls.awaiting(offer.type(), offer.call()).isEmpty());
         for (DownloadLink link : links.values()) {
             for (Download download : List.copyOf(link.all())) {
                 if (isAwaited(download)) {

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The watches that a client has open. Each has a cursor: the position up to which its range is known not to have changed.
@@ -81,6 +82,7 @@ final class PendingWatches {
         private long openedAt;
         private long retries;
         private long silentRetries;
+        private long postponedRetries;
 
         /** Whether {@code n-f} replicas have reported. */
         private boolean isAnswered;
@@ -153,6 +155,10 @@ final class PendingWatches {
         retry = Duration.ofMillis(Math.min(config.limits().get(Limit.CLIENT_RETRY), renewalMillis));
         retriesPerRenewal = renewalMillis / retry.toMillis();
         retriesUntilTimeout = timeoutMillis / retry.toMillis();
+    }
+
+    private Stream<ReplicaId> replicas() {
+        return config.replicas().stream().map(ClusterConfig.ReplicaInfo::id);
     }
 
     /** How many replicas the client can wait for. */
@@ -251,15 +257,16 @@ final class PendingWatches {
 
     /** How many replicas' reports are being downloaded. */
     private long offers(Open watch) {
-        return config.replicas().stream()
-                .filter(replica -> isOffered(watch, replica.id()))
-                .count();
+        return replicas().filter(replica -> isOffered(watch, replica)).count();
     }
 
     /** Whether a correct replica has changes to report, and a download may still confirm them. */
     private boolean awaitsDownload(Open watch) {
-        long offers = offers(watch);
-        return offers > 0 && offers + watch.reports.withChanges() >= witnesses;
+        return offers(watch) > 0
+                && replicas()
+                                .filter(replica -> isOffered(watch, replica) || watch.reports.hasChanges(replica))
+                                .count()
+                        >= witnesses;
     }
 
     /** Whether a replica's changes wait only for another's download, so that asking it again would waste its link. */
@@ -372,7 +379,8 @@ final class PendingWatches {
         } else if (watch.kind == Watch.Kind.POLL
                 && watch.quiet.size() >= available()
                 && isRecent(watch, watch.cursor)
-                && watch.reports.withChanges() + offers(watch) == 0
+                && !watch.reports.haveChanges()
+                && offers(watch) == 0
                 && mayEndQuietly(watch)) {
             tell(watch, agreed, effects);
         }
@@ -445,18 +453,22 @@ final class PendingWatches {
             return;
         }
         watch.awaited.keySet().forEach(this::pause);
-        config.replicas().stream()
-                .map(ClusterConfig.ReplicaInfo::id)
+        replicas()
                 .filter(replica ->
                         isOffered(watch, replica) ? downloads.isDelivering(replica) : awaitsWitness(watch, replica))
                 .toList()
                 .forEach(replica -> hear(watch, replica));
         boolean isStuck = isStuck(watch);
-        if (isStuck && watch.cursor.equals(watch.stuckAt)) {
+        if (isStuck && watch.cursor.equals(watch.stuckAt) && !postponesGap(watch)) {
             tellGap(watch, effects);
         } else if (!endQuietly(watch, effects)) {
             repeat(watch, isStuck, effects);
         }
+    }
+
+    /** A download may still close the gap. Its sender may be faulty, so it gets only half of the client's timeout. */
+    private boolean postponesGap(Open watch) {
+        return awaitsDownload(watch) && ++watch.postponedRetries < retriesUntilTimeout / 2;
     }
 
     private void pause(ReplicaId replica) {

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
  *       or opens one. A call that does not wait always opens its own, because its answer must be recent.
  *   <li>A watch ends when the first of its calls has waited long enough, and is cancelled with the last of them.
  *   <li>Each call takes the part of the answer after its own position. Calls that get nothing continue in a new watch.
- *   <li>A gap or refusal ends only the calls that opened the watch. One that joined may have a later position, or a newer permission.
+ *   <li>A gap or failure ends only the calls that opened the watch. One that joined may have a later position, or a newer permission.
  * </ol>
  *
  * <p>Bound: {@value Watch#MAX_PER_SESSION} calls.
@@ -191,12 +192,15 @@ final class SharedWatches {
             if (effect instanceof ClientEffect.Watched watched) {
                 onAnswer(groups.remove(watched.ticket()), watched.changes(), effects);
             } else if (effect instanceof ClientEffect.Complete refusal) {
-                onRefusal(groups.remove(refusal.ticket()), refusal, effects);
+                onFailure(
+                        groups.remove(refusal.ticket()),
+                        ticket -> new ClientEffect.Complete(ticket, refusal.result()),
+                        effects);
             } else if (effect instanceof ClientEffect.Fail failure) {
-                for (Call call : groups.remove(failure.ticket()).calls) {
-                    close(call, effects);
-                    effects.add(new ClientEffect.Fail(call.wish.ticket(), failure.reason()));
-                }
+                onFailure(
+                        groups.remove(failure.ticket()),
+                        ticket -> new ClientEffect.Fail(ticket, failure.reason()),
+                        effects);
             } else if (!timesWait(effect)) {
                 effects.add(effect);
             }
@@ -239,12 +243,12 @@ final class SharedWatches {
                 || groupsOf(ended.range).findAny().isPresent();
     }
 
-    private void onRefusal(Group group, ClientEffect.Complete refusal, List<ClientEffect> effects) {
+    private void onFailure(Group group, LongFunction<ClientEffect> outcome, List<ClientEffect> effects) {
         recent.forget(group.range);
         for (Call call : group.calls) {
             if (!call.hasJoined) {
                 close(call, effects);
-                effects.add(new ClientEffect.Complete(call.wish.ticket(), refusal.result()));
+                effects.add(outcome.apply(call.wish.ticket()));
             }
         }
         continueOthers(group, effects);

@@ -58,11 +58,9 @@ final class WatchReports {
         return reports.containsKey(replica) && !reports.get(replica).changes().isEmpty();
     }
 
-    /** How many replicas claim a change. */
-    long withChanges() {
-        return reports.values().stream()
-                .filter(report -> !report.changes().isEmpty())
-                .count();
+    /** Whether any replica claims a change. */
+    boolean haveChanges() {
+        return reports.keySet().stream().anyMatch(this::hasChanges);
     }
 
     /**

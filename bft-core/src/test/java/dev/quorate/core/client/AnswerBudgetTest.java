@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.message.Request;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** How a session limits its calls in flight by the size of their answers. */
@@ -27,18 +29,23 @@ class AnswerBudgetTest {
         client.invokesAll(2, Collections.nCopies(20, "b").toArray(String[]::new));
         assertThat(sent()).hasSize(16);
 
-        client.repliesByDigest(2, 2, BULK).replies(1, 2, BULK);
-        assertThat(sent()).extracting(request -> request.id().number()).containsExactly(18L);
+        IntStream.rangeClosed(2, 5)
+                .forEach(number ->
+                        client.whatever().repliesByDigest(2, number, BULK).replies(1, number, BULK));
+        assertThat(sent()).extracting(request -> request.id().number()).containsExactly(18L, 19L, 20L, 21L);
     }
 
     @Test
-    void eachBurstBeginsWithFewCallsUntilItsFirstResultIsKnown() {
-        AnswerBudget budget = new AnswerBudget();
-        assertThat(budget.maxCalls()).isEqualTo(64);
-        budget.onAnswer(16 << 10);
-        assertThat(budget.maxCalls()).isEqualTo(1_024);
+    void aSessionGoesBeyond64CallsGraduallyAndOnlyWhileItNeedsTo() {
+        AtomicInteger underWay = new AtomicInteger(64);
+        AnswerBudget budget = new AnswerBudget(underWay::get);
+        budget.onAnswer(10);
+        assertThat(budget.maxCalls()).isEqualTo(65);
+        IntStream.range(0, 100).forEach(answer -> budget.onAnswer(10));
+        assertThat(budget.maxCalls()).isEqualTo(128);
 
-        budget.onIdle();
+        underWay.set(1);
+        budget.onAnswer(10);
         assertThat(budget.maxCalls()).isEqualTo(64);
         budget.onAnswer(64 << 20);
         assertThat(budget.maxCalls()).isOne();

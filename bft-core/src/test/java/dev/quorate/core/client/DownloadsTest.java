@@ -9,6 +9,7 @@ import dev.quorate.core.message.Credit;
 import dev.quorate.core.message.FetchAnswer;
 import dev.quorate.core.message.HeldAnswer;
 import dev.quorate.core.message.MessageType;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.CongestionWindow;
@@ -156,5 +157,104 @@ class DownloadsTest {
     @Test
     void aReplicaGetsACreditWhenItConnects() {
         assertThat(client.regains(3).creditOf(3)).isEqualTo(Credit.FIRST);
+    }
+
+    /** A replica delivers an answer of one part to another call in so many milliseconds. Returns the fetch. */
+    private FetchAnswer measure(int replica, long number, long millis) {
+        client.invokes(number, "b").whatever();
+        RequestId call = new RequestId(ClientSteps.SELF, ClientSteps.SESSION, number);
+        FetchAnswer fetch = offer(replica, MessageType.REPLY, call, 16_000).get(0);
+        client.waits(millis).whatever();
+        serve(replica, fetch).whatever();
+        return fetch;
+    }
+
+    private void withdraw(int replica, HeldAnswer name) {
+        receive(AnswerPart.withdrawal(new ReplicaId(replica), name)).whatever();
+    }
+
+    @Test
+    void aReplicaThatKeepsOfferingDoesNotHoldBackAnotherCopy() {
+        measure(0, 2, 10);
+        HeldAnswer bait = offer(3, 1).get(0).answer();
+        boolean isFetched = !offer(0, 200_000).isEmpty();
+        for (int i = 0; i < 99 && !isFetched; i++) {
+            isFetched =
+                    fetchesAfter(100).stream().anyMatch(fetch -> !fetch.answer().equals(bait));
+            withdraw(3, bait);
+            offer(3, 1);
+        }
+        assertThat(isFetched).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"REPLY, WHOLE", "READ_REPLY, READ"})
+    void aReplicaThatKeepsStartingOverIsNotWaitedFor(MessageType type, ClientTimer.Kind timer) {
+        client = ClientSteps.withFastReads();
+        measure(1, 1, 20);
+        measure(2, 2, 20);
+        for (int replica = 0; replica < 4; replica++) {
+            client.replies(replica, 2, "b").whatever();
+        }
+        if (type == MessageType.READ_REPLY) {
+            IntStream.range(0, 4)
+                    .forEach(replica -> client.replies(replica, 1, "b").whatever());
+            client.reads(3, "a").whatever();
+        }
+        FetchAnswer first = offer(0, type, FIRST, 20_000).get(0);
+        Answer digest = Answer.byDigest(Result.ok(ClientSteps.bytes(LARGE)));
+        for (int replica = 0; replica < 4; replica++) {
+            if (type == MessageType.REPLY) {
+                client.repliesByDigest(replica, 1, LARGE).nothingElse();
+            } else {
+                client.repliesToRead(replica, 1, 5, digest).nothingElse();
+            }
+        }
+        boolean asksAnother = false;
+        for (int i = 0; i < 490 && !asksAnother; i++) {
+            serve(0, first).whatever();
+            asksAnother = sendsRequest(client.fires(timer, 1));
+            asksAnother |= sendsRequest(client.waits(20));
+            withdraw(0, first.answer());
+            first = offer(0, type, FIRST, 300_000).get(0);
+        }
+        assertThat(asksAnother).isTrue();
+    }
+
+    private static boolean sendsRequest(ClientSteps steps) {
+        return !ClientSteps.messagesIn(steps.take(), Request.class).isEmpty();
+    }
+
+    /** A part takes so long that the transfer is at risk. */
+    private void stall(int replica) {
+        FetchAnswer first = offer(replica, 200_000).get(0);
+        client.waits(700).whatever();
+        serve(replica, first).whatever();
+        withdraw(replica, first.answer());
+        client.replies(1, 1, "a").whatever().replies(2, 1, "a").whatever();
+    }
+
+    @Test
+    void quickAnswersOfOnePartEndTheWaitForSlots() {
+        stall(0);
+        IntStream.range(2, 30).forEach(number -> measure(0, number, 1));
+        assertThat(measure(0, 30, 1).millisLeft()).isZero();
+    }
+
+    @Test
+    void oneSlowReplicaDoesNotMakeOtherLinksWaitForSlots() {
+        stall(3);
+        assertThat(measure(0, 2, 1).millisLeft()).isZero();
+    }
+
+    @Test
+    void aSessionsFirstLargeFastReadIsNotOrderedWhileItArrives() {
+        client = ClientSteps.withFastReads().reads(1, "a").whatever().waits(20);
+        List<FetchAnswer> asked = offer(0, MessageType.READ_REPLY, FIRST, 70_000);
+        Answer digest = Answer.byDigest(Result.ok(ClientSteps.bytes(LARGE)));
+        IntStream.range(0, 4).forEach(replica -> client.repliesToRead(replica, 1, 5, digest));
+        client.waits(20);
+        asked.forEach(fetch -> serve(0, fetch).whatever());
+        assertThat(sendsRequest(client.readTimerFires(1))).isFalse();
     }
 }

@@ -13,6 +13,9 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
+import dev.quorate.core.message.AnswerPart;
+import dev.quorate.core.message.HeldAnswer;
+import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
@@ -21,6 +24,7 @@ import dev.quorate.core.message.Watch;
 import dev.quorate.core.message.WatchReply;
 import dev.quorate.core.message.WatchReply.Report;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -61,6 +65,37 @@ class PendingWatchesTest {
         assertThat(sent).isEmpty();
         watch(2);
         assertThat(sent).containsExactly("HOLD 10 to 0");
+    }
+
+    private void offers(int replica) {
+        HeldAnswer name = new HeldAnswer(MessageType.WATCH_REPLY, new RequestId(SELF, 7, 1), Digest.sha256(), 5_000);
+        client.handle(
+                new ClientEvent.PartReceived(
+                        cluster.replicaSealer(replica).seal(AnswerPart.offer(new ReplicaId(replica), name))),
+                0);
+    }
+
+    @Test
+    void aWatchNeitherTimesOutNorAsksAgainWhileItsReportsAreDownloaded() {
+        open(Protocol.MINBFT, 3, false);
+        reports(0, 10, 12, change(12, 1));
+        offers(1);
+        offers(2);
+        retries(30);
+        assertThat(outcomes).isEmpty();
+        assertThat(sent).isEmpty();
+    }
+
+    @Test
+    void aDownloadPostponesAGapForHalfTheTimeout() {
+        open(Protocol.MINBFT, 3, false);
+        reports(0, 10, 12, change(12, 1));
+        reports(1, 12, 12);
+        offers(2);
+        retries(10);
+        assertThat(outcomes).isEmpty();
+        retries(1);
+        assertThat(outcomes).containsExactly(gap(12));
     }
 
     private void open(Protocol protocol, int replicas, boolean fastReads) {

@@ -258,4 +258,17 @@ class SharedWatchesTest {
     private static SequenceNumber at(long value) {
         return new SequenceNumber(value);
     }
+
+    @Test
+    void aCallThatHasJustJoinedDoesNotTimeOut() {
+        ClientEvent retry = new ClientEvent.TimerFired(new ClientTimer(ClientTimer.Kind.WATCH, 1));
+        watch(1, 10);
+        for (int i = 1; i < 20; i++) {
+            on(retry);
+        }
+        hasEnded();
+        watch(2, 10);
+        on(retry);
+        hasEnded(new ClientEffect.Fail(1, Reason.TIMEOUT));
+    }
 }

@@ -4,6 +4,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.message.AnswerPart;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Offers large answers, and then wastes the time of the clients that fetch them. */
 public final class SpoilParts implements Behaviour {
@@ -12,6 +13,7 @@ public final class SpoilParts implements Behaviour {
         WITHHOLDS,
         TRICKLES,
         WITHHOLDS_LAST,
+        STARTS_OVER,
         CORRUPTS_LAST
     }
 
@@ -38,6 +40,14 @@ public final class SpoilParts implements Behaviour {
                 List.of(original.later(
                         adversary.config().limits().period(Limit.CLIENT_RETRY).toNanos()));
             case WITHHOLDS_LAST -> isLast ? List.of() : List.of(original);
+            case STARTS_OVER ->
+                isLast
+                        ? Stream.of(
+                                        AnswerPart.withdrawal(part.replica(), part.answer()),
+                                        AnswerPart.offer(part.replica(), part.answer()))
+                                .map(lie -> original.saying(adversary.sealer().seal(lie)))
+                                .toList()
+                        : List.of(original);
             case CORRUPTS_LAST ->
                 List.of(isLast ? original.saying(adversary.sealer().seal(corrupted(part))) : original);
         };

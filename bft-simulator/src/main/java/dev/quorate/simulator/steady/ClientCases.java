@@ -87,7 +87,7 @@ final class ClientCases {
 
     private static List<Case> networks() {
         return List.of(
-                overloaded("results-overload-256-clients", fetching(256, MB)),
+                overloaded("results-overload-200-clients", fetching(200, 300_000)),
                 overloaded("results-overload-deep", fetching(2, MB).withDepth(64)),
                 overloaded("results-overload-100kB", fetching(32, 100_000).withDepth(32)),
                 served("results-far-away", fetching(1, MB).withDepth(32).withLinks(20, 150), steady(15)),

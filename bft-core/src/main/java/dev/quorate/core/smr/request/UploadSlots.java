@@ -83,25 +83,37 @@ final class UploadSlots {
     }
 
     private void grantSlots() {
-        Map<ClientId, Long> missingOf = new TreeMap<>();
-        inUse.keySet().forEach(upload -> missingOf.merge(upload.client(), upload.missingBytes(), Long::sum));
-        long missing = missingOf.values().stream().mapToLong(Long::longValue).sum();
+        Map<ClientId, Long> usedBy = new TreeMap<>();
+        long used = 0;
+        for (Upload upload : inUse.keySet()) {
+            used += charge(upload, usedBy);
+        }
         List<Waiting> queue = new ArrayList<>(waiting.values());
         queue.sort(Comparator.comparingLong(
                 next -> lastTurn.getOrDefault(next.upload().client(), 0L)));
         for (Waiting next : queue) {
             Upload upload = next.upload();
-            if (missing < capacity(transferTicks)
-                    && missing + upload.missingBytes() <= capacity(ticksForWhole(next))
-                    && missingOf.getOrDefault(upload.client(), 0L) < capacity(transferTicks) / 2) {
-                missing += upload.missingBytes();
-                missingOf.merge(upload.client(), upload.missingBytes(), Long::sum);
+            if (used < capacity(transferTicks)
+                    && used + upload.missingBytes() <= capacity(ticksForWhole(next))
+                    && usedBy.getOrDefault(upload.client(), 0L) < halfCapacity()) {
+                used += charge(upload, usedBy);
                 grant(next);
             }
         }
         if (inUse.isEmpty()) {
             grant(queue.get(0));
         }
+    }
+
+    /** Returns the bytes that a slot counts for. No client counts for more than half, so it cannot keep the others out. */
+    private long charge(Upload upload, Map<ClientId, Long> usedBy) {
+        long bytes = Math.min(upload.missingBytes(), halfCapacity() - usedBy.getOrDefault(upload.client(), 0L));
+        usedBy.merge(upload.client(), bytes, Long::sum);
+        return bytes;
+    }
+
+    private long halfCapacity() {
+        return capacity(transferTicks) / 2;
     }
 
     /** How long the whole answer may take at a pace that gets its rest there in time. */

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -51,6 +52,7 @@ public final class Uploads {
     private final long maxBytes;
     private final int creditsPerClient;
     private final long lifeTicks;
+    private final long staleTicks;
     private final UploadSlots slots;
     private final Map<ClientId, Client> clients = new TreeMap<>();
     private final Map<HeldAnswer, Upload> held = new LinkedHashMap<>();
@@ -65,6 +67,7 @@ public final class Uploads {
         this.maxBytes = Math.max(HELD_BYTES, 4L * HeldAnswer.maxBytes(limits));
         this.creditsPerClient = 2 * limits.get(Limit.SESSIONS_PER_CLIENT);
         this.lifeTicks = 1 + limits.ticks(Limit.CLIENT_TIMEOUT);
+        this.staleTicks = 4 * limits.ticks(Limit.CLIENT_RETRY);
         this.slots = new UploadSlots(limits, this::sendPart);
     }
 
@@ -83,7 +86,7 @@ public final class Uploads {
         boolean isWhole = !Credit.isNeeded(call, length) || tryCharge(call, length);
         if (isWhole) {
             effects.add(new Effect.SendToClient(call.client(), call.session(), answer));
-        } else if (makeRoom(clients.get(call.client()), length)) {
+        } else {
             offer(call, answer);
         }
         return isWhole;
@@ -99,13 +102,21 @@ public final class Uploads {
         return credit == null || credit >= length;
     }
 
-    private boolean makeRoom(Client client, int length) {
-        while (bytes + length > maxBytes) {
+    private boolean makeRoom(HeldAnswer name) {
+        Client client = clients.get(name.call().client());
+        while (bytes + name.bytes() > maxBytes) {
             Client largest = Collections.max(clients.values(), Comparator.comparingLong(other -> other.bytes));
-            if (largest.bytes <= client.bytes + length + Limits.RESULT_OVERHEAD) {
+            Optional<Upload> stale = client.uploads.values().stream()
+                    .findFirst()
+                    .filter(oldest -> oldest.idleTicks > staleTicks
+                            && oldest.name.call().session() != name.call().session());
+            if (largest.bytes > client.bytes + name.bytes() + Limits.RESULT_OVERHEAD) {
+                withdraw(largest.uploads.lastEntry().getValue().name);
+            } else if (stale.isPresent()) {
+                withdraw(stale.get().name); // Its session has probably died.
+            } else {
                 return false;
             }
-            withdraw(largest.uploads.lastEntry().getValue().name);
         }
         return true;
     }
@@ -114,6 +125,9 @@ public final class Uploads {
         Bytes frame = answer.frame();
         HeldAnswer name = new HeldAnswer(answer.message().type(), call, Digest.sha256(frame), frame.length());
         if (!held.containsKey(name)) {
+            if (!makeRoom(name)) {
+                return;
+            }
             Upload upload = new Upload(name, frame, ++lastSerial);
             Client client = clients.get(call.client());
             held.put(name, upload);

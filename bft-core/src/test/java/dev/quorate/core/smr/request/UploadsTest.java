@@ -182,7 +182,40 @@ class UploadsTest {
         IntStream.range(0, 6).forEach(i -> awaitSlot(0, 10_000));
         assertThat(clientsServedIn(1)).containsExactly(0, 0);
         IntStream.range(1, 4).forEach(client -> awaitSlot(client, 10_000));
-        assertThat(clientsServedIn(11)).containsExactly(1);
-        assertThat(clientsServedIn(1)).containsExactly(2, 3);
+        assertThat(clientsServedIn(11)).containsExactly(1, 2);
+        assertThat(clientsServedIn(1)).containsExactly(3);
+    }
+
+    @Test
+    void aClientThatFetchesSingleBytesDoesNotKeepOthersFromAnIdleLink() {
+        List<HeldAnswer> hoard = List.of(awaitSlot(0, 10_000), awaitSlot(0, 10_000));
+        assertThat(clientsServedIn(1)).containsExactly(0, 0);
+        awaitSlot(1, 6_000);
+        boolean isServed = false;
+        for (int second = 0; second < 6; second++) {
+            hoard.forEach(name -> uploads.onFetch(new FetchAnswer(name, 0, 1, 10_000)));
+            isServed |= clientsServedIn(10).contains(1);
+        }
+        assertThat(isServed).isTrue();
+    }
+
+    @Test
+    void aHeldAnswerIsOfferedAgainWhenMemoryIsFull() {
+        grant(0, 0);
+        Reply first = answer(0, MB);
+        IntStream.range(1, Uploads.HELD_BYTES / MB).forEach(i -> answer(0, MB));
+        AnswerPart lost = parts().get(0);
+        uploads.send(first.request(), first);
+        assertThat(sent()).containsExactly(lost);
+    }
+
+    @Test
+    void answersThatADeadSessionLeftMakeWayForItsSuccessor() {
+        IntStream.range(0, Uploads.HELD_BYTES / MB).forEach(i -> offer(0, MB));
+        clientsServedIn(90);
+        RequestId call = new RequestId(new ClientId(0), 8, 1);
+        uploads.onCredit(call, Credit.FIRST);
+        uploads.send(call, new Reply(SELF, View.ZERO, call, Result.ok(Bytes.wrap(new byte[MB]))));
+        assertThat(parts()).anyMatch(AnswerPart::isOffer);
     }
 }
