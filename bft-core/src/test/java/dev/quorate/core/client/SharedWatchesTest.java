@@ -181,11 +181,13 @@ class SharedWatchesTest {
     }
 
     @Test
-    void aFailureEndsAllCalls() {
+    void aCallThatJoinedFailsOnlyInAWatchOfItsOwn() {
         watch(1, 10);
         watch(2, 11);
         answer(new WatchReply.Overloaded());
-        hasEnded(new ClientEffect.Fail(1, Reason.OVERLOADED), new ClientEffect.Fail(2, Reason.OVERLOADED));
+        hasEnded(new ClientEffect.Fail(1, Reason.OVERLOADED));
+answer(new WatchReply.Overloaded());
+hasEnded(new ClientEffect.Fail(2, Reason.OVERLOADED));
     }
 
     /** Two calls get a change from one watch. */
