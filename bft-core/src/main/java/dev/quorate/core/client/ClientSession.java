@@ -4,6 +4,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Credit;
@@ -67,6 +68,7 @@ final class ClientSession {
     private int replyQuorum;
 
     private int maxOutstanding;
+    private boolean releasesResults;
     private Sealer sealer;
     private PendingReceipts receipts;
     /** The id that the client proposes, or the one that it uses. */
@@ -111,6 +113,7 @@ final class ClientSession {
         sealer = by;
         replyQuorum = quorum;
         maxOutstanding = config.limits().get(Limit.REQUESTS_PER_SESSION);
+        releasesResults = config.versions().has(Versions.Feature.DEEP_SESSIONS);
         view = new PresumedView(config);
         askedForViewAt = times.now() - times.configuredRetry();
         receipts = new PendingReceipts(config, by);
@@ -183,8 +186,12 @@ final class ClientSession {
 
     /** How many more requests may start: replicas keep the results of a session's last W_c requests. */
     long room() {
-        long underWay = outstanding.isEmpty() ? started.size() : lastNumber - outstanding.oldest() + 1;
-        return maxOutstanding - underWay;
+        return maxOutstanding - span();
+    }
+
+    /** How many requests have started since the oldest that has no result, including that one. */
+    private long span() {
+        return outstanding.isEmpty() ? started.size() : lastNumber - outstanding.oldest() + 1;
     }
 
     /** The next request needs a turn for so many bytes. */
@@ -196,7 +203,9 @@ final class ClientSession {
     /** Makes an invocation the next request, and returns its number. */
     long start(long invocation, ClientEvent.Invoke invoke) {
         outstanding.reserve(invoke.operation().length());
-        started.add(new Started(invocation, invoke, new Request(nextRequest(), invoke.operation(), invoke.kind())));
+        int span = releasesResults ? Math.toIntExact(span() + 1) : 0;
+        started.add(
+                new Started(invocation, invoke, new Request(nextRequest(), invoke.operation(), invoke.kind(), span)));
         return ++lastNumber;
     }
 

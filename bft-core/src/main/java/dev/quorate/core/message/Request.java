@@ -3,8 +3,12 @@ package dev.quorate.core.message;
 import dev.quorate.core.ClientId;
 import dev.quorate.crypto.Bytes;
 
-/** REQUEST: a client asks for an operation. Signed by the client. */
-public record Request(RequestId id, Bytes operation, Kind kind) implements ClientMessage {
+/**
+ * REQUEST: a client asks for an operation. Signed by the client.
+ *
+ * @param span from level 6 on: how many of the session's latest results the client may still need, including this one; 0 for all
+ */
+public record Request(RequestId id, Bytes operation, Kind kind, int span) implements ClientMessage {
 
     /** Who executes a request, with the codes on the wire. */
     public enum Kind {
@@ -40,6 +44,16 @@ public record Request(RequestId id, Bytes operation, Kind kind) implements Clien
             }
             return values()[code];
         }
+    }
+
+    public Request {
+        if (span < 0) {
+            throw new IllegalArgumentException("span " + span);
+        }
+    }
+
+    public Request(RequestId id, Bytes operation, Kind kind) {
+        this(id, operation, kind, 0);
     }
 
     /** A request for the service. */

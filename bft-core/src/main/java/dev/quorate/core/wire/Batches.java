@@ -1,5 +1,6 @@
 package dev.quorate.core.wire;
 
+import com.google.protobuf.CodedOutputStream;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.ProposedValues;
@@ -71,21 +72,27 @@ public final class Batches {
             for (int i = 0; i < count; i++) {
                 Request request = batch.requests().get(i);
                 Bytes payload = MessageCodec.decodeEnvelope(frames.get(i)).payload();
-                // The operation ends the payload, unless a kind follows: a tag, and a number of one byte.
+                // Only the kind and the span follow the operation.
                 int length = request.operation().length();
-                int kindBytes = request.kind() == Request.Kind.OPERATION ? 0 : 2;
+                int after = fieldBytes(request.kind().code()) + fieldBytes(request.span());
                 requests.add(
                         !request.isForService()
                                 ? request
                                 : new Request(
                                         request.id(),
-                                        payload.last(length + kindBytes).first(length),
-                                        request.kind()));
+                                        payload.last(length + after).first(length),
+                                        request.kind(),
+                                        request.span()));
             }
         } catch (RejectedException e) {
             throw new IllegalArgumentException("not the encoding of " + batch, e);
         }
         return new Batch(batch.ofReplica(), requests, batch.values(), place, batch.digest(), batch.authentic());
+    }
+
+    /** A tag and a number, or nothing for 0. */
+    private static int fieldBytes(int value) {
+        return value == 0 ? 0 : 1 + CodedOutputStream.computeUInt32SizeNoTag(value);
     }
 
     private static Bytes seed(List<Verified<Request>> requests, long timeMillis, Bytes secret) {

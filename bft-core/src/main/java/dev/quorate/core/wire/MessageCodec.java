@@ -206,7 +206,8 @@ final class MessageCodec {
         return new Request(
                 new RequestId(new ClientId(sender), number(wire.getSession()), number(wire.getNumber())),
                 part(wire.getOperation()),
-                Request.Kind.ofCode(wire.getKind()));
+                Request.Kind.ofCode(wire.getKind()),
+                wire.getSpan());
     }
 
     private static Reply reply(int sender, Wire.Reply wire) {

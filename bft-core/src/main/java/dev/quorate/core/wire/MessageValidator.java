@@ -449,6 +449,10 @@ public final class MessageValidator {
                 && !config.versions().has(Versions.Feature.CLOSED_SESSIONS)) {
             throw new RejectedException(RejectionReason.MALFORMED, "a request to close a session below level 4");
         } else if (message instanceof Request request
+                && request.span() > 0
+                && !config.versions().has(Versions.Feature.DEEP_SESSIONS)) {
+            throw new RejectedException(RejectionReason.MALFORMED, "a request with a span below level 6");
+        } else if (message instanceof Request request
                 && request.kind() == Request.Kind.RECEIPT
                 && !config.versions().has(Versions.Feature.RECEIPTS)) {
             throw new RejectedException(RejectionReason.MALFORMED, "a request for a receipt below level 4");

@@ -121,6 +121,7 @@ final class PayloadWriter {
                 .setNumber(request.id().number())
                 .setOperation(MessageCodec.share(request.operation()))
                 .setKind(request.kind().code())
+                .setSpan(request.span())
                 .build();
     }
 

@@ -15,10 +15,12 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.MessageType;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -26,6 +28,24 @@ import org.junit.jupiter.api.Test;
 /** The client's side (Castro and Liskov 1999, section 4.1), step by step; f = 1 unless a test says otherwise. */
 class ClientProtocolTest {
     private final ClientSteps client = ClientSteps.ofFourReplicas();
+
+    @Test
+    void fromLevel6OnARequestSaysHowManyResultsAreStillNeeded() {
+        ClientSteps deep = ClientSteps.withManyOutstanding().invokesAll(1, "a", "b", "c");
+        assertThat(spans(deep)).containsExactly(1, 2, 3);
+        deep.replies(1, 2, "B").replies(2, 2, "B").whatever();
+        assertThat(spans(deep.invokes(4, "d"))).containsExactly(4);
+        deep.replies(1, 1, "A").replies(2, 1, "A").whatever();
+        assertThat(spans(deep.invokes(5, "e"))).containsExactly(3);
+
+        assertThat(spans(ClientSteps.atLevel(5).invokes(1, "a"))).containsExactly(0);
+    }
+
+    private static List<Integer> spans(ClientSteps steps) {
+        return ClientSteps.messagesIn(steps.take(), Request.class).stream()
+                .map(Request::span)
+                .toList();
+    }
 
     @Test
     void whatIsInvokedTogetherIsSentTogether() {

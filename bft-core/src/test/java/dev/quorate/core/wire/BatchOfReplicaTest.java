@@ -177,6 +177,18 @@ class BatchOfReplicaTest {
     }
 
     @Test
+    void aRequestHasASpanFromLevel6On() {
+        Request request = new Request(new RequestId(new ClientId(1), 7, 2), Bytes.EMPTY, Request.Kind.OPERATION, 300);
+        MessageValidator atLevel5 = WireFixture.validator(CONFIG.withVersions(new Versions(5, 0)));
+        MessageValidator atLevel6 = WireFixture.validator(CONFIG.withVersions(new Versions(6, 0)));
+
+        assertThat(WireFixture.rejected(atLevel5.validate(seal(request).frame(), fromReplica(0))))
+                .isEqualTo(RejectionReason.MALFORMED);
+        assertThat(WireFixture.accepted(atLevel6.validate(seal(request).frame(), fromReplica(0))))
+                .isEqualTo(request);
+    }
+
+    @Test
     void theMarkerIsABatchFromLevel3On() {
         Bytes marker = seal(new BatchBody(replica(0), new SequenceNumber(9), Batch.MARKER))
                 .frame();

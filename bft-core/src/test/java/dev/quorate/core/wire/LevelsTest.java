@@ -99,6 +99,7 @@ class LevelsTest {
                         stripes(),
                         signersLines(),
                         scatteredResults(),
+                        spans(),
                         hints())
                 .forEach(present::addAll);
         Files.write(Path.of("target/formats.txt"), present);
@@ -190,6 +191,11 @@ class LevelsTest {
                         .mapToObj(number -> Reply.chosen(new RequestId(new ClientId(1), 7, number), config)
                                 .value())
                         .toList());
+    }
+
+    private static List<String> spans() {
+        Request request = new Request(WireFixture.REQUEST_ID, Bytes.fromHex("01"), Request.Kind.RECEIPT, 300);
+        return List.of("request with a span: " + seal(request).frame().toHex());
     }
 
     /** These travel inside older messages, whose receivers need not understand them. */

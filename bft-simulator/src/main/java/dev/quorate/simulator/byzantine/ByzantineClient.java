@@ -322,7 +322,8 @@ public final class ByzantineClient implements SimNetwork.Node {
         return new Request(
                 request,
                 generator.next(random),
-                world.changes().contains(request) ? Request.Kind.CLOSE : Request.Kind.OPERATION);
+                world.changes().contains(request) ? Request.Kind.CLOSE : Request.Kind.OPERATION,
+                world.members().config().versions().has(Versions.Feature.DEEP_SESSIONS) ? (int) (withNumber % 3) : 0);
     }
 
     private void toAll(Verified<? extends Message> message) {

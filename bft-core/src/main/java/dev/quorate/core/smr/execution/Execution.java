@@ -57,7 +57,10 @@ public final class Execution {
 
     /** @param answered the results of those requests that were not for the service, by index */
     private record InService(
-            SequenceNumber sequenceNumber, List<RequestId> requests, NavigableMap<Integer, Result> answered) {
+            SequenceNumber sequenceNumber,
+            List<RequestId> requests,
+            List<Integer> spans,
+            NavigableMap<Integer, Result> answered) {
         /** The results from index {@code from} on: the service's, interleaved with those that the replica produced. */
         private List<Result> merge(int from, List<Result> ofService) {
             if (answered.isEmpty()) {
@@ -296,7 +299,8 @@ public final class Execution {
         scheduled = at;
         onScheduled.accept(fresh);
         List<RequestId> requests = fresh.stream().map(Request::id).toList();
-        inService.add(new InService(at, requests, answered));
+        inService.add(
+                new InService(at, requests, fresh.stream().map(Request::span).toList(), answered));
         effects.report(new Notice.BatchScheduled(at, answered.isEmpty() ? requests : withoutCloses(fresh)));
         effects.add(new Effect.Execute(
                 at,
@@ -362,6 +366,7 @@ public final class Execution {
         int from = completed;
         completed += results.size();
         List<RequestId> requests = first.requests().subList(from, completed);
+        List<Integer> spans = first.spans().subList(from, completed);
         boolean isWhole = completed == first.requests().size();
         if (isWhole) {
             inService.remove();
@@ -371,7 +376,7 @@ public final class Execution {
         if (event.isMigrationUndone()) {
             epochEnd.giveUpChange();
         }
-        sessions.complete(executed, requests, results);
+        sessions.complete(executed, requests, results, spans);
         for (int i = 0; i < requests.size(); i++) {
             effects.report(
                     results.get(i).outcome() == Result.Outcome.SESSION_EVICTED

@@ -115,13 +115,14 @@ final class KeptResults {
         return kept == null ? null : kept.result();
     }
 
-    /** The next request has executed. */
-    void add(RequestId request, Result result) {
+    /** The next request has executed, with this {@linkplain dev.quorate.core.message.Request#span span}. */
+    void add(RequestId request, Result result, int span) {
+        int needed = span == 0 ? perSession : Math.min(span, perSession);
         Client client = clients.computeIfAbsent(request.client(), Client::new);
         NavigableMap<Long, KeptResult> ofSession =
                 client.sessions.computeIfAbsent(request.session(), session -> new TreeMap<>());
-        while (!ofSession.isEmpty() && ofSession.firstKey() <= request.number() - perSession) {
-            forget(client, ofSession.pollFirstEntry().getValue()); // Several, after the limit was lowered.
+        while (!ofSession.isEmpty() && ofSession.firstKey() <= request.number() - needed) {
+            forget(client, ofSession.pollFirstEntry().getValue());
         }
         KeptResult kept = new KeptResult(request, executed++, result);
         KeptResult replaced = ofSession.put(request.number(), kept);
@@ -230,7 +231,7 @@ final class KeptResults {
             for (int j = in.readInt(); j > 0; j--) {
                 RequestId request = new RequestId(client, in.readLong(), in.readLong());
                 Result.Outcome outcome = Result.Outcome.ofCode(in.readInt());
-                add(request, new Result(outcome, KeptResult.decodeValue(in, large)));
+                add(request, new Result(outcome, KeptResult.decodeValue(in, large)), 0);
             }
         }
         takeNewBytes();

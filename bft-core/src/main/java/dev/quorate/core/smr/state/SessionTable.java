@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
@@ -134,11 +135,12 @@ public class SessionTable {
      *
      * @param requests those that were to be executed, of one batch
      * @param answers one for each
+     * @param spans the {@linkplain dev.quorate.core.message.Request#span span} of each
      */
-    public void complete(SequenceNumber at, List<RequestId> requests, List<Result> answers) {
+    public void complete(SequenceNumber at, List<RequestId> requests, List<Result> answers, List<Integer> spans) {
         for (int i = 0; i < requests.size(); i++) {
             RequestId request = requests.get(i);
-            results.add(request, answers.get(i));
+            results.add(request, answers.get(i), spans.get(i));
             Session session = find(request);
             if (session != null) {
                 session.complete(request.number());
@@ -148,6 +150,11 @@ public class SessionTable {
             Eviction eviction = evictions.remove();
             results.removeSession(eviction.client(), eviction.session());
         }
+    }
+
+    /** The same for requests that release no results. */
+    public void complete(SequenceNumber at, List<RequestId> requests, List<Result> answers) {
+        complete(at, requests, answers, Collections.nCopies(requests.size(), 0));
     }
 
     /** The last number of that session that was given to the service; 0 for a session that is not known. */

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** How many bytes of results are kept, and how many of them are new in a state. */
@@ -37,37 +38,37 @@ class KeptResultsTest {
 
     @Test
     void smallResultsAreNewInEveryStateAndLargeOnesOnlyInTheFirst() {
-        results.add(id(0, 1, 1), of(LARGE));
-        results.add(id(0, 1, 2), of(LARGE - 1));
+        results.add(id(0, 1, 1), of(LARGE), 0);
+        results.add(id(0, 1, 2), of(LARGE - 1), 0);
         assertThat(results.takeNewBytes()).isEqualTo(2 * (LARGE + OVERHEAD) - 1);
         assertThat(results.takeNewBytes()).isEqualTo(LARGE + OVERHEAD - 1);
 
-        results.add(id(0, 1, 3), of(LARGE));
-        results.add(id(0, 1, 4), of(0));
+        results.add(id(0, 1, 3), of(LARGE), 0);
+        results.add(id(0, 1, 4), of(0), 0);
 
         assertThat(results.takeNewBytes()).isEqualTo(LARGE + 2 * OVERHEAD);
     }
 
     @Test
     void l1TheClientThatKeepsMostLosesItsOldestResultOnlyBeyondTheLimit() {
-        results.add(id(0, 1, 1), of(20_000));
-        results.add(id(0, 2, 1), of(20_000));
-        results.add(id(1, 1, 1), of(65_536 - 40_000 - 3 * OVERHEAD));
+        results.add(id(0, 1, 1), of(20_000), 0);
+        results.add(id(0, 2, 1), of(20_000), 0);
+        results.add(id(1, 1, 1), of(65_536 - 40_000 - 3 * OVERHEAD), 0);
         assertThat(results.find(id(0, 1, 1))).isNotNull();
 
-        results.add(id(2, 1, 1), of(0));
+        results.add(id(2, 1, 1), of(0), 0);
         assertThat(results.find(id(0, 1, 1))).isNull();
 
-        results.add(id(3, 1, 1), of(20_001));
+        results.add(id(3, 1, 1), of(20_001), 0);
         assertThat(results.find(id(1, 1, 1))).isNull();
         assertThat(results.freeze()).extracting(client -> client.id().value()).containsExactly(0, 2, 3);
     }
 
     @Test
     void aSessionThatIsRemovedGivesItsBytesBack() {
-        results.add(id(0, 1, 1), of(10));
-        results.add(id(0, 2, 1), of(20));
-        results.add(id(1, 1, 1), of(30));
+        results.add(id(0, 1, 1), of(10), 0);
+        results.add(id(0, 2, 1), of(20), 0);
+        results.add(id(1, 1, 1), of(30), 0);
         results.freeze();
 
         results.removeSession(new ClientId(0), 1);
@@ -133,6 +134,17 @@ class KeptResultsTest {
                 .isEqualTo(new StateImage.Builder(Bookkeeping.of(head, restored), Optional.empty())
                         .build()
                         .manifest());
+    }
+
+    @Test
+    void aRequestReleasesTheResultsBeforeItsSpan() {
+        SessionTable sessions = new SessionTable(Limits.defaults());
+        IntStream.rangeClosed(1, 3).forEach(number -> execute(sessions, id(0, 1, number), of(number)));
+        sessions.schedule(id(0, 1, 4), new SequenceNumber(2));
+        sessions.complete(new SequenceNumber(2), List.of(id(0, 1, 4)), List.of(of(4)), List.of(2));
+
+        assertThat(sessions.answer(id(0, 1, 2))).contains(Result.error(Result.Outcome.NUMBER_TOO_OLD));
+        assertThat(sessions.answer(id(0, 1, 3))).contains(of(3));
     }
 
     private static void execute(SessionTable table, RequestId request, Result result) {
