@@ -146,7 +146,7 @@ final class DriverRunsTest {
     @EnumSource
     @Tag("long")
     void largeResultsOnThinLinksAreFetchedInParts(Protocol protocol) {
-        Seeds.of(only(protocol, Feature.LARGE_RESULTS, Feature.THIN_LINKS, Feature.RANDOM_FAULTS)
+        Seeds.of(only(protocol, Feature.LARGE_RESULTS, Feature.THIN_LINKS, Feature.ARBITRARY_HEURISTICS)
                         .reduced(Reduction.NONE))
                 .reach(Situation.ANSWER_IN_PARTS, Situation.SLOT_AWAITED);
     }

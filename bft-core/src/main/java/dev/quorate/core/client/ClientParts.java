@@ -20,6 +20,11 @@ public class ClientParts {
         return quorums.weak();
     }
 
+    /** Whether a fetch asks for a slot. This is a heuristic, so simulations also try arbitrary answers. */
+    protected boolean asksForSlot(boolean isSlow) {
+        return isSlow;
+    }
+
     /** Whether two replicas agree about a read. Equal results alone are not enough: a value may come back. */
     protected boolean agree(ReadReply one, ReadReply other) {
         return one.stamp().equals(other.stamp())

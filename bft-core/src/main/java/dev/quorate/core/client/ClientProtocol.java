@@ -97,7 +97,7 @@ public final class ClientProtocol {
     /** Creates a client with some parts replaced, for simulations. */
     public ClientProtocol(ClusterConfig config, ClientId self, long session, Sealer sealer, ClientParts parts) {
         this.self = self;
-        this.downloads = new Downloads(self, session, times, probes, this::awaiting);
+        this.downloads = new Downloads(self, session, times, probes, parts, this::awaiting);
         this.proofs = new PendingProofs(times, probes, budget, downloads, disconnected);
         this.session = new ClientSession(
                 self,

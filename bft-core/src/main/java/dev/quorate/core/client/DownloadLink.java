@@ -47,6 +47,7 @@ final class DownloadLink {
     private final CallTimes times;
     private final Probes probes;
     private final Sealer sealer;
+    private final ClientParts parts;
     private final CongestionWindow window = new CongestionWindow();
     private final Map<Call, Download> byCall = new LinkedHashMap<>();
 
@@ -68,11 +69,12 @@ final class DownloadLink {
     /** What is left of the replica's credit. If it got none, the bytes after which the client decides again. */
     long credit = Credit.FIRST.bytes();
 
-    DownloadLink(ReplicaId replica, CallTimes times, Probes probes, Sealer sealer) {
+    DownloadLink(ReplicaId replica, CallTimes times, Probes probes, Sealer sealer, ClientParts parts) {
         this.replica = replica;
         this.times = times;
         this.probes = probes;
         this.sealer = sealer;
+        this.parts = parts;
         window.configure(times.configuredRetry() / 2);
     }
 
@@ -148,7 +150,7 @@ final class DownloadLink {
     private void fetchPartOf(Download download, List<ClientEffect> effects) {
         int length = Math.min(download.unaskedBytes(), partBytes());
         isSlow |= !fits(download, SAFE_SHARE);
-        long millisLeft = isSlow
+        long millisLeft = parts.asksForSlot(isSlow)
                 ? Math.max(1, Duration.ofNanos(download.deadline - times.now()).toMillis())
                 : 0;
         download.waitingSince = download.inFlight.isEmpty() ? times.now() : download.waitingSince;

@@ -49,6 +49,7 @@ final class Downloads {
     private final CallTimes times;
     private final Probes probes;
     private final Calls calls;
+    private final ClientParts parts;
     private final Map<ReplicaId, DownloadLink> links = new TreeMap<>();
 
     /** There are only a few different credits, so each is signed once. */
@@ -59,11 +60,12 @@ final class Downloads {
     private int maxAnswerBytes;
     private boolean isTimerRunning;
 
-    Downloads(ClientId self, long session, CallTimes times, Probes probes, Calls calls) {
+    Downloads(ClientId self, long session, CallTimes times, Probes probes, ClientParts parts, Calls calls) {
         this.question = Question.CREDIT.beside(new RequestId(self, session, RequestId.QUESTION));
         this.times = times;
         this.probes = probes;
         this.calls = calls;
+        this.parts = parts;
     }
 
     /** The replicas of a new epoch hold no answers. */
@@ -77,7 +79,7 @@ final class Downloads {
     }
 
     private DownloadLink link(ReplicaId replica) {
-        return links.computeIfAbsent(replica, first -> new DownloadLink(replica, times, probes, sealer));
+        return links.computeIfAbsent(replica, first -> new DownloadLink(replica, times, probes, sealer, parts));
     }
 
     /** Whether that replica's answer to a call is offered, and not complete yet. */

@@ -105,7 +105,7 @@ class PendingProofsTest {
     void ordersARequestForACheckpointAfterItsEarlierOperations() {
         client.invokes(4, "write").whatever();
 
-        Request second = new Request(new RequestId(SELF, SESSION, 2), Bytes.EMPTY, Request.Kind.CHECKPOINT);
+        Request second = new Request(new RequestId(SELF, SESSION, 2), Bytes.EMPTY, Request.Kind.CHECKPOINT, 2);
 
         assertThat(client.on(new ClientEvent.Prove(5, QUERY, Optional.empty())).take())
                 .anyMatch(effect -> effect instanceof ClientEffect.Send send
@@ -352,8 +352,8 @@ class PendingProofsTest {
                                 .repliesTo(1, 0, ID, forgotten)
                                 .take(),
                         Request.class))
-                .containsExactly(
-                        new Request(new RequestId(ID.client(), ID.session(), 2), Bytes.EMPTY, Request.Kind.CHECKPOINT));
+                .containsExactly(new Request(
+                        new RequestId(ID.client(), ID.session(), 2), Bytes.EMPTY, Request.Kind.CHECKPOINT, 1));
     }
 
     @Test

@@ -162,7 +162,7 @@ class SessionIdTest {
                                 .startsTimer(-4, 1000)
                                 .take(),
                         Request.class))
-                .containsExactly(new Request(new RequestId(SELF, SESSION, 3), Bytes.EMPTY, Request.Kind.CLOSE));
+                .containsExactly(new Request(new RequestId(SELF, SESSION, 3), Bytes.EMPTY, Request.Kind.CLOSE, 3));
         client.replies(0, 1, "A").replies(1, 1, "A").whatever();
         client.replies(0, 2, "B")
                 .replies(1, 2, "B")

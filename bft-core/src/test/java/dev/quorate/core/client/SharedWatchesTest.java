@@ -186,8 +186,8 @@ class SharedWatchesTest {
         watch(2, 11);
         answer(new WatchReply.Overloaded());
         hasEnded(new ClientEffect.Fail(1, Reason.OVERLOADED));
-answer(new WatchReply.Overloaded());
-hasEnded(new ClientEffect.Fail(2, Reason.OVERLOADED));
+        answer(new WatchReply.Overloaded());
+        hasEnded(new ClientEffect.Fail(2, Reason.OVERLOADED));
     }
 
     /** Two calls get a change from one watch. */

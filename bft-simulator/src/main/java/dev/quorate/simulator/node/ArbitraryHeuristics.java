@@ -4,11 +4,14 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.client.ClientParts;
+import dev.quorate.core.client.ClientProtocol;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.minbft.MinBftParts;
 import dev.quorate.core.minbft.MinBftReplica;
 import dev.quorate.core.pbft.PbftParts;
 import dev.quorate.core.pbft.PbftReplica;
+import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaUsig;
 import dev.quorate.core.smr.Effects;
@@ -22,7 +25,7 @@ import dev.quorate.simulator.kernel.Seed;
 
 /**
  * Production's replicas, whose heuristics give arbitrary answers (docs/internals/liveness.md). They ignore complaints and invent others, and draw
- * their allowances and cool-downs. As the {@link CoreFactory} of a run, they must keep every invariant but the bound on speed,
+ * their allowances and cool-downs. Clients ask for slots at random. As the {@link CoreFactory} of a run, they must keep every invariant but the bound on speed,
  * {@code replaces-primary}.
  */
 public final class ArbitraryHeuristics implements CoreFactory {
@@ -59,6 +62,18 @@ public final class ArbitraryHeuristics implements CoreFactory {
                         });
                 };
         return new ReplicaCore(core.id(), core.validator(), protocol, core.service(), core.sealer());
+    }
+
+    @Override
+    public ClientCore client(ClusterConfig config, Identity identity, long session) {
+        ClientCore core = PRODUCTION.client(config, identity, session);
+        ClientProtocol protocol = new ClientProtocol(config, core.id(), session, core.sealer(), new ClientParts() {
+            @Override
+            protected boolean asksForSlot(boolean isSlow) {
+                return random.chance(0.5);
+            }
+        });
+        return new ClientCore(core.id(), core.validator(), protocol, core.sealer());
     }
 
     private final class Judge extends PrimaryJudge {

@@ -1,10 +1,10 @@
 package dev.quorate.simulator.situation;
 
-import dev.quorate.core.message.FetchAnswer;
-import dev.quorate.core.message.AnswerPart;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.AnswerPart;
 import dev.quorate.core.message.Committed;
+import dev.quorate.core.message.FetchAnswer;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.MinPrepare;

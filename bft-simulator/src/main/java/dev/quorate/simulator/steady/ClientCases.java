@@ -87,10 +87,14 @@ final class ClientCases {
 
     private static List<Case> networks() {
         return List.of(
-                scripted("results-overload-200-clients", fetching(200, 300_000).withLinks(10, 25), run -> {
-run.pass(15); // Until each client has found f+1 links slow.
-steady(20).accept(run);
-}, SHARE.atLeast(0.7)),
+                scripted(
+                        "results-overload-200-clients",
+                        fetching(200, 300_000).withLinks(10, 25),
+                        run -> {
+                            run.pass(15); // Until each client has found f+1 links slow.
+                            steady(20).accept(run);
+                        },
+                        SHARE.atLeast(0.7)),
                 overloaded("results-overload-deep", fetching(2, MB).withDepth(64)),
                 overloaded("results-overload-100kB", fetching(32, 100_000).withDepth(32)),
                 served("results-far-away", fetching(1, MB).withDepth(32).withLinks(20, 150), steady(15)),

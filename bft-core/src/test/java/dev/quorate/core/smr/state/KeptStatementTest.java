@@ -35,7 +35,8 @@ class KeptStatementTest {
         kept.add(
                 id,
                 new Statement(origin, id.client(), Digest.sha256(), Result.ok(Bytes.wrap(new byte[largest])))
-                        .toResult());
+                        .toResult(),
+                0);
         assertThat(kept.find(id)).isNotNull();
     }
 
@@ -48,11 +49,13 @@ class KeptStatementTest {
         for (int session = 1; left > 10_000; session++, left -= 8_000) {
             running.add(
                     new RequestId(new ClientId(1), session, 1),
-                    Result.ok(Bytes.wrap(new byte[8_000 - Limits.RESULT_OVERHEAD])));
+                    Result.ok(Bytes.wrap(new byte[8_000 - Limits.RESULT_OVERHEAD])),
+                    0);
         }
         running.add(
                 new RequestId(new ClientId(0), 1, 1),
-                new Result(Result.Outcome.STATED, Bytes.wrap(new byte[left + 1 - Limits.RESULT_OVERHEAD])));
+                new Result(Result.Outcome.STATED, Bytes.wrap(new byte[left + 1 - Limits.RESULT_OVERHEAD])),
+                0);
 
         KeptResults installed = new KeptResults(limits);
         installed.decode(
