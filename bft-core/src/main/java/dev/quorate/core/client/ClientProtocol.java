@@ -428,7 +428,7 @@ public final class ClientProtocol {
     private void read(ClientEvent.Read read, List<ClientEffect> effects) {
         ClientEvent.Invoke invoke =
                 new ClientEvent.Invoke(read.ticket(), read.operation(), Request.Kind.OPERATION, true);
-        boolean hasToWait = fastReads && !hasRoomForResult();
+        boolean hasToWait = fastReads && (isHeldByResults || !hasRoomForResult());
         if (hasToWait && !isFull()) {
             waitingReads.add(lastInvocation + 1);
         }

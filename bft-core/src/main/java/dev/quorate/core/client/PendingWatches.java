@@ -453,11 +453,9 @@ final class PendingWatches {
             return;
         }
         watch.awaited.keySet().forEach(this::pause);
-        replicas()
-                .filter(replica ->
-                        isOffered(watch, replica) ? downloads.isDelivering(replica) : awaitsWitness(watch, replica))
-                .toList()
-                .forEach(replica -> hear(watch, replica));
+        if (watch.kind == Watch.Kind.HOLD) {
+            hearDownloads(watch);
+        }
         boolean isStuck = isStuck(watch);
         if (isStuck && watch.cursor.equals(watch.stuckAt) && !postponesGap(watch)) {
             tellGap(watch, effects);
@@ -469,6 +467,14 @@ final class PendingWatches {
     /** A download may still close the gap. Its sender may be faulty, so it gets only half of the client's timeout. */
     private boolean postponesGap(Open watch) {
         return awaitsDownload(watch) && ++watch.postponedRetries < retriesUntilTimeout / 2;
+    }
+
+    /** Reports that are on their way put off the timeout. Their senders may be faulty, so that ends with the caller's wait. */
+    private void hearDownloads(Open watch) {
+        replicas()
+                .filter(replica ->
+                        isOffered(watch, replica) ? downloads.isDelivering(replica) : awaitsWitness(watch, replica))
+                .forEach(replica -> hear(watch, replica));
     }
 
     private void pause(ReplicaId replica) {

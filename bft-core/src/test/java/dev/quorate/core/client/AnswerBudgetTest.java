@@ -3,6 +3,7 @@ package dev.quorate.core.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.message.Request;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -49,6 +50,26 @@ class AnswerBudgetTest {
         assertThat(budget.maxCalls()).isEqualTo(64);
         budget.onAnswer(64 << 20);
         assertThat(budget.maxCalls()).isOne();
+    }
+
+    @Test
+    void aStreamOfLargeFastReadsDoesNotStarveQueuedWrites() {
+        ClientSteps reader = ClientSteps.withManyFastReads();
+        reader.reads(1, "a").whatever();
+        reader.repliesToRead(0, 1, 5, BULK).repliesToRead(1, 1, 5, BULK).repliesToRead(2, 1, 5, BULK);
+        IntStream.rangeClosed(2, 17).forEach(ticket -> reader.whatever().reads(ticket, "a"));
+        reader.whatever().invokesAll(100, "put", "put", "put", "put").whatever();
+
+        List<Request> writes = new ArrayList<>();
+        for (int read = 2; read < 50 && writes.isEmpty(); read++) {
+            for (int replica = 0; replica < 3; replica++) {
+                reader.repliesToRead(replica, read, 5, BULK);
+                writes.addAll(ClientSteps.messagesIn(reader.take(), Request.class));
+            }
+            writes.addAll(ClientSteps.messagesIn(reader.reads(read + 16, "a").take(), Request.class));
+            writes.removeIf(request -> request.id().isQuestion());
+        }
+        assertThat(writes).hasSize(4);
     }
 
     @Test

@@ -51,6 +51,7 @@ class PendingWatchesTest {
     private final Set<ClientTimer.Kind> timers = EnumSet.noneOf(ClientTimer.Kind.class);
 
     private RequestId probe;
+    private long now;
 
     private void answersProbe(int replica) {
         Reply reply = new Reply(new ReplicaId(replica), View.ZERO, probe, Result.ok(Bytes.EMPTY));
@@ -84,6 +85,24 @@ class PendingWatchesTest {
         retries(30);
         assertThat(outcomes).isEmpty();
         assertThat(sent).isEmpty();
+    }
+
+    @Test
+    void aLiarThatOffersAgainAndAgainCannotKeepACallOpenInAnOutage() {
+        open(Protocol.MINBFT, 3, false);
+        reports(0, 10, 12, change(12, 1));
+        on(new ClientEvent.Disconnected(new ReplicaId(0)));
+        on(new ClientEvent.Disconnected(new ReplicaId(1)));
+        fires(ClientTimer.Kind.WATCH_END);
+        ReplicaId liar = new ReplicaId(2);
+        HeldAnswer name = new HeldAnswer(MessageType.WATCH_REPLY, new RequestId(SELF, 7, 1), Digest.sha256(), 5_000);
+        while (now < Duration.ofMinutes(2).toNanos()) {
+            on(new ClientEvent.PartReceived(cluster.replicaSealer(2).seal(AnswerPart.withdrawal(liar, name))));
+            on(new ClientEvent.PartReceived(cluster.replicaSealer(2).seal(AnswerPart.offer(liar, name))));
+            now += Duration.ofMillis(500).toNanos();
+            retries(1);
+        }
+        assertThat(outcomes).hasSize(1);
     }
 
     @Test
@@ -489,7 +508,7 @@ class PendingWatchesTest {
 
     private void on(ClientEvent event) {
         sent.clear();
-        for (ClientEffect effect : client.handle(event, 0)) {
+        for (ClientEffect effect : client.handle(event, now)) {
             if (effect instanceof ClientEffect.Send send && send.message().message() instanceof Watch watch) {
                 sent.add(watch.kind() + " " + watch.after().value() + " to "
                         + send.to().value());

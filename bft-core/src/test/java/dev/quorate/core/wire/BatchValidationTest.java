@@ -41,10 +41,31 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a faulty primary may put into a batch, or beside a header. */
 class BatchValidationTest {
     private final Verified<Request> good = request(1, 1, "transfer 5 to Ada");
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 127, 128, 70_000, Integer.MAX_VALUE})
+    void aBatchThatMovesIntoItsFrameKeepsItsOperationsAndSpans(int span) {
+        List<Request> requests = new ArrayList<>();
+        for (Request.Kind kind : List.of(Request.Kind.OPERATION, Request.Kind.RECEIPT)) {
+            for (Bytes operation : List.of(Bytes.EMPTY, Bytes.fromHex("0102030405060708090a"))) {
+                requests.add(
+                        new Request(new RequestId(new ClientId(1), 7, requests.size() + 1), operation, kind, span));
+            }
+        }
+        Sealer client = WireFixture.CLUSTER.clientSealer(1);
+        List<Verified<Request>> alone = requests.stream().map(client::seal).toList();
+
+        for (List<Verified<Request>> sealed : List.of(alone, client.sealAll(requests))) {
+            Batch batch = Batches.of(sealed, 1, Bytes.EMPTY, Bytes.EMPTY);
+            assertThat(Batches.within(batch, batch.encoded()).requests()).isEqualTo(requests);
+        }
+    }
 
     @Test
     void aNullBatchHasTheDigestOfNoBytes() {

@@ -8,6 +8,7 @@ import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.StatePart;
 import dev.quorate.core.message.Stripe;
 import dev.quorate.core.smr.Effect;
@@ -51,6 +52,9 @@ public final class RepeatsChecker {
     /** The batches that were sent in stripes, so that each whole copy is a repeat. Looked up only. */
     private final Set<Object> striped = new HashSet<>();
 
+    /** The bytes of each result that have arrived in parts, from any replica. Looked up only. */
+    private final Map<RequestId, Long> fetched = new HashMap<>();
+
     /** Frames that were sent before this time do not count. */
     private long sinceNanos;
 
@@ -82,6 +86,7 @@ public final class RepeatsChecker {
             sinceNanos = world.now();
             copies.clear();
             striped.clear();
+            fetched.clear();
         } else if (observation instanceof Observation.Applied applied
                 && applied.effect() instanceof Effect.Broadcast all
                 && world.now() > cluster.calmSinceNanos()
@@ -131,7 +136,7 @@ public final class RepeatsChecker {
         int length = message instanceof Stripe stripe
                 ? stripe.proposalBytes() / Math.max(1, cluster.config().n() - 1)
                 : frame.frame().length();
-        boolean isNeeded = earlier.isEmpty() && !striped.contains(body(message));
+        boolean isNeeded = earlier.isEmpty() && !striped.contains(body(message)) && !exceedsResult(message);
         neededBytes += isNeeded ? length : 0;
         // Backups cannot tell why nothing is ordered, and the primary may have refused the request.
         boolean isInsisting = refused.exist() && message instanceof Request && frame.from() instanceof Peer.OfReplica;
@@ -146,6 +151,14 @@ public final class RepeatsChecker {
             fail("Members needed " + neededBytes + " bytes, and got " + repeatedBytes + " more", frame, earlier);
         }
         earlier.add(new Copy(frame.from(), message.type(), frame.atNanos()));
+    }
+
+    /** Copies of a result may be cut differently, so its parts are counted by their bytes. */
+    private boolean exceedsResult(Message message) {
+        return message instanceof AnswerPart part
+                && part.answer().type() == MessageType.REPLY
+                && fetched.merge(part.answer().call(), (long) part.content().length(), Long::sum)
+                        > part.answer().bytes();
     }
 
     /** A transfer asks every peer for the manifest, which also leases the state.  */
@@ -169,8 +182,6 @@ public final class RepeatsChecker {
                     part.part(),
                     part.nodes(),
                     part.content().length());
-        } else if (message instanceof AnswerPart part && part.answer().type() == MessageType.REPLY) {
-            return List.of(part.answer().call(), part.offset());
         } else if (message instanceof Request request) {
             return request.id();
         }

@@ -104,8 +104,12 @@ public final class WatchesChecker implements Checker {
             } else if (!watched.changes().hasGap()) {
                 answers.add(told);
             } else {
-                Map<ReplicaId, SequenceNumber> heard =
-                        new TreeMap<>(executed.getOrDefault(endedBy(step, watched), Map.of()));
+                Optional<RequestId> cancelled = cancelledIn(step, watch.range());
+                RequestId ended = cancelled.orElse(new RequestId(step.client(), step.session(), watched.ticket()));
+                if (cancelled.isEmpty() && !executed.containsKey(ended)) {
+                    return Optional.of(violation(told, "a gap that no WATCH has met"));
+                }
+                Map<ReplicaId, SequenceNumber> heard = new TreeMap<>(executed.getOrDefault(ended, Map.of()));
                 heard.values().removeIf(position::isAfter);
                 if (!causes.lacksWitnesses(step.config(), heard.keySet(), told.after())) {
                     gaps.add(new Gap(told, batches.lastKey()));
@@ -116,15 +120,16 @@ public final class WatchesChecker implements Checker {
     }
 
     /** The WATCH that has met a gap. Calls share watches, so its number is that of the step's CANCEL, if there is one. */
-    private static RequestId endedBy(Observation.ClientHandled step, ClientEffect.Watched gap) {
+    private static Optional<RequestId> cancelledIn(Observation.ClientHandled step, KeyRange range) {
         for (ClientEffect effect : step.effects()) {
             if (effect instanceof ClientEffect.SendToAll send
                     && send.message().message() instanceof Watch watch
-                    && watch.kind() == Watch.Kind.CANCEL) {
-                return watch.id();
+                    && watch.kind() == Watch.Kind.CANCEL
+                    && watch.range().equals(range)) {
+                return Optional.of(watch.id());
             }
         }
-        return new RequestId(step.client(), step.session(), gap.ticket());
+        return Optional.empty();
     }
 
     /** Replays all batches, and compares each answer with the states at its positions. */
