@@ -121,7 +121,8 @@ final class CallTimes {
 
     /** The same for a call that had to wait for its turn, so that the cluster is known to be overloaded. */
     long expectedEndAfterTurn() {
-        return now + Math.max(timeout / 4, Math.min(lastWait, timeout - timeout / 4));
+        return now
+                + Math.max(timeout / 4, Math.min(confirmedWait > 0 ? confirmedWait : lastWait, timeout - timeout / 4));
     }
 
     /** The smoothed time of an ordered call; 0 if there was none lately. */

@@ -181,7 +181,9 @@ public final class ClientProtocol {
         probes.onEvent();
         List<ClientEffect> effects = new ArrayList<>();
         if (event instanceof ClientEvent.Connected connected) {
-            downloads.onConnected(connected.replica(), effects);
+            if (!session.awaitsId()) {
+                downloads.onConnected(connected.replica(), effects);
+            }
             outstanding.onConnected(connected.replica(), effects);
             admission.onConnected(connected.replica(), effects);
         }

@@ -136,6 +136,11 @@ final class ClientSession {
         return open;
     }
 
+    /** Whether the question for an id, which also grants the first credit, is still to be sent or answered. */
+    boolean awaitsId() {
+        return !asked || outstanding.get(RequestId.QUESTION) != null;
+    }
+
     boolean isClosing() {
         return isClosing;
     }

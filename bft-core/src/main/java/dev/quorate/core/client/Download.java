@@ -46,6 +46,12 @@ final class Download {
         return name.bytes() - receivedBytes;
     }
 
+    boolean awaitsSlot() {
+        return !hasSlot
+                && !inFlight.isEmpty()
+                && inFlight.lastEntry().getValue().message().millisLeft() > 0;
+    }
+
     int unaskedBytes() {
         return name.bytes() - askedBytes;
     }

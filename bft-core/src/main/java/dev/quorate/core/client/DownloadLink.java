@@ -38,7 +38,7 @@ final class DownloadLink {
     private static final double SAFE_SHARE = 0.75;
 
     /** A transfer is quick if it needs at most this share of the client's timeout. */
-    private static final double QUICK_SHARE = 0.125;
+    private static final double QUICK_SHARE = 0.05;
 
     /** Requests, reads and watches have separate numbers. */
     private record Call(MessageType type, RequestId id) {}
@@ -51,7 +51,7 @@ final class DownloadLink {
     private final CongestionWindow window = new CongestionWindow();
     private final Map<Call, Download> byCall = new LinkedHashMap<>();
 
-    /** The downloads that have bytes left to ask for, by deadline. */
+    /** The downloads that have bytes left to ask for, by deadline. None overtakes one that has begun. */
     private final List<Download> queue = new ArrayList<>();
 
     private long inFlightBytes;
@@ -94,7 +94,9 @@ final class DownloadLink {
     void add(Download download) {
         byCall.put(new Call(download.name.type(), download.name.call()), download);
         int place = queue.size();
-        while (place > 0 && queue.get(place - 1).deadline - download.deadline > 0) {
+        while (place > 0
+                && queue.get(place - 1).askedBytes == 0
+                && queue.get(place - 1).deadline - download.deadline > 0) {
             place--;
         }
         queue.add(place, download);
@@ -129,11 +131,13 @@ final class DownloadLink {
 
     /** Passes over those that would probably be late. If all would, an idle link tries the last one. */
     private Download next(Predicate<Download> isWanted) {
+        // Fetches that wait for slots leave half of the window to those that have one.
+        boolean mayBegin = begunBytes < MAX_BEGUN_BYTES && (!isSlow || inFlightBytes < windowBytes() / 2);
         Download last = null;
         for (Download download : queue) {
             boolean hasBegun = download.askedBytes > 0;
-            if ((hasBegun || begunBytes < MAX_BEGUN_BYTES) && isWanted.test(download)) {
-                if (fits(download, hasBegun ? 1 : SAFE_SHARE)) {
+            if ((hasBegun ? !download.awaitsSlot() : mayBegin) && isWanted.test(download)) {
+                if (download.hasSlot || fits(download, hasBegun ? 1 : SAFE_SHARE)) {
                     return download;
                 }
                 last = download;
@@ -193,8 +197,9 @@ final class DownloadLink {
 
     /** Repeats the fetches that a probe has overtaken. One that only waits for its slot is still answered once. */
     void repeatLost(Download download, List<ClientEffect> effects) {
+        long pause = download.awaitsSlot() ? times.longestBackOff() : times.configuredRetry();
         for (Download.Fetch fetch : List.copyOf(download.inFlight.values())) {
-            if (times.now() - fetch.sentAt() >= times.configuredRetry() && !probes.isInTransit(replica, fetch.mark())) {
+            if (times.now() - fetch.sentAt() >= pause && !probes.isInTransit(replica, fetch.mark())) {
                 send(download, fetch.message(), effects);
             }
         }
@@ -217,7 +222,8 @@ final class DownloadLink {
     double nanosToFinish(Download download) {
         double measured = download.missingBytes() * nanosPerByte();
         if (download.inFlight.isEmpty()) {
-            return measured;
+            // A link that has other work does not copy what is merely a little late.
+            return inFlightBytes == 0 ? measured : measured + times.configuredRetry();
         }
         double waited = (double) (times.now() - download.waitingSince);
         double stalled = silence() * Math.max(1.0, (double) download.missingBytes() / partBytes());

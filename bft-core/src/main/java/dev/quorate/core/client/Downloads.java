@@ -222,12 +222,19 @@ final class Downloads {
         return false;
     }
 
+    /** Whether a copy only waits for a slot, which it would waste. */
+    private boolean isSurplus(DownloadLink link, Download download) {
+        return download.awaitsSlot()
+                && isBetterElsewhere(link, download)
+                && isArriving(download.name.type(), download.name.call());
+    }
+
     void onTimer(List<ClientEffect> effects) {
         isTimerRunning = false;
         seen.removeIf(offer -> calls.awaiting(offer.type(), offer.call()).isEmpty());
         for (DownloadLink link : links.values()) {
             for (Download download : List.copyOf(link.all())) {
-                if (isAwaited(download)) {
+                if (isAwaited(download) && !isSurplus(link, download)) {
                     link.repeatLost(download, effects);
                 } else {
                     link.remove(download, effects);

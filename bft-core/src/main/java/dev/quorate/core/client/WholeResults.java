@@ -69,7 +69,7 @@ final class WholeResults {
             if (request.replies.containsKey(chosen) || disconnected.contains(chosen) || probes.isSilent(chosen)) {
                 review(request, effects);
             } else {
-                reviewIn(untilOverdue(first), request, effects);
+                reviewIn(untilOverdue(first, request), request, effects);
             }
         } else if (attempt != null
                 && !attempt.hasFailed()
@@ -115,7 +115,7 @@ final class WholeResults {
                 .toList();
         long wait = sending.stream()
                 .filter(replica -> !probes.isSilent(replica))
-                .mapToLong(replica -> untilOverdue(request.attempts.get(replica)))
+                .mapToLong(replica -> untilOverdue(request.attempts.get(replica), request))
                 .max()
                 .orElse(0);
         if (wait <= 0 && downloads.isArriving(MessageType.REPLY, request.id())) {
@@ -143,8 +143,10 @@ final class WholeResults {
                 || (!attempt.hasFailed() && probes.isInTransit(replica, attempt.mark(), attempt.since()));
     }
 
-    private long untilOverdue(Attempt attempt) {
-        return attempt.since() + Math.max(attempt.hedge(), probes.patience()) - times.now();
+    /** However slow the replicas are, most of the call's time is left for another attempt. */
+    private long untilOverdue(Attempt attempt, Outstanding request) {
+        long patience = Math.min(probes.patience(), (times.deadlineOf(request.invocation) - attempt.since()) / 3);
+        return attempt.since() + Math.max(attempt.hedge(), patience) - times.now();
     }
 
     /** Replicas take turns, beginning with those that have replied. None is asked twice within a retry. */
@@ -174,7 +176,7 @@ final class WholeResults {
         Attempt attempt = attempt(request);
         request.attempts.put(replica, attempt);
         effects.add(new ClientEffect.Send(replica, request.request));
-        return untilOverdue(attempt);
+        return untilOverdue(attempt, request);
     }
 
     /** A replica's reply has completed the request. */

@@ -127,6 +127,20 @@ class DownloadsTest {
     }
 
     @Test
+    void aTransferThatAwaitsItsSlotSendsOneFetchAndLetsOneOtherWaitBesideIt() {
+        stall(0);
+        client.invokesAll(2, "b", "c", "d").whatever();
+        assertThat(List.of(2, 3, 4))
+                .map(number -> offer(
+                                0,
+                                MessageType.REPLY,
+                                new RequestId(ClientSteps.SELF, ClientSteps.SESSION, number),
+                                100_000)
+                        .size())
+                .containsExactly(1, 1, 0);
+    }
+
+    @Test
     void theDigestBehindAnOfferIsNoFailureButAWithdrawalIs() {
         client.waits(20);
         HeldAnswer name = offer(0, 200_000).get(0).answer();

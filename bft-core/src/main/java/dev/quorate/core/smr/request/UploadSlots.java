@@ -17,21 +17,19 @@ import java.util.function.BiConsumer;
  * Lets slow transfers take turns. If too many share an uplink equally, all of them miss their deadlines. So a client whose own
  * measurements predict that asks for a <i>slot</i>. Other transfers never wait here, whatever faulty clients do.
  *
- * <p>A slot is free while those in use could finish within a quarter of {@code clientTimeoutMillis}, at their recent rate or the
- * {@linkplain Throughput#floorPerTick floor}. They are half done on average, so a transfer takes half of that timeout. Clients take
- * turns, and each may use half of the capacity. A transfer without enough time left is passed over, unless no slot is in use.
+ * <p>A slot is free while those in use could finish within an eighth of {@code clientTimeoutMillis}, at their recent rate or the
+ * {@linkplain Throughput#floorPerTick floor}. They are half done on average, so a transfer takes a quarter of that timeout. Clients take
+ * turns. A transfer that lacks twice the time it should need is passed over, unless no slot is in use.
  */
 final class UploadSlots {
-    /** Further fetches of one answer are ignored while it waits. The client repeats them. */
-    private static final int MAX_WAITING_FETCHES = 16;
 
-    private record Waiting(Upload upload, long deadlineTick, Map<Integer, FetchAnswer> fetches) {}
+    private record Waiting(Upload upload, long deadlineTick, FetchAnswer fetch) {}
 
     private final BiConsumer<Upload, FetchAnswer> send;
     private final Throughput throughput;
     private final int tickMillis;
     private final long transferTicks;
-    private final long maxIdleTicks;
+
     private final Map<Upload, Waiting> waiting = new LinkedHashMap<>();
 
     /** The slots in use, each with the tick at which it was granted. */
@@ -44,20 +42,14 @@ final class UploadSlots {
         this.send = send;
         this.throughput = new Throughput(limits, 2); // One copy crosses the uplink.
         this.tickMillis = limits.get(Limit.STATUS_INTERVAL);
-        this.transferTicks = Math.max(2, limits.ticks(Limit.CLIENT_TIMEOUT) / 2);
-        this.maxIdleTicks = 1 + 2 * limits.ticks(Limit.CLIENT_RETRY);
+        this.transferTicks = Math.max(2, limits.ticks(Limit.CLIENT_TIMEOUT) / 4);
     }
 
     void onFetch(Upload upload, FetchAnswer fetch) {
         if (upload.isAdmitted) {
             serve(upload, fetch);
-            return;
-        }
-        Map<Integer, FetchAnswer> fetches = waiting.computeIfAbsent(
-                        upload, first -> new Waiting(upload, tick + fetch.millisLeft() / tickMillis, new TreeMap<>()))
-                .fetches();
-        if (fetches.size() < MAX_WAITING_FETCHES) {
-            fetches.put(fetch.offset(), fetch);
+        } else {
+            waiting.putIfAbsent(upload, new Waiting(upload, tick + fetch.millisLeft() / tickMillis, fetch));
         }
     }
 
@@ -71,12 +63,11 @@ final class UploadSlots {
         inUse.remove(upload);
     }
 
-    /** A status interval has passed. A transfer that stalls or overruns goes on, but frees its slot. */
+    /** A status interval has passed. A transfer that overruns goes on, but frees its slot. */
     void onTick() {
         tick++;
         throughput.onTick();
-        inUse.entrySet()
-                .removeIf(slot -> slot.getKey().idleTicks > maxIdleTicks || tick - slot.getValue() > 2 * transferTicks);
+        inUse.entrySet().removeIf(slot -> tick - slot.getValue() >= 2 * transferTicks);
         if (!waiting.isEmpty()) {
             grantSlots();
         }
@@ -94,7 +85,7 @@ final class UploadSlots {
         for (Waiting next : queue) {
             Upload upload = next.upload();
             if (used < capacity(transferTicks)
-                    && used + upload.missingBytes() <= capacity(ticksForWhole(next))
+                    && 2 * used + upload.missingBytes() <= capacity(ticksForWhole(next))
                     && usedBy.getOrDefault(upload.client(), 0L) < halfCapacity()) {
                 used += charge(upload, usedBy);
                 grant(next);
@@ -105,9 +96,15 @@ final class UploadSlots {
         }
     }
 
-    /** Returns the bytes that a slot counts for. No client counts for more than half, so it cannot keep the others out. */
+    /**
+     * Returns the bytes that a slot counts for. No client counts for more than half of the capacity, and a slot fades within twice the usual
+     * time, even if its client stalls. Freeing it sooner would admit ever more transfers to a congested link.
+     */
     private long charge(Upload upload, Map<ClientId, Long> usedBy) {
-        long bytes = Math.min(upload.missingBytes(), halfCapacity() - usedBy.getOrDefault(upload.client(), 0L));
+        long age = tick - inUse.getOrDefault(upload, tick);
+        long faded = upload.name.bytes() - upload.name.bytes() * age / (2 * transferTicks);
+        long bytes = Math.min(
+                Math.min(upload.missingBytes(), faded), halfCapacity() - usedBy.getOrDefault(upload.client(), 0L));
         usedBy.merge(upload.client(), bytes, Long::sum);
         return bytes;
     }
@@ -125,7 +122,7 @@ final class UploadSlots {
 
     /** The missing bytes beside which a new transfer takes about so long. */
     private long capacity(long ticks) {
-        return Math.max(throughput.floorPerTick(), throughput.bytesPerTick()) * Math.min(ticks, 2 * transferTicks) / 2;
+        return Math.max(throughput.floorPerTick(), throughput.bytesPerTick()) * Math.min(ticks, 4 * transferTicks) / 2;
     }
 
     private void grant(Waiting next) {
@@ -134,6 +131,6 @@ final class UploadSlots {
         inUse.put(upload, tick);
         lastTurn.put(upload.client(), tick);
         upload.isAdmitted = true;
-        next.fetches().values().forEach(fetch -> serve(upload, fetch));
+        serve(upload, next.fetch());
     }
 }

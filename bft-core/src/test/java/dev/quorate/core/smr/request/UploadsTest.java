@@ -74,7 +74,7 @@ class UploadsTest {
     }
 
     private HeldAnswer awaitSlot(int client, int millisLeft) {
-        HeldAnswer name = offer(client, MB);
+        HeldAnswer name = offer(client, MB / 2);
         uploads.onFetch(new FetchAnswer(name, 0, PART, millisLeft));
         assertThat(sent()).isEmpty();
         return name;
@@ -169,7 +169,7 @@ class UploadsTest {
 
     @Test
     void aTransferWithoutEnoughTimeLeftGetsOnlyAnIdleLink() {
-        awaitSlot(0, 1_000);
+        awaitSlot(0, 500);
         HeldAnswer timely = awaitSlot(1, 10_000);
         assertThat(clientsServedIn(1)).containsExactly(1);
 
@@ -182,8 +182,8 @@ class UploadsTest {
         IntStream.range(0, 6).forEach(i -> awaitSlot(0, 10_000));
         assertThat(clientsServedIn(1)).containsExactly(0, 0);
         IntStream.range(1, 4).forEach(client -> awaitSlot(client, 10_000));
-        assertThat(clientsServedIn(11)).containsExactly(1, 2);
-        assertThat(clientsServedIn(1)).containsExactly(3);
+        assertThat(clientsServedIn(10)).containsExactly(1, 2);
+        assertThat(clientsServedIn(40)).startsWith(3, 0);
     }
 
     @Test
