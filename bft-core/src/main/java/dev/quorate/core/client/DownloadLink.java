@@ -51,7 +51,7 @@ final class DownloadLink {
     private final CongestionWindow window = new CongestionWindow();
     private final Map<Call, Download> byCall = new LinkedHashMap<>();
 
-    /** The downloads that have bytes left to ask for, by deadline. None overtakes one that has begun. */
+    /** The downloads that have bytes left to ask for, by deadline. A new one is never put before one that has begun. */
     private final List<Download> queue = new ArrayList<>();
 
     private long inFlightBytes;
@@ -63,7 +63,7 @@ final class DownloadLink {
     private double measuredBytes;
     private double measuredNanos;
 
-    /** Whether fetches ask for a slot: from when a transfer is at risk, until one is quick. */
+    /** Whether fetches ask for a slot: from when a transfer is at risk, until one is quick or gets its slot quickly. */
     boolean isSlow;
 
     /** What is left of the replica's credit. If it got none, the bytes after which the client decides again. */
@@ -105,7 +105,6 @@ final class DownloadLink {
     /** Ends a download, and lets the replica drop the answer. */
     void remove(Download download, List<ClientEffect> effects) {
         byCall.remove(new Call(download.name.type(), download.name.call()));
-
         queue.remove(download);
         begunBytes -= download.askedBytes > 0 ? download.name.bytes() : 0;
         download.inFlight
@@ -131,8 +130,7 @@ final class DownloadLink {
 
     /** Passes over those that would probably be late. If all would, an idle link tries the last one. */
     private Download next(Predicate<Download> isWanted) {
-        // Fetches that wait for slots leave half of the window to those that have one.
-        boolean mayBegin = begunBytes < MAX_BEGUN_BYTES && (!isSlow || inFlightBytes < windowBytes() / 2);
+        boolean mayBegin = begunBytes < MAX_BEGUN_BYTES && (!isSlow || hasRoomToWait());
         Download last = null;
         for (Download download : queue) {
             boolean hasBegun = download.askedBytes > 0;
@@ -146,6 +144,12 @@ final class DownloadLink {
         return last == null || last.askedBytes > 0 || inFlightBytes == 0 ? last : null;
     }
 
+    /** Fetches that wait for slots leave half of the window to those that have one. Hopeless ones let one more wait. */
+    private boolean hasRoomToWait() {
+        boolean hasHopeless = queue.stream().anyMatch(download -> download.awaitsSlot() && !fits(download, 1));
+        return inFlightBytes < windowBytes() / 2 + (hasHopeless ? partBytes() : 0);
+    }
+
     private boolean fits(Download download, double shareOfTimeLeft) {
         return (inFlightBytes + download.unaskedBytes()) * nanosPerByte()
                 <= shareOfTimeLeft * (download.deadline - times.now());
@@ -153,8 +157,8 @@ final class DownloadLink {
 
     private void fetchPartOf(Download download, List<ClientEffect> effects) {
         int length = Math.min(download.unaskedBytes(), partBytes());
-        isSlow |= !fits(download, SAFE_SHARE);
-        long millisLeft = parts.asksForSlot(isSlow)
+        isSlow |= !download.hasSlot && !fits(download, SAFE_SHARE);
+        long millisLeft = parts.asksForSlot(isSlow || download.hasSlot)
                 ? Math.max(1, Duration.ofNanos(download.deadline - times.now()).toMillis())
                 : 0;
         download.waitingSince = download.inFlight.isEmpty() ? times.now() : download.waitingSince;
@@ -182,7 +186,7 @@ final class DownloadLink {
         int length = fetch.message().length();
         if (fetch.message().millisLeft() > 0 && !download.hasSlot) {
             download.hasSlot = true; // The wait for it says nothing about the link.
-            isSlow &= download.missingBytes() > 0 || times.now() - fetch.sentAt() > QUICK_SHARE * times.timeout();
+            isSlow &= times.now() - download.waitingSince > QUICK_SHARE * times.timeout();
         } else {
             measuredBytes = DECAY * measuredBytes + length;
             measuredNanos = DECAY * measuredNanos + silence();
@@ -197,7 +201,7 @@ final class DownloadLink {
 
     /** Repeats the fetches that a probe has overtaken. One that only waits for its slot is still answered once. */
     void repeatLost(Download download, List<ClientEffect> effects) {
-        long pause = download.awaitsSlot() ? times.longestBackOff() : times.configuredRetry();
+        long pause = download.awaitsSlot() ? 2 * times.configuredRetry() : times.configuredRetry();
         for (Download.Fetch fetch : List.copyOf(download.inFlight.values())) {
             if (times.now() - fetch.sentAt() >= pause && !probes.isInTransit(replica, fetch.mark())) {
                 send(download, fetch.message(), effects);

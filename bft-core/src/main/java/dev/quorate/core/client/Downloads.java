@@ -225,6 +225,7 @@ final class Downloads {
     /** Whether a copy only waits for a slot, which it would waste. */
     private boolean isSurplus(DownloadLink link, Download download) {
         return download.awaitsSlot()
+                && download.missingBytes() == download.name.bytes()
                 && isBetterElsewhere(link, download)
                 && isArriving(download.name.type(), download.name.call());
     }

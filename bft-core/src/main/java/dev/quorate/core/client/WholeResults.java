@@ -143,7 +143,7 @@ final class WholeResults {
                 || (!attempt.hasFailed() && probes.isInTransit(replica, attempt.mark(), attempt.since()));
     }
 
-    /** However slow the replicas are, most of the call's time is left for another attempt. */
+    /** Patience takes at most a third of the call's remaining time, so that another attempt can succeed. */
     private long untilOverdue(Attempt attempt, Outstanding request) {
         long patience = Math.min(probes.patience(), (times.deadlineOf(request.invocation) - attempt.since()) / 3);
         return attempt.since() + Math.max(attempt.hedge(), patience) - times.now();

@@ -271,4 +271,41 @@ class DownloadsTest {
         asked.forEach(fetch -> serve(0, fetch).whatever());
         assertThat(sendsRequest(client.readTimerFires(1))).isFalse();
     }
+
+    @Test
+    void aFetchForASlotIsRepeatedBeforeTheReplicaTakesItsSessionForDead() {
+        stall(0);
+        client.invokes(2, "b").whatever();
+        RequestId call = new RequestId(ClientSteps.SELF, ClientSteps.SESSION, 2);
+        FetchAnswer lost = offer(0, MessageType.REPLY, call, 100_000).get(0);
+        fetchesAfter(300);
+        client.answersProbe(0);
+        assertThat(fetchesAfter(90)).contains(lost);
+    }
+
+    @Test
+    void oneQuickPartFromARivalDoesNotDiscardWhatHasArrived() {
+        List<FetchAnswer> asked = offer(0, 200_000);
+        client.waits(700).whatever();
+        asked.forEach(fetch -> serve(0, fetch).whatever());
+        client.waits(10).whatever();
+        FetchAnswer bait = offer(3, 17_000).get(0);
+        serve(3, bait).whatever();
+        assertThat(fetchesAfter(10))
+                .doesNotContain(FetchAnswer.release(asked.get(0).answer()));
+    }
+
+    @Test
+    void hopelessFetchesThatAwaitSlotsDoNotHoldBackAFreshCall() {
+        stall(0);
+        client.invokesAll(2, "b", "c").whatever();
+        for (int number = 2; number < 4; number++) {
+            offer(0, MessageType.REPLY, new RequestId(ClientSteps.SELF, ClientSteps.SESSION, number), 100_000);
+        }
+        fetchesAfter(7_000);
+        client.invokes(4, "d").whatever();
+        assertThat(offer(0, MessageType.REPLY, new RequestId(ClientSteps.SELF, ClientSteps.SESSION, 4), 5_000))
+                .extracting(FetchAnswer::length)
+                .containsExactly(5_000);
+    }
 }

@@ -96,6 +96,7 @@ final class ClientCases {
                         },
                         SHARE.atLeast(0.75)),
                 overloaded("results-overload-deep", fetching(2, MB).withDepth(64)),
+                overloaded("results-overload-100kB", fetching(32, 100_000).withDepth(32)),
                 overloaded("results-overload-250kB", fetching(64, 250_000).withDepth(4)),
                 served("results-far-away", fetching(1, MB).withDepth(32).withLinks(20, 150), steady(15)),
                 served("results-lossy-links", fetching(24, MB).withLinks(10, 25), run -> {

@@ -23,6 +23,9 @@ import java.util.function.BiConsumer;
  */
 final class UploadSlots {
 
+    /** Fewer connections may not fill a lossy link. So many get slots of any size, if an equal share gets them there in time. */
+    private static final int FEW_SLOTS = 6;
+
     private record Waiting(Upload upload, long deadlineTick, FetchAnswer fetch) {}
 
     private final BiConsumer<Upload, FetchAnswer> send;
@@ -49,7 +52,10 @@ final class UploadSlots {
         if (upload.isAdmitted) {
             serve(upload, fetch);
         } else {
-            waiting.putIfAbsent(upload, new Waiting(upload, tick + fetch.millisLeft() / tickMillis, fetch));
+            waiting.merge(
+                    upload,
+                    new Waiting(upload, tick + fetch.millisLeft() / tickMillis, fetch),
+                    (first, latest) -> new Waiting(upload, first.deadlineTick(), fetch));
         }
     }
 
@@ -82,18 +88,30 @@ final class UploadSlots {
         List<Waiting> queue = new ArrayList<>(waiting.values());
         queue.sort(Comparator.comparingLong(
                 next -> lastTurn.getOrDefault(next.upload().client(), 0L)));
+        boolean isTurnOwed = false; // Otherwise clients with slots could keep topping them up.
         for (Waiting next : queue) {
             Upload upload = next.upload();
-            if (used < capacity(transferTicks)
-                    && 2 * used + upload.missingBytes() <= capacity(ticksForWhole(next))
+            boolean hasSlot = usedBy.containsKey(upload.client());
+            if (fits(next, used)
+                    && !(hasSlot && isTurnOwed)
                     && usedBy.getOrDefault(upload.client(), 0L) < halfCapacity()) {
                 used += charge(upload, usedBy);
                 grant(next);
+            } else if (!hasSlot && upload.missingBytes() <= capacity(ticksForWhole(next))) {
+                isTurnOwed = true;
             }
         }
         if (inUse.isEmpty()) {
             grant(queue.get(0));
         }
+    }
+
+    private boolean fits(Waiting next, long used) {
+        long bytes = next.upload().missingBytes();
+        if (inUse.size() < FEW_SLOTS && (FEW_SLOTS + 1) * bytes <= 2 * capacity(next.deadlineTick() - tick)) {
+            return true;
+        }
+        return used < capacity(transferTicks) && 2 * used + bytes <= capacity(ticksForWhole(next));
     }
 
     /**

@@ -159,12 +159,12 @@ class UploadsTest {
     @Test
     void slowTransfersTakeTurnsAndOthersDoNotWaitForThem() {
         HeldAnswer first = awaitSlot(0, 10_000);
-        IntStream.range(1, 5).forEach(client -> awaitSlot(client, 10_000));
-        assertThat(clientsServedIn(2)).containsExactly(0, 1, 2);
-        assertThat(isServed(offer(5, MB))).isTrue();
+        IntStream.range(1, 8).forEach(client -> awaitSlot(client, 10_000));
+        assertThat(clientsServedIn(2)).containsExactly(0, 1, 2, 3, 4, 5);
+        assertThat(isServed(offer(8, MB))).isTrue();
 
         uploads.onFetch(FetchAnswer.release(first));
-        assertThat(clientsServedIn(1)).containsExactly(3);
+        assertThat(clientsServedIn(1)).containsExactly(6);
     }
 
     @Test
@@ -181,9 +181,10 @@ class UploadsTest {
     void aClientThatHoardsSlotsGetsHalfLosesThemAndGoesLast() {
         IntStream.range(0, 6).forEach(i -> awaitSlot(0, 10_000));
         assertThat(clientsServedIn(1)).containsExactly(0, 0);
-        IntStream.range(1, 4).forEach(client -> awaitSlot(client, 10_000));
-        assertThat(clientsServedIn(10)).containsExactly(1, 2);
-        assertThat(clientsServedIn(40)).startsWith(3, 0);
+        IntStream.range(1, 6).forEach(client -> awaitSlot(client, 10_000));
+        assertThat(clientsServedIn(10)).containsExactly(1, 2, 3, 4);
+        assertThat(clientsServedIn(25)).containsExactly(5);
+        assertThat(clientsServedIn(15)).containsOnly(0);
     }
 
     @Test
@@ -217,5 +218,22 @@ class UploadsTest {
         uploads.onCredit(call, Credit.FIRST);
         uploads.send(call, new Reply(SELF, View.ZERO, call, Result.ok(Bytes.wrap(new byte[MB]))));
         assertThat(parts()).anyMatch(AnswerPart::isOffer);
+    }
+
+    @Test
+    void twoClientsThatStallDoNotKeepAThirdFromAnIdleLink() {
+        IntStream.range(0, 16).forEach(i -> uploads.onFetch(new FetchAnswer(offer(i % 2, MB), 0, 1, 3_600_000)));
+        clientsServedIn(1);
+        uploads.onFetch(new FetchAnswer(offer(2, MB), 0, PART, 8_000));
+        assertThat(clientsServedIn(70)).contains(2);
+    }
+
+    @Test
+    void aSlotServesTheFetchOfAClientThatStartedOver() {
+        HeldAnswer name = offer(0, MB);
+        uploads.onFetch(new FetchAnswer(name, 4 * PART, PART, 9_000));
+        uploads.onFetch(new FetchAnswer(name, 0, PART, 9_000));
+        uploads.onTick();
+        assertThat(parts()).extracting(AnswerPart::offset).contains(0);
     }
 }
