@@ -19,6 +19,7 @@ import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -108,6 +109,9 @@ public final class HealthJudge {
     /** @param heard includes the peer itself unless it cannot vote */
     private record LinkReport(Set<Integer> heard, OptionalLong clockOffset, long until) {}
 
+    /** The peers that have confirmed that this clock is too far ahead of theirs. That outlasts connections and epochs. */
+    private final Set<Integer> farBehind = new TreeSet<>();
+
     private final RefusalStreak refusals = new RefusalStreak();
 
     private ClusterConfig config;
@@ -170,9 +174,23 @@ public final class HealthJudge {
                 .map(ClusterConfig.ReplicaInfo::number)
                 .collect(Collectors.toUnmodifiableSet());
         OptionalLong offset = check.clock().millis() > 0 && config.versions().has(Versions.Feature.COMPARED_CLOCKS)
-                ? OptionalLong.of(ClockOffsets.measure(check.clock(), wallClockMillis))
+                ? OptionalLong.of(measureOffset(check, wallClockMillis))
                 : OptionalLong.empty();
         linkReports.put(config.replica(check.replica()).number(), new LinkReport(heard, offset, now + grace));
+    }
+
+    /** A greeting confirms no offset, so a confirmed one stands for as long as the peer's time agrees with it. */
+    private long measureOffset(CrossCheck check, long wallClockMillis) {
+        int peer = config.replica(check.replica()).number();
+        long skew = config.limits().get(Limit.MAX_CLOCK_SKEW);
+        long apparent = Math.max(0, wallClockMillis) - check.clock().millis();
+        long offset = farBehind.remove(peer) && apparent > skew
+                ? apparent
+                : ClockOffsets.measure(check.clock(), wallClockMillis);
+        if (offset > skew) {
+            farBehind.add(peer);
+        }
+        return offset;
     }
 
     /** There is a new connection to a peer. */

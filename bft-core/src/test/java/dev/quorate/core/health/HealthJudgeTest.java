@@ -267,6 +267,29 @@ class HealthJudgeTest {
         assertThat(verdictAt(0).healthAt(now, 0)).as("a long transfer").isEqualTo(CATCHING_UP);
     }
 
+    /** All peers connect anew, and tell their time. */
+    private ReplicaHealth healthIfAheadBy(long millis, long confirmedMillis) {
+        List<Integer> none = List.of();
+        for (int peer = 1; peer < 4; peer++) {
+            CrossCheck.Clock clock = new CrossCheck.Clock(1, confirmedMillis);
+            judge.connected(id(peer));
+            judge.linksReported(
+                    new CrossCheck(
+                            id(peer), none, SequenceNumber.ZERO, none, SequenceNumber.ZERO, none, none, none, clock),
+                    1 + millis,
+                    now);
+        }
+        return next(0, 0, 0, 0);
+    }
+
+    @Test
+    void greetingsDoNotHideAClockThatIsKnownToBeAhead() {
+        assertThat(healthIfAheadBy(30_000, 30_000)).isEqualTo(ReplicaHealth.WRONG_CLOCK);
+        assertThat(healthIfAheadBy(30_000, 0)).isEqualTo(ReplicaHealth.WRONG_CLOCK);
+        assertThat(healthIfAheadBy(5, 0)).isEqualTo(READY);
+        assertThat(healthIfAheadBy(30_000, 0)).as("a delay feigns nothing").isEqualTo(READY);
+    }
+
     @Test
     void aCrossCheckOfLevel3SaysNothingOfLinks() {
         judge.enter(CONFIG.withVersions(new Versions(3, 0)));
