@@ -55,7 +55,7 @@ public final class ClientProtocol {
     private int n;
 
     private int maxOutstanding;
-    private Duration timeout;
+
     private boolean fastReads;
     private PendingReads reads;
 
@@ -137,7 +137,6 @@ public final class ClientProtocol {
         maxOutstanding = config.limits().get(Limit.REQUESTS_PER_SESSION);
         admission.configure(config, by);
         outstanding.configure(config, by);
-        timeout = config.limits().period(Limit.CLIENT_TIMEOUT);
     }
 
     /** Continues the session in the next epoch: resends outstanding requests, and counts their replies from zero. */
@@ -278,7 +277,7 @@ public final class ClientProtocol {
         times.onInvoked(invocation);
         if (admit(invocation, invoke, effects)) {
             lastInvocation = invocation;
-            effects.add(new ClientEffect.StartTimer(deadline(invocation), timeout));
+            effects.add(new ClientEffect.StartTimer(deadline(invocation), Duration.ofNanos(times.timeout())));
         }
     }
 
@@ -441,7 +440,7 @@ public final class ClientProtocol {
         times.onInvoked(++lastInvocation);
         readInvocations.add(lastInvocation);
         reads.start(lastInvocation, invoke, effects);
-        effects.add(new ClientEffect.StartTimer(deadline(lastInvocation), timeout));
+        effects.add(new ClientEffect.StartTimer(deadline(lastInvocation), Duration.ofNanos(times.timeout())));
     }
 
     /** A read on which the replicas did not agree is ordered, unless its deadline has passed. */

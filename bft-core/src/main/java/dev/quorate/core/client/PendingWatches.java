@@ -175,9 +175,7 @@ final class PendingWatches {
         watch.isPatient = late.take(wish, available());
         watch.openedAt = times.now();
         open.put(wish.ticket(), watch);
-        if (watch.kind == Watch.Kind.HOLD) {
-            effects.add(new ClientEffect.StartTimer(timer(ClientTimer.Kind.WATCH_END, watch), wish.longest()));
-        }
+
         askAll(watch, effects);
     }
 
@@ -230,16 +228,20 @@ final class PendingWatches {
 
     // --- answers
 
+    private boolean isOwn(RequestId id) {
+        return id.client().equals(self) && id.session() == session;
+    }
+
     /** A watch has no deadline, so the session's calls go before its reports. */
     Optional<Downloads.Awaited> awaiting(RequestId id) {
-        return id.session() == session && open.containsKey(id.number())
+        return isOwn(id) && open.containsKey(id.number())
                 ? Optional.of(new Downloads.Awaited(times.now(), times.now() + NO_DEADLINE_NANOS))
                 : Optional.empty();
     }
 
     /** A replica offers a large report. */
     void onOffer(ReplicaId replica, RequestId id) {
-        if (!id.client().equals(self) || id.session() != session) {
+        if (!isOwn(id)) {
             return;
         }
         Open watch = open.get(id.number());
@@ -275,7 +277,7 @@ final class PendingWatches {
     }
 
     void receive(WatchReply reply, List<ClientEffect> effects) {
-        if (!reply.watch().client().equals(self) || reply.watch().session() != session) {
+        if (!isOwn(reply.watch())) {
             return;
         }
         Open watch = open.get(reply.watch().number());
@@ -561,6 +563,5 @@ final class PendingWatches {
         if (watch.answered.size() >= available()) {
             effects.add(new ClientEffect.StopTimer(timer(ClientTimer.Kind.WATCH_HEDGE, watch)));
         }
-        effects.add(new ClientEffect.StopTimer(timer(ClientTimer.Kind.WATCH_END, watch)));
     }
 }

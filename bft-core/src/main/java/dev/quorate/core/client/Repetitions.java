@@ -27,11 +27,15 @@ final class Repetitions {
 
     boolean isDue(Outstanding request, Result result, ClusterConfig config) {
         long number = request.id().number();
+        boolean isEvicted = result.outcome() == Result.Outcome.SESSION_EVICTED;
+        if (!isEvicted && result.outcome() != Result.Outcome.NUMBER_TOO_OLD) {
+            return false;
+        }
+        if (request.invoke.onlyReads()) {
+            return number > lastWrite; // Later reads may overtake it, but it must not see a later write.
+        }
         // All open requests of an evicted session end before the next session begins, so they keep their order.
-        boolean keepsTurn = result.outcome() == Result.Outcome.SESSION_EVICTED
-                || (result.outcome() == Result.Outcome.NUMBER_TOO_OLD && number == last);
-        // A later write may have executed, and a read must not see it.
-        return keepsTurn && (request.invoke.onlyReads() ? number > lastWrite : hasKey(request.invoke, config));
+        return (isEvicted || number == last) && hasKey(request.invoke, config);
     }
 
     /** Only if outcomes outlast the client's timeout, whatever a primary does to the agreed time. */

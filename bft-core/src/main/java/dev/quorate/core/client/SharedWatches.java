@@ -201,17 +201,10 @@ final class SharedWatches {
                         groups.remove(failure.ticket()),
                         ticket -> new ClientEffect.Fail(ticket, failure.reason()),
                         effects);
-            } else if (!timesWait(effect)) {
+            } else {
                 effects.add(effect);
             }
         }
-    }
-
-    /** Waits are timed for each call, and not for a watch. */
-    private static boolean timesWait(ClientEffect effect) {
-        return (effect instanceof ClientEffect.StartTimer start && start.timer().kind() == ClientTimer.Kind.WATCH_END)
-                || (effect instanceof ClientEffect.StopTimer stop
-                        && stop.timer().kind() == ClientTimer.Kind.WATCH_END);
     }
 
     private void onAnswer(Group group, MapChanges answer, List<ClientEffect> effects) {

@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** The bytes of requests that were ordered in the last {@value #RETRIES} times {@code clientRetryMillis}, and the least to expect. */
+/** The bytes that were ordered or sent in the last {@value #RETRIES} times {@code clientRetryMillis}, and the least to expect. */
 public final class Throughput {
     private static final int RETRIES = 4;
 
@@ -25,7 +25,7 @@ public final class Throughput {
         periodTicks = Math.max(RETRIES, RETRIES * retry / interval);
     }
 
-    public void onOrdered(long bytes) {
+    public void add(long bytes) {
         total += bytes;
     }
 

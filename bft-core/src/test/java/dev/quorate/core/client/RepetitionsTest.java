@@ -11,11 +11,12 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
+import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** When a client must not order an invocation again. */
+/** When a client may order an invocation again. */
 class RepetitionsTest {
     private static final RequestId FIRST = new RequestId(SELF, SESSION, 1);
     private static final Result FORGOTTEN = Result.error(Result.Outcome.NUMBER_TOO_OLD);
@@ -31,6 +32,17 @@ class RepetitionsTest {
         client.repliesTo(0, 0, FIRST, FORGOTTEN).repliesTo(1, 0, FIRST, FORGOTTEN);
 
         assertThat(ClientSteps.messagesIn(client.take(), Request.class)).isEmpty();
+    }
+
+    @Test
+    void aReadWhoseResultWasCrowdedOutByLaterReadsIsRepeated() {
+        client.reads(1, "first").whatever().reads(2, "second").whatever();
+
+        client.repliesTo(0, 0, FIRST, FORGOTTEN).repliesTo(1, 0, FIRST, FORGOTTEN);
+
+        assertThat(ClientSteps.messagesIn(client.take(), Request.class))
+                .extracting(Request::operation)
+                .containsExactly(Bytes.wrap("first".getBytes(StandardCharsets.UTF_8)));
     }
 
     @Test

@@ -208,7 +208,7 @@ public final class AdmissionQueue {
     /** A position has been given to the service, with these new requests. */
     public void onScheduled(List<Request> requests) {
         long bytes = requests.stream().mapToLong(Request::weight).sum();
-        throughput.onOrdered(bytes);
+        throughput.add(bytes);
         if (!waiting.isEmpty() && hasQueue() && isLong()) {
             credit += bytes * queue.clients() / (queue.clients() + pool.clients()) / 2;
         }

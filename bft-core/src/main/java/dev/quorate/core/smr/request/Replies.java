@@ -10,6 +10,7 @@ import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.ReadReply;
+import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
@@ -18,6 +19,7 @@ import dev.quorate.crypto.Bytes;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * What a replica sends to clients (Castro and Liskov 1999, section 5.1, "reducing communication"): one replica, chosen
@@ -74,7 +76,7 @@ public final class Replies {
                 backupsSuffice && ticksNeeded == 0 && view.primary(config.n()).equals(self);
         boolean isFirstOrLast = request.number() == 1 || result.outcome() == Result.Outcome.SESSION_EVICTED;
         if (!maySpare || isFirstOrLast || (isLarge(result) && isChosen(request))) {
-            send(request, reply(request, result, answer(request, result), view));
+            reply(request, result, answer(request, result), view);
         }
     }
 
@@ -92,7 +94,7 @@ public final class Replies {
             withheld.add(request);
         } else if ((!isForwarded || answeredForOthers.add(request.client()))
                 && (result.value().isEmpty() || answeredAgain.add(request))) {
-            send(request, reply(request, result, Answer.whole(result), view));
+            reply(request, result, Answer.whole(result), view);
         }
     }
 
@@ -105,7 +107,7 @@ public final class Replies {
     public void toQuestion(RequestId question, long session, View view) {
         Bytes value =
                 Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(session).array());
-        send(question, new Reply(self, view, question, Result.ok(value)));
+        uploads.send(question, new Reply(self, view, question, Result.ok(value)));
     }
 
     /** A status interval has passed. */
@@ -117,10 +119,7 @@ public final class Replies {
     }
 
     public void read(RequestId read, SequenceNumber stamp, Result result) {
-        Answer answer = answer(read, result);
-        if (!uploads.send(read, new ReadReply(self, read, stamp, answer))) {
-            uploads.send(read, new ReadReply(self, read, stamp, answer.digestOnly()));
-        }
+        send(read, answer(read, result), answer -> new ReadReply(self, read, stamp, answer));
     }
 
     /**
@@ -130,10 +129,10 @@ public final class Replies {
         read(read, executed, Result.error(Result.Outcome.SERVICE_FAILED));
     }
 
-    private Reply reply(RequestId request, Result result, Answer answer, View view) {
+    private void reply(RequestId request, Result result, Answer answer, View view) {
         boolean isForReceipt = result.outcome() == Result.Outcome.STATED;
-        return new Reply(
-                self, view, request, answer, isForReceipt ? sealer.signStatement(answer.digest()) : Bytes.EMPTY);
+        Bytes signature = isForReceipt ? sealer.signStatement(answer.digest()) : Bytes.EMPTY;
+        send(request, answer, sent -> new Reply(self, view, request, sent, signature));
     }
 
     private Answer answer(RequestId request, Result result) {
@@ -149,11 +148,9 @@ public final class Replies {
     }
 
     /** If the result has to be fetched, its digest follows the offer: the client's quorum should not wait for a transfer. */
-    private void send(RequestId request, Reply reply) {
-        if (!uploads.send(request, reply)) {
-            uploads.send(
-                    request,
-                    new Reply(self, reply.view(), request, reply.answer().digestOnly(), reply.signature()));
+    private void send(RequestId call, Answer answer, Function<Answer, ReplicaMessage> message) {
+        if (!uploads.send(call, message.apply(answer))) {
+            uploads.send(call, message.apply(answer.digestOnly()));
         }
     }
 }

@@ -18,8 +18,9 @@ import java.util.function.BiConsumer;
  * measurements predict that asks for a <i>slot</i>. Other transfers never wait here, whatever faulty clients do.
  *
  * <p>A slot is free while those in use could finish within an eighth of {@code clientTimeoutMillis}, at their recent rate or the
- * {@linkplain Throughput#floorPerTick floor}. They are half done on average, so a transfer takes a quarter of that timeout. Clients take
- * turns. A transfer that lacks twice the time it should need is passed over, unless no slot is in use.
+ * {@linkplain Throughput#floorPerTick floor}. They are half done on average, so a transfer takes a quarter of that timeout. The first
+ * {@value #FEW_SLOTS} slots need only meet their own deadlines. Clients take turns.
+ * A transfer that lacks twice the time it should need is passed over, unless no slot is in use.
  */
 final class UploadSlots {
 
@@ -60,7 +61,7 @@ final class UploadSlots {
     }
 
     private void serve(Upload upload, FetchAnswer fetch) {
-        throughput.onOrdered(fetch.length());
+        throughput.add(fetch.length());
         send.accept(upload, fetch);
     }
 

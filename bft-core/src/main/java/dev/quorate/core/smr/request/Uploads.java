@@ -9,6 +9,7 @@ import dev.quorate.core.message.Credit;
 import dev.quorate.core.message.FetchAnswer;
 import dev.quorate.core.message.HeldAnswer;
 import dev.quorate.core.message.ReplicaMessage;
+import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
@@ -36,9 +37,30 @@ import java.util.TreeMap;
 public final class Uploads {
     static final int HELD_BYTES = 32 << 20;
 
+    private static final class Session {
+        private long credit;
+
+        /** The latest request whose result has used credit; null before the first. */
+        private RequestId lastResult;
+
+        /** A result up to the latest may still be in transit, and only the client can tell. */
+        private boolean tryCharge(RequestId call, boolean isResult, int length) {
+            boolean mayBeRepeat = isResult
+                    && lastResult != null
+                    && lastResult.session() == call.session()
+                    && call.number() <= lastResult.number();
+            if (mayBeRepeat || credit < length) {
+                return false;
+            }
+            credit -= length;
+            lastResult = isResult ? call : lastResult;
+            return true;
+        }
+    }
+
     private static final class Client {
         /** By the session's name, the least recently used first. */
-        private final Map<Long, Long> credits = new LinkedHashMap<>(4, 0.75f, true);
+        private final Map<Long, Session> sessions = new LinkedHashMap<>(4, 0.75f, true);
 
         /** By serial number. */
         private final NavigableMap<Long, Upload> uploads = new TreeMap<>();
@@ -72,10 +94,11 @@ public final class Uploads {
     }
 
     public void onCredit(RequestId question, Credit credit) {
-        Map<Long, Long> credits = clients.computeIfAbsent(question.client(), first -> new Client()).credits;
-        credits.put(RequestId.sessionName(question.session()), credit.bytes());
-        if (credits.size() > creditsPerClient) {
-            credits.remove(credits.keySet().iterator().next());
+        Map<Long, Session> sessions = clients.computeIfAbsent(question.client(), first -> new Client()).sessions;
+        sessions.computeIfAbsent(RequestId.sessionName(question.session()), first -> new Session()).credit =
+                credit.bytes();
+        if (sessions.size() > creditsPerClient) {
+            sessions.remove(sessions.keySet().iterator().next());
         }
     }
 
@@ -83,7 +106,7 @@ public final class Uploads {
     public boolean send(RequestId call, ReplicaMessage message) {
         Verified<ReplicaMessage> answer = sealer.seal(message);
         int length = answer.frame().length();
-        boolean isWhole = !Credit.isNeeded(call, length) || tryCharge(call, length);
+        boolean isWhole = !Credit.isNeeded(call, length) || tryCharge(call, message instanceof Reply, length);
         if (isWhole) {
             effects.add(new Effect.SendToClient(call.client(), call.session(), answer));
         } else {
@@ -92,14 +115,10 @@ public final class Uploads {
         return isWhole;
     }
 
-    private boolean tryCharge(RequestId call, int length) {
+    private boolean tryCharge(RequestId call, boolean isResult, int length) {
         Client client = clients.get(call.client());
-        long session = RequestId.sessionName(call.session());
-        Long credit = client == null ? null : client.credits.get(session);
-        if (credit != null && credit >= length) {
-            client.credits.put(session, credit - length);
-        }
-        return credit == null || credit >= length;
+        Session session = client == null ? null : client.sessions.get(RequestId.sessionName(call.session()));
+        return session == null || session.tryCharge(call, isResult, length);
     }
 
     private boolean makeRoom(HeldAnswer name) {

@@ -53,7 +53,7 @@ public final class Relay {
                     && peers.inTransit().hasAnswered(peer, unconfirmed.element().mark())) {
                 int bytes = unconfirmed.remove().bytes();
                 bytesInTransit -= bytes;
-                delivered.onOrdered(bytes);
+                delivered.add(bytes);
             }
         }
 

@@ -36,7 +36,7 @@ final class LargeRequests {
     }
 
     void onOrdered(long bytes) {
-        throughput.onOrdered(bytes);
+        throughput.add(bytes);
         onAnnounced(bytes);
     }
 

@@ -103,6 +103,17 @@ class UploadsTest {
     }
 
     @Test
+    void aResultIsSentUnaskedOnlyOnceWhateverTheCredit() {
+        grant(0, 64 << 10);
+        Reply reply = answer(0, 20_000);
+        grant(0, 64 << 10);
+
+        uploads.send(reply.request(), reply);
+
+        assertThat(sent()).extracting(Message::type).containsExactly(MessageType.REPLY, MessageType.ANSWER_PART);
+    }
+
+    @Test
     void aPartIsThatRangeOfTheFrame() {
         grant(0, 0);
         Bytes frame = SEALER.seal(answer(0, 5_000)).frame();
