@@ -308,4 +308,45 @@ class DownloadsTest {
                 .extracting(FetchAnswer::length)
                 .containsExactly(5_000);
     }
+
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void aCopyThatAwaitsItsSlotIsReleasedOnceAnotherArrives(boolean arrives) {
+        stall(0);
+        client.invokes(2, "b").whatever();
+        RequestId call = new RequestId(ClientSteps.SELF, ClientSteps.SESSION, 2);
+        HeldAnswer waiting = offer(0, MessageType.REPLY, call, 100_000).get(0).answer();
+        FetchAnswer rival = offer(1, MessageType.REPLY, call, 100_000).get(0);
+        if (arrives) {
+            serve(1, rival).whatever();
+        }
+        assertThat(fetchesAfter(1).contains(FetchAnswer.release(waiting))).isEqualTo(arrives);
+    }
+
+    /** The credits that a replica gets in the question for an id when it connects. It must get no other. */
+    private List<Credit> creditsInQuestionTo(int replica) {
+        List<Request> sent = ClientSteps.messagesIn(client.regains(replica).take(), Request.class);
+        assertThat(client.creditOf(replica)).isNull();
+        return sent.stream().flatMap(request -> Credit.in(request).stream()).toList();
+    }
+
+    @Test
+    void theQuestionForAnIdIsTheOnlyCreditUntilItIsAnswered() {
+        client = ClientSteps.beforeItsSessionIsOpen();
+        assertThat(creditsInQuestionTo(0)).containsExactly(Credit.FIRST);
+        assertThat(creditsInQuestionTo(1)).containsExactly(Credit.FIRST);
+
+        client.retryTimerFires().whatever().loses(0).whatever();
+        assertThat(creditsInQuestionTo(0)).containsExactly(Credit.FIRST);
+
+        client.epochBegins().whatever().loses(1).whatever();
+        assertThat(creditsInQuestionTo(1)).containsExactly(Credit.FIRST);
+    }
+
+    @Test
+    void aReplicaThatHasForgottenItsCreditIsToldAgainAfterALargeAnswer() {
+        client.waits(200).whatever().replies(1, 1, LARGE).whatever();
+        assertThat(client.creditOf(1)).isEqualTo(new Credit(0));
+        assertThat(client.replies(1, 1, LARGE).creditOf(1)).isEqualTo(new Credit(0));
+    }
 }
