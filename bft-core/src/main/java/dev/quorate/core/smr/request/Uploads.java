@@ -40,7 +40,7 @@ public final class Uploads {
     private static final class Session {
         private long credit;
 
-        /** The latest request whose result has used credit; null before the first. */
+        /** The latest request whose result was sent or offered; null before the first. */
         private RequestId lastResult;
 
         /** A result up to the latest may still be in transit, and only the client can tell. */
@@ -49,11 +49,11 @@ public final class Uploads {
                     && lastResult != null
                     && lastResult.session() == call.session()
                     && call.number() <= lastResult.number();
+            lastResult = isResult && !mayBeRepeat ? call : lastResult;
             if (mayBeRepeat || credit < length) {
                 return false;
             }
             credit -= length;
-            lastResult = isResult ? call : lastResult;
             return true;
         }
     }

@@ -247,4 +247,16 @@ class UploadsTest {
         uploads.onTick();
         assertThat(parts()).extracting(AnswerPart::offset).contains(0);
     }
+
+    @Test
+    void aResultThatIsBeingFetchedIsNotAlsoSentUnasked() {
+        grant(0, 0);
+        Reply reply = answer(0, 40_000);
+        grant(0, 64 << 10);
+        assertThat(isServed(parts().get(0).answer())).isTrue();
+
+        uploads.send(reply.request(), reply);
+
+        assertThat(sent()).extracting(Message::type).containsExactly(MessageType.ANSWER_PART);
+    }
 }
