@@ -31,11 +31,13 @@ final class Repetitions {
         if (!isEvicted && result.outcome() != Result.Outcome.NUMBER_TOO_OLD) {
             return false;
         }
-        if (request.invoke.onlyReads()) {
-            return number > lastWrite; // Later reads may overtake it, but it must not see a later write.
-        }
         // All open requests of an evicted session end before the next session begins, so they keep their order.
-        return (isEvicted || number == last) && hasKey(request.invoke, config);
+        boolean keepsTurn = isEvicted || number == last;
+        if (request.invoke.onlyReads()) {
+            // Only fast reads may overtake each other. No repetition may see a later write.
+            return (keepsTurn || config.fastReads()) && number > lastWrite;
+        }
+        return keepsTurn && hasKey(request.invoke, config);
     }
 
     /** Only if outcomes outlast the client's timeout, whatever a primary does to the agreed time. */

@@ -11,7 +11,6 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
-import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,14 +34,28 @@ class RepetitionsTest {
     }
 
     @Test
-    void aReadWhoseResultWasCrowdedOutByLaterReadsIsRepeated() {
-        client.reads(1, "first").whatever().reads(2, "second").whatever();
+    void anOrderedReadDoesNotSeeANewerStateThanALaterRead() {
+        client.reads(1, "get").whatever().reads(2, "get").whatever();
+        client.replies(0, 2, "old").replies(1, 2, "old").whatever();
 
         client.repliesTo(0, 0, FIRST, FORGOTTEN).repliesTo(1, 0, FIRST, FORGOTTEN);
 
-        assertThat(ClientSteps.messagesIn(client.take(), Request.class))
-                .extracting(Request::operation)
-                .containsExactly(Bytes.wrap("first".getBytes(StandardCharsets.UTF_8)));
+        client.stopsTimer(-1).completes(1, FORGOTTEN).nothingElse();
+    }
+
+    @Test
+    void aFastReadWhoseResultWasCrowdedOutByLaterReadsIsRepeated() {
+        ClientSteps fast = ClientSteps.withFastReads();
+        fast.reads(1, "first").whatever().reads(2, "second").whatever();
+        fast.loses(2).whatever().loses(3);
+        assertThat(ClientSteps.messagesIn(fast.take(), Request.class)).hasSize(2);
+        fast.regains(2).whatever();
+
+        for (int replica = 0; replica < 3; replica++) {
+            fast.repliesTo(replica, 0, FIRST, FORGOTTEN);
+        }
+
+        fast.sends(0, 3, "first");
     }
 
     @Test
