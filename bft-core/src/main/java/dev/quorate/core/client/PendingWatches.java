@@ -235,7 +235,7 @@ final class PendingWatches {
     /** A watch has no deadline, so the session's calls go before its reports. */
     Optional<Downloads.Awaited> awaiting(RequestId id) {
         return isOwn(id) && open.containsKey(id.number())
-                ? Optional.of(new Downloads.Awaited(times.now(), times.now() + NO_DEADLINE_NANOS))
+                ? Optional.of(new Downloads.Awaited(open.get(id.number()).openedAt, times.now() + NO_DEADLINE_NANOS))
                 : Optional.empty();
     }
 

@@ -2,7 +2,10 @@ package dev.quorate.core.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.MapChanges;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.AnswerPart;
 import dev.quorate.core.message.Credit;
@@ -12,12 +15,21 @@ import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.message.Watch;
+import dev.quorate.core.message.WatchReply;
 import dev.quorate.core.smr.CongestionWindow;
+import dev.quorate.core.smr.Effects;
+import dev.quorate.core.smr.request.Uploads;
+import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -348,5 +360,44 @@ class DownloadsTest {
         client.waits(200).whatever().replies(1, 1, LARGE).whatever();
         assertThat(client.creditOf(1)).isEqualTo(new Credit(0));
         assertThat(client.replies(1, 1, LARGE).creditOf(1)).isEqualTo(new Credit(0));
+    }
+
+    /** Three 20 kB watch answers a second, on a link that carries two. */
+    @Test
+    void watchReportsStopQueueingOnASlowLink() {
+        client = ClientSteps.withManyOutstanding();
+        Sealer sealer = client.cluster().replicaSealer(1);
+        Uploads uploads =
+                new Uploads(new ReplicaId(1), client.cluster().config().limits(), sealer, new Effects());
+        uploads.onCredit(FIRST, Credit.FIRST);
+        Deque<WatchReply> link = new ArrayDeque<>();
+
+        for (int second = 0; second < 40; second++) {
+            for (int i = 1; i <= 3; i++) {
+                WatchReply reply = largeReportForNewWatch(3 * second + i);
+                if (uploads.send(reply.watch(), reply)) {
+                    link.add(reply);
+                }
+            }
+            for (int i = 0; i < 2 && !link.isEmpty(); i++) {
+                client.waits(500)
+                        .whatever()
+                        .on(new ClientEvent.WatchReplyReceived(sealer.seal(link.remove())))
+                        .whatever();
+                Optional.ofNullable(client.creditOf(1)).ifPresent(credit -> uploads.onCredit(FIRST, credit));
+            }
+        }
+
+        assertThat(link.size() * 20_000).isLessThan(128 << 10);
+    }
+
+    private WatchReply largeReportForNewWatch(int ticket) {
+        Bytes key = ClientSteps.bytes("k" + ticket);
+        SequenceNumber after = new SequenceNumber(10);
+        client.on(new ClientEvent.Watch(ticket, KeyRange.key(key), Optional.of(after), Duration.ofHours(1)));
+        RequestId id = ClientSteps.messagesIn(client.take(), Watch.class).get(0).id();
+        MapChanges.Change change = new MapChanges.Change(after.next(), key, Optional.of(Bytes.wrap(new byte[20_000])));
+        return new WatchReply(
+                new ReplicaId(1), id, new WatchReply.Report(after, List.of(change), after.next(), after.next()));
     }
 }

@@ -93,7 +93,7 @@ final class UploadSlots {
         for (Waiting next : queue) {
             Upload upload = next.upload();
             boolean hasSlot = usedBy.containsKey(upload.client());
-            if (fits(next, used)
+            if (fits(next, used, hasSlot ? inUse.size() : usedBy.size())
                     && !(hasSlot && isTurnOwed)
                     && usedBy.getOrDefault(upload.client(), 0L) < halfCapacity()) {
                 used += charge(upload, usedBy);
@@ -107,9 +107,10 @@ final class UploadSlots {
         }
     }
 
-    private boolean fits(Waiting next, long used) {
+    /** @param slots those in use. Against a client that has none, each other client counts once */
+    private boolean fits(Waiting next, long used, int slots) {
         long bytes = next.upload().missingBytes();
-        if (inUse.size() < FEW_SLOTS && (FEW_SLOTS + 1) * bytes <= 2 * capacity(next.deadlineTick() - tick)) {
+        if (slots < FEW_SLOTS && (FEW_SLOTS + 1) * bytes <= 2 * capacity(next.deadlineTick() - tick)) {
             return true;
         }
         return used < capacity(transferTicks) && 2 * used + bytes <= capacity(ticksForWhole(next));

@@ -192,9 +192,10 @@ class UploadsTest {
     void aClientThatHoardsSlotsGetsHalfLosesThemAndGoesLast() {
         IntStream.range(0, 6).forEach(i -> awaitSlot(0, 10_000));
         assertThat(clientsServedIn(1)).containsExactly(0, 0);
-        IntStream.range(1, 6).forEach(client -> awaitSlot(client, 10_000));
-        assertThat(clientsServedIn(10)).containsExactly(1, 2, 3, 4);
-        assertThat(clientsServedIn(25)).containsExactly(5);
+        IntStream.range(1, 7).forEach(client -> awaitSlot(client, 10_000));
+
+        assertThat(clientsServedIn(10)).containsExactly(1, 2, 3, 4, 5);
+        assertThat(clientsServedIn(35)).containsExactly(6, 0);
         assertThat(clientsServedIn(15)).containsOnly(0);
     }
 
@@ -258,5 +259,13 @@ class UploadsTest {
         uploads.send(reply.request(), reply);
 
         assertThat(sent()).extracting(Message::type).containsExactly(MessageType.ANSWER_PART);
+    }
+
+    @Test
+    void tinySlotsOfOneClientDoNotUseUpTheSix() {
+        IntStream.range(0, 6).forEach(i -> uploads.onFetch(new FetchAnswer(offer(0, 3_000), 0, 1, 10_000)));
+        clientsServedIn(1);
+        IntStream.range(1, 6).forEach(client -> awaitSlot(client, 10_000));
+        assertThat(clientsServedIn(2)).containsExactly(1, 2, 3, 4, 5);
     }
 }
