@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.receipt.Recoveries;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.UsigIdentity;
@@ -309,6 +310,7 @@ public final class ClusterChange {
                 .epoch(Epoch.planned(inForce.epoch().number() + 1, 0))
                 .versions(versions)
                 .revokedClients(revokedClients())
+                .recoveries(recoveriesAfter(inForce, versions))
                 .build();
         requireSuccessor(inForce, next);
         require(
@@ -320,6 +322,14 @@ public final class ClusterChange {
             ConfigurationSize.requireSignable(inForce, next);
         }
         return next;
+    }
+
+    /** The record begins with the epoch that the raise to level 6 ends. */
+    static Recoveries recoveriesAfter(ClusterConfig inForce, Versions next) {
+        Versions.Feature recorded = Versions.Feature.RECORDED_RECOVERIES;
+        return next.has(recorded) && !inForce.versions().has(recorded)
+                ? new Recoveries(inForce.epoch().number(), new TreeMap<>())
+                : inForce.recoveries();
     }
 
     private NumberRanges revokedClients() {

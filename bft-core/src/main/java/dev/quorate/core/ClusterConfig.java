@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import dev.quorate.core.receipt.Recoveries;
 import dev.quorate.core.runtime.Library;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
@@ -33,6 +34,7 @@ import java.util.regex.Pattern;
  * @param versions the feature level and the service version
  * @param revokedClients the ids of former clients. The service may still keep data for them, so no new client gets one. Requires
  *     level 3
+ * @param recoveries the recoveries so far, which no reconfiguration may alter. Requires level 6
  */
 public record ClusterConfig(
         Bytes clusterId,
@@ -46,7 +48,8 @@ public record ClusterConfig(
         Administrators administrators,
         Epoch epoch,
         Versions versions,
-        NumberRanges revokedClients) {
+        NumberRanges revokedClients,
+        Recoveries recoveries) {
 
     public static final int CLUSTER_ID_BYTES = 16;
     /** The maximum number of replicas. The protocols' all-to-all communication makes larger clusters impractical. */
@@ -226,6 +229,36 @@ public record ClusterConfig(
                 NumberRanges.NONE);
     }
 
+    /** Creates a configuration without recoveries. */
+    public ClusterConfig(
+            Bytes clusterId,
+            Protocol protocol,
+            String signatureScheme,
+            List<ReplicaInfo> replicas,
+            List<ClientInfo> clients,
+            Limits limits,
+            boolean fastReads,
+            Optional<UsigConfig> usig,
+            Administrators administrators,
+            Epoch epoch,
+            Versions versions,
+            NumberRanges revokedClients) {
+        this(
+                clusterId,
+                protocol,
+                signatureScheme,
+                replicas,
+                clients,
+                limits,
+                fastReads,
+                usig,
+                administrators,
+                epoch,
+                versions,
+                revokedClients,
+                Recoveries.NONE);
+    }
+
     public ClusterConfig {
         replicas = List.copyOf(replicas);
         clients = List.copyOf(clients);
@@ -253,6 +286,9 @@ public record ClusterConfig(
                     "a client's right to back up needs level 2: raise the level first. A program that copies a configuration must keep its versions, as toBuilder() does");
         }
         requireLevel(versions, limits, revokedClients);
+        if (!recoveries.equals(Recoveries.NONE) && !versions.has(Versions.Feature.RECORDED_RECOVERIES)) {
+            throw new IllegalArgumentException("recoveries needs level 6");
+        }
         if (usig.isPresent()) {
             requireFit(usig.get(), protocol, replicas.size());
         }
@@ -520,6 +556,7 @@ public record ClusterConfig(
         private Epoch epoch;
         private Versions versions;
         private NumberRanges revokedClients;
+        private Recoveries recoveries;
 
         private Builder(ClusterConfig original) {
             clusterId = original.clusterId;
@@ -534,6 +571,7 @@ public record ClusterConfig(
             epoch = original.epoch;
             versions = original.versions;
             revokedClients = original.revokedClients;
+            recoveries = original.recoveries;
         }
 
         public Builder clusterId(Bytes value) {
@@ -591,6 +629,11 @@ public record ClusterConfig(
             return this;
         }
 
+        public Builder recoveries(Recoveries value) {
+            recoveries = value;
+            return this;
+        }
+
         /**
          * Builds the configuration.
          *
@@ -609,7 +652,8 @@ public record ClusterConfig(
                     administrators,
                     epoch,
                     versions,
-                    revokedClients);
+                    revokedClients,
+                    recoveries);
         }
     }
 }

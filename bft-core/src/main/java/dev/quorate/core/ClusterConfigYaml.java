@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.receipt.Recoveries;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.PublicKey;
@@ -18,6 +19,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -37,6 +41,7 @@ final class ClusterConfigYaml {
     private static final int MAX_DEPTH = 8;
 
     private static final String REVOKED = "revokedClients";
+    private static final String RECOVERIES = "recoveries";
 
     private static final List<String> KEYS = List.of(
             "format",
@@ -125,13 +130,17 @@ final class ClusterConfigYaml {
                         administrators(root, scheme),
                         epoch(root),
                         versions,
-                        revokedClients(root)));
+                        revokedClients(root),
+                        recoveries(root)));
     }
 
     private Set<String> topKeys() {
         Set<String> known = known(KEYS, "serviceVersion");
         if (versions.has(Versions.Feature.REVOKED_CLIENTS)) {
             known.add(REVOKED);
+        }
+        if (versions.has(Versions.Feature.RECORDED_RECOVERIES)) {
+            known.add(RECOVERIES);
         }
         return known;
     }
@@ -140,6 +149,21 @@ final class ClusterConfigYaml {
         return root.containsKey(REVOKED)
                 ? checked(REVOKED, () -> NumberRanges.parse(string(root, REVOKED, "the document")))
                 : NumberRanges.NONE;
+    }
+
+    private Recoveries recoveries(Map<?, ?> root) {
+        if (!root.containsKey(RECOVERIES)) {
+            return Recoveries.NONE;
+        }
+        Map<?, ?> given = map(root.get(RECOVERIES), RECOVERIES);
+        requireKeys(given, RECOVERIES, Set.of("since", "checkpoints"));
+        SortedMap<Long, SequenceNumber> checkpoints = new TreeMap<>();
+        for (Object entry : list(given, "checkpoints")) {
+            Map<?, ?> one = map(entry, RECOVERIES);
+            requireKeys(one, RECOVERIES, Set.of("epoch", "position"));
+            checkpoints.put(number(one, "epoch", RECOVERIES), new SequenceNumber(number(one, "position", RECOVERIES)));
+        }
+        return new Recoveries(number(given, "since", RECOVERIES), checkpoints);
     }
 
     private Versions versions(Map<?, ?> root) {
@@ -393,6 +417,7 @@ final class ClusterConfigYaml {
                     .append("\"\n");
         }
         out.append(administrators(config.administrators())).append(epoch(config.epoch()));
+        out.append(recoveries(config.recoveries()));
         out.append("\n"
                         + "# Limits and periods, the same for all members. A line that starts with # shows a"
                         + " default: take the #")
@@ -441,6 +466,18 @@ final class ClusterConfigYaml {
                 .forEach(key ->
                         out.append("    - \"").append(key.encoded().toHex()).append("\"\n"));
         return out.toString();
+    }
+
+    private static String recoveries(Recoveries recoveries) {
+        if (recoveries.equals(Recoveries.NONE)) {
+            return "";
+        }
+        StringJoiner list = new StringJoiner("").setEmptyValue(" []");
+        recoveries
+                .checkpoints()
+                .forEach((epoch, at) -> list.add("\n    - {epoch: " + epoch + ", position: " + at.value() + "}"));
+        return "\n# The recoveries since an epoch. Results after their checkpoints may have changed. Do not edit.\n"
+                + RECOVERIES + ":\n  since: " + recoveries.since() + "\n  checkpoints:" + list + "\n";
     }
 
     private static String epoch(Epoch epoch) {

@@ -202,10 +202,21 @@ public final class Decision {
      * changing its batch.
      */
     public boolean withdraws(long signedInEpoch, ClientId client, SequenceNumber position) {
-        return signedInEpoch == Epoch.numberOf(epoch)
+        return signedInEpoch == epoch()
                 && (position.isAfter(terms.upTo().orElseThrow())
-                        || terms.refuses(client, position)
+                        || (terms.refuses(client, position)
+                                && checkpoint().map(position::isAfter).orElse(true))
                         || changes.contains(position.value()));
+    }
+
+    /** Returns the number of the epoch that this decision ends. */
+    public long epoch() {
+        return Epoch.numberOf(epoch);
+    }
+
+    /** Returns the stable checkpoint, up to which no call is refused whatever the terms say. Empty below feature level 6. */
+    public Optional<SequenceNumber> checkpoint() {
+        return NextConfigurations.parse(configuration).recoveries().checkpoint(epoch());
     }
 
     /** Returns the position at which the epoch ends. */
@@ -244,7 +255,7 @@ public final class Decision {
                     + inForce.epoch() + ". A decision applies once, and to one epoch only");
         }
         try {
-            return new SignedChange(configuration, new TreeMap<>()).next(inForce);
+            return new SignedChange(configuration, new TreeMap<>()).next(inForce, true);
         } catch (IllegalArgumentException e) {
             throw new ConfigException("the decision does not apply to this cluster: " + e.getMessage(), e);
         }

@@ -38,6 +38,10 @@ final class Fingerprints {
         add("epoch", config.epoch().code());
         add("begin", config.epoch().begin().value());
         add("state", config.epoch().state().toHex());
+        if (config.recoveries().since() > 0) {
+            add("recoveries.since", config.recoveries().since());
+        }
+        config.recoveries().checkpoints().forEach((epoch, at) -> add("recovery." + epoch, at.value()));
     }
 
     private void members(ClusterConfig config) {

@@ -190,7 +190,7 @@ public final class Recovery implements Closeable {
         boolean needsVersion2 =
                 backups.position().isAfter(last) || inForce.versions().has(Versions.Feature.LASTING_OUTCOMES);
         boolean endsEveryCall = given.map(Decision::endsEveryCall).orElse(needsVersion2);
-        ClusterConfig next = next(log.run(last, endsEveryCall, terms::refuses), terms.revoked());
+        ClusterConfig next = recorded(next(log.run(last, endsEveryCall, terms::refuses), terms.revoked()), given);
         // The parties' files may differ in addresses, and their releases in comments.
         Bytes configuration = given.filter(
                         decision -> decision.next(inForce).fingerprint().equals(next.fingerprint()))
@@ -233,6 +233,19 @@ public final class Recovery implements Closeable {
         } catch (IllegalArgumentException e) {
             throw new ConfigException(e.getMessage(), e);
         }
+    }
+
+    /** Accepts a proposer's earlier checkpoint, which only casts more doubt, because its backups may have lacked the newest. */
+    private ClusterConfig recorded(ClusterConfig next, Optional<Decision> given) {
+        if (!next.versions().has(Versions.Feature.RECORDED_RECOVERIES)) {
+            return next;
+        }
+        SequenceNumber kept = given.flatMap(Decision::checkpoint)
+                .filter(checkpoint()::isAfter)
+                .orElse(checkpoint());
+        return next.toBuilder()
+                .recoveries(next.recoveries().with(inForce.epoch().number(), kept))
+                .build();
     }
 
     /** Returns the newest stable checkpoint. No call up to this position can be refused. */

@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.receipt.Recoveries;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.PublicKey;
@@ -104,6 +105,7 @@ final class RestoredConfig {
                     .fastReads(old.fastReads())
                     .usig(usigs)
                     .epoch(first)
+                    .recoveries(Recoveries.NONE)
                     .versions(old.versions())
                     .revokedClients(old.versions().has(Versions.Feature.REVOKED_CLIENTS) ? revoked : NumberRanges.NONE)
                     .build();

@@ -1,6 +1,7 @@
 package dev.quorate.core;
 
 import dev.quorate.core.proof.Excerpt;
+import dev.quorate.core.receipt.Recoveries;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.PublicKey;
@@ -128,6 +129,11 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
 
     /** Returns the proposed configuration without checking signatures. */
     public ClusterConfig next(ClusterConfig inForce) {
+        return next(inForce, false);
+    }
+
+    /** @param isRecovery whether this is the configuration of a decision, which must record its own recovery */
+    ClusterConfig next(ClusterConfig inForce, boolean isRecovery) {
         if (configuration.length() > MAX_CONFIGURATION_BYTES) {
             throw new IllegalArgumentException("the configuration has " + configuration.length()
                     + " bytes, and may have " + MAX_CONFIGURATION_BYTES);
@@ -135,6 +141,14 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
         ClusterConfig next = NextConfigurations.parse(configuration);
         ClusterChange.requireSuccessor(inForce, next);
         Excerpt.requireTrue(inForce, next, configuration);
+        Recoveries expected = ClusterChange.recoveriesAfter(inForce, next.versions());
+        if (isRecovery && next.versions().has(Versions.Feature.RECORDED_RECOVERIES)) {
+            long ended = inForce.epoch().number();
+            expected = expected.with(ended, next.recoveries().checkpoint(ended).orElse(SequenceNumber.ZERO));
+        }
+        if (!next.recoveries().equals(expected)) {
+            throw new IllegalArgumentException("the change falsifies the record of recoveries");
+        }
         return next;
     }
 

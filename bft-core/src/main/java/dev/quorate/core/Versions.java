@@ -91,6 +91,8 @@ public record Versions(int level, int service) {
         SAFE_JOURNAL_BOUNDS(5),
         /** Level 5: a NEW-VIEW of PBFT quotes the signature of each vote once. */
         SHORT_NEW_VIEWS(5),
+        /** Level 6: the configuration records every recovery. */
+        RECORDED_RECOVERIES(6),
         /** Level 6: a request releases the results that its client has received, and a new cluster allows 512 requests per session. */
         DEEP_SESSIONS(6);
 

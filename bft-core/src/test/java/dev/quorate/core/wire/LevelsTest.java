@@ -31,6 +31,7 @@ import dev.quorate.core.message.Reservation;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Statement;
 import dev.quorate.core.proof.Excerpt;
+import dev.quorate.core.receipt.Recoveries;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.state.Bookkeeping;
@@ -294,7 +295,10 @@ class LevelsTest {
                             .with(Limit.TIMERS_PER_BATCH, 8)
                             .with(Limit.JOURNAL_MIB, 64)
                             .with(Limit.TOOLBOX_QUOTA_PERCENT, 200));
-            for (ClusterConfig config : List.of(first, second, third, fourth, named, fifth)) {
+            ClusterConfig sixth = first.withVersions(new Versions(6, 0)).toBuilder()
+                    .recoveries(new Recoveries(2, new TreeMap<>()).with(3, AT))
+                    .build();
+            for (ClusterConfig config : List.of(first, second, third, fourth, named, fifth, sixth)) {
                 String settings = config.toYaml().replaceAll("#.*", "").replaceAll("\\s+\n", "\n");
                 facts.add("configuration of " + protocol + " at level "
                         + config.versions().level() + (config.equals(named) ? " with a name" : "") + ": fingerprint "

@@ -11,9 +11,11 @@ import dev.quorate.core.NumberRanges;
 import dev.quorate.core.Recovery;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
+import dev.quorate.core.Versions;
 import dev.quorate.core.backup.BackupSet;
 import dev.quorate.core.backup.Seeding;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.disk.PowerFailure;
 import dev.quorate.simulator.disk.SimulatedDisk;
 import dev.quorate.simulator.kernel.Randomness;
@@ -122,12 +124,26 @@ public final class Parties {
                 return proposed;
             }
         });
+        checkRecord(decision.next(config));
         world.note("decision", "operator", "decides " + terms + ", with changes at [" + decision.changes() + "]");
         reachIf(leavesOutBadCall && incident.isBadCallKeyed(), Situation.KEYED_CALL_REFUSED);
         reachIf(givesUp && !decision.changes().isEmpty(), Situation.RESULTS_GIVEN_UP);
         reachIf(revokes, Situation.DECISION_REVOKES);
         List<Identity> signers = random.shuffled(world.members().replicas()).subList(0, SignedChange.needed(config));
         return decision.with(decision.signed().signedBy(config, signers));
+    }
+
+    /** Checkers believe every result up to the recorded checkpoint. */
+    private void checkRecord(ClusterConfig next) {
+        long believed = next.recoveries()
+                .checkpoint(config.epoch().number())
+                .map(SequenceNumber::value)
+                .orElse(Long.MAX_VALUE);
+        if (next.versions().has(Versions.Feature.RECORDED_RECOVERIES)
+                && believed > revision.lastUnchanged().value()) {
+            world.violated(new Violation(
+                    "recorded recovery", next.recoveries() + " hides changes after " + revision.lastUnchanged()));
+        }
     }
 
     private List<Decision.Refusal> refusals() {
