@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
-"""Checks a Quorate receipt with Ed25519 signatures: check_receipt.py cluster.yaml RECEIPT [--history FOLDER] [--decision FILE]...
+"""Checks a Quorate receipt with Ed25519 signatures: check_receipt.py cluster.yaml RECEIPT [--strict] [--history FOLDER] [--decision FILE]...
 
 Needs the packages ecdsa and PyYAML. The exit code is 0 for a valid receipt, and 1 for any other.
+Warnings that it may be forged or undone come first. --strict refuses such a receipt; use it with the current cluster.yaml.
 A valid receipt may show a call that has failed: only the outcome "returned" means success.
 """
 import base64, contextlib, copy, datetime, decimal, hashlib, io, json, pathlib, re, struct, sys, unicodedata, uuid
@@ -92,11 +93,16 @@ class Cluster:
         file = yaml.load(text, yaml.BaseLoader)
         self.id = bytes.fromhex(file["clusterId"])
         self.epoch, self.level = int(file.get("epoch", {}).get("number", 0)), int(file.get("level", 1))
+        self.begin = int(file.get("epoch", {}).get("begin", 0))  # 0 if the epoch is only planned.
+        record = file.get("recoveries", {})
+        self.recorded_epochs = range(int(record.get("since", 0)), self.epoch if self.level >= 6 else 0)
+        self.recovered = {int(each["epoch"]): int(each["position"]) for each in record.get("checkpoints", [])}
         self.set_replicas(file["protocol"].lower(), [(r.get("number", r["id"]), r["key"]) for r in file["replicas"]])
 
     def set_replicas(self, protocol, keys):
         self.by_number = {int(number): bytes.fromhex(key) for number, key in keys}
         self.by_id = dict(enumerate(self.by_number.values()))
+        self.digest = sha256((protocol + "".join(f" {n} {key.hex()}" for n, key in self.by_number.items())).encode())
         n = len(self.by_id)
         self.f = (n - 1) // {"pbft": 3, "minbft": 2}[protocol]
         self.quorum = (n + (self.f if protocol == "pbft" else 0)) // 2 + 1
@@ -106,7 +112,7 @@ class Cluster:
         return {n for n, s in signatures if n in self.by_number and verifies(self.by_number[n], signed, s)}
 
     def hands_over(self, epoch, digest, votes):
-        """Whether a quorum has ended the previous epoch with CHECKPOINTs that have one root and name this digest."""
+        """The position at which a quorum has ended the previous epoch with one root and this digest, or None."""
         voters = {}
         for signed, signature in votes:
             vote, fields = Reader(signed), {}
@@ -117,10 +123,10 @@ class Cluster:
                     tag, value = vote.varint(), vote.varint()
                     fields[tag >> 3] = vote.take(value) if tag & 7 == 2 else value
                 if ended == epoch - 1 and fields[4] == digest and verifies(self.by_id[replica], signed, signature):
-                    voters.setdefault(fields[2], set()).add(replica)
+                    voters.setdefault((fields[1], fields[2]), set()).add(replica)
             except (ValueError, KeyError, OverflowError, RecursionError):
                 pass  # A faulty replica may have added this vote.
-        return any(len(each) >= self.quorum for each in voters.values())
+        return next((end for (end, _), each in voters.items() if len(each) >= self.quorum), None)
 
     def after(self, epoch, quoted, votes):
         """The cluster after a change, or None unless these replicas have voted for that change."""
@@ -129,12 +135,13 @@ class Cluster:
                 excerpt = Reader(quoted[1:])
                 omitted, state, suffix = excerpt.number(), excerpt.take(32), excerpt.read()
                 line = re.search(rb"\n# signers: (\w+(?: \d+ \w+)+)\n\Z", suffix)
-                if line and line.start() < 64 and omitted % 64 == 0 and self.hands_over(epoch, resume_sha256(omitted, state, suffix), votes):
+                if line and line.start() < 64 and omitted % 64 == 0 and (end := self.hands_over(epoch, resume_sha256(omitted, state, suffix), votes)):
                     later, words = copy.copy(self), line[1].decode().split()
-                    later.epoch = epoch
+                    later.epoch, later.begin = epoch, end
                     later.set_replicas(words[0], zip(words[1::2], words[2::2]))
                     return later
-            elif self.hands_over(epoch, sha256(quoted), votes) and (later := Cluster(quoted)).epoch == epoch:
+            elif (end := self.hands_over(epoch, sha256(quoted), votes)) and (later := Cluster(quoted)).epoch == epoch:
+                later.begin = end
                 return later
         except (yaml.YAMLError, ValueError, KeyError, TypeError):
             pass  # A renewal is no configuration.
@@ -156,10 +163,14 @@ def last_changes(reader):
     return changes
 
 
+def files_in(folder, extension):
+    return {int(name[1]): path for path in pathlib.Path(folder).iterdir()
+            if (name := re.fullmatch(r"epoch-(0|[1-9][0-9]{0,9})\." + extension, path.name)) and path.is_file()}
+
+
 def follow(cluster, folder):
     """Verifies a history from the trusted cluster on, and returns the cluster of each epoch."""
-    files = {int(name[1]): path for path in pathlib.Path(folder).iterdir()
-             if (name := re.fullmatch(r"epoch-([1-9][0-9]{0,9})\.handover", path.name)) and path.is_file()}
+    files = files_in(folder, "handover")
     history = {cluster.epoch: cluster}
     for epoch in sorted(each for each in files if each > cluster.epoch):
         try:
@@ -174,8 +185,8 @@ def follow(cluster, folder):
 
 
 def vouch(cluster, history, epoch, signed, signatures, changes):
-    """Requires more than f signatures with trusted keys, and returns remarks on these keys."""
-    if history:
+    """Requires more than f signatures with trusted keys, and returns these keys and remarks on them."""
+    if history and epoch > cluster.epoch:
         require(epoch in history, f"the receipt names epoch {epoch}, to which the history does not lead from this cluster.yaml")
         cluster = history[epoch]
     remarks = {"epoch": epoch} if epoch == cluster.epoch else {"epoch": epoch, "epoch verified": False}
@@ -189,7 +200,8 @@ def vouch(cluster, history, epoch, signed, signatures, changes):
             if without := [e for e in history if e > epoch and history[e].by_number.get(n) != cluster.by_number[n]]:
                 remarks[f"key of replica-{n} replaced in epoch"] = without[0]
         remarks["last known epoch"] = max(history)
-    return remarks
+        remarks["last known keys"] = history[max(history)].digest.hex()
+    return {cluster.by_number[n] for n in signers}, remarks
 
 
 class Shape:
@@ -431,8 +443,12 @@ class Comparison:
         if member == "detail" and "title" in self.answer and isinstance(shown, str):
             reason = facts.get("reason") if outcome == "refused" or "exception" in self.answer else None
             start = re.sub("[\ud800-\udbff]$", "", shown[:-3])
-            return verified_if(reason in (None, shown) or (len(shown) > 1000 and shown.endswith("...") and reason.startswith(start)))
-        return verified_if(member in ("receipt", "signedAs") or (member, outcome) == ("result", "answered") or any(
+            if reason is None:
+                return UNVERIFIED
+            return verified_if(reason == shown or (len(shown) > 1000 and shown.endswith("...") and reason.startswith(start)))
+        if (member, outcome) == ("result", "answered"):
+            return UNVERIFIED
+        return verified_if(member in ("receipt", "signedAs") or any(
             (member, shown) in [("type", "urn:quorate:problem:" + title), ("title", title), ("status", status), ("outcome", effect)]
             for title, status, effect in PROBLEMS[outcome]))
 
@@ -444,12 +460,12 @@ class Comparison:
         found = all(any(self.value(part, value, field) != CONTRADICTED for part, value in rest) for field in fields.values())
         return max(self.name("", [], shape.name, name), unverified_if(found) if shape.parts else verified_if(found))
 
-    def signed_name(self, owner, shown):
+    def signed_name(self, owner, known, shown):
         signed = self.names.get(f"{owner}.{shown}")
-        return shown if signed is None else signed
+        return shown if signed is None or shown in known else signed  # A signed name stands only for itself.
 
     def name(self, owner, known, signed, shown):
-        if signed == self.signed_name(owner, shown):
+        if signed == self.signed_name(owner, known, shown):
             return VERIFIED if signed == shown else UNVERIFIED
         return unverified_if(not self.lists_renames and (not self.expected or self.expected.declares(owner)) and shown not in known)
 
@@ -473,12 +489,12 @@ class Comparison:
         return verified_if(shown == (signed if isinstance(signed, bool) else str(signed)))
 
     def components(self, shape, signed, shown):
-        labels = [self.signed_name(shape.name, name) for name in shown]
+        labels = [self.signed_name(shape.name, shape.labels, name) for name in shown]
         missing = [label for label in shape.labels if label not in labels]
         for name, label in zip(shown, labels):
             if label in shape.labels or missing:
                 label = label if label in shape.labels else missing.pop(0)
-                yield max(self.name(shape.name, [], label, name), self.value(shape.named[label], signed[label], shown[name]))
+                yield max(self.name(shape.name, shape.labels, label, name), self.value(shape.named[label], signed[label], shown[name]))
             else:
                 yield unverified_if(label in self.names.values())  # A default.
         for label in missing:
@@ -551,24 +567,56 @@ def binary(file):
     return unwrap(file)[0]
 
 
-def withdraws(decision, cluster, facts):
-    """Whether a recovery has refused this call, or has given up or changed its batch."""
-    terms = re.search(rb"quorate-decision [12]\nepoch (\d+)\nup-to (\d+)\nrefuse (.*)\nrevoke .*\nchanges (.*)\n.*\n.*\n\n", decision)
-    require(terms and Cluster(decision[terms.end():]).id == cluster.id, "this is not a decision of this cluster")
-    ranges = re.findall(rb"(?:(\d+)@)?(\d+)(-?)(\d*)", terms[3] + b"," + terms[4])
-    at = facts["position"]
-    return facts["epoch"] == int(terms[1]) % 2**32 and (at > int(terms[2]) or any(
-        int(client or facts["client"]) == facts["client"] and int(first) <= at <= int(last or (at if dash else first))
-        for client, first, dash, last in ranges))
+class Decision:
+    """A recovery's decision. Its signatures do not matter, because a forged one cannot make a receipt valid."""
+
+    def __init__(self, path, is_named):
+        with open(path, "rb") as file:
+            text = file.read(1 << 20)
+        terms = re.search(rb"quorate-decision [12]\nepoch (\d+)\nup-to (\d+)\nrefuse (.*)\nrevoke .*\nchanges (.*)\n.*\n.*\n\n", text)
+        try:
+            self.next = Cluster(text[terms.end():])
+        except (yaml.YAMLError, *MALFORMED) as cause:
+            raise ValueError(f"{path} is not a decision of this cluster, or is damaged") from cause
+        self.path, self.is_named, self.epoch, self.up_to = path, is_named, int(terms[1]) % 2**32, int(terms[2])
+        self.refused, self.changed = ([(int(client or 0), int(first), int(last or (2**63 if dash else first)))
+                                       for client, first, dash, last in re.findall(rb"(?:(\d+)@)?(\d+)(-?)(\d*)", line)]
+                                      for line in terms.group(3, 4))
+
+    def withdraws(self, client, at):
+        """A refusal undoes nothing up to the checkpoint. Below level 6, only an upper bound for that is known."""
+        bound = min([self.up_to] + [first - 1 for _, first, _ in self.changed] + [last - 1 for _, _, last in self.refused])
+        checkpoint = self.next.recovered.get(self.epoch, -1 if self.is_named else bound)
+        return at > self.up_to or any(first <= at <= last for _, first, last in self.changed) or (
+            at > checkpoint and any(whose == client and first <= at <= last for whose, first, last in self.refused))
 
 
-def check(cluster, data, history=None, answer=()):
+def judge(trusted, known, decisions, keys, facts):
+    """The rule for old signatures. Refuses a receipt that is certainly false, and yields the doubts about any other."""
+    epoch, at, newest = facts["epoch"], facts["position"], known[max(known)]
+    has_ended = epoch < newest.epoch
+    for decision in decisions:
+        require(decision.next.id == trusted.id or not decision.is_named, f"{decision.path} is not a decision of this cluster")
+        if (decision.next.id, decision.epoch) == (trusted.id, epoch):
+            require(not decision.withdraws(facts["client"], at), f"a recovery has withdrawn this receipt, as {decision.path} says")
+            has_ended = True
+    for later in known.values():
+        require(later.epoch <= epoch or not 0 < later.begin < at, f"the receipt is forged: epoch {epoch} had ended by position {later.begin}")
+    afresh = "Ask for a new receipt, or confirm a journalled call with 'check-receipt --journal EXPORT'"
+    remedy = "Check it with the current cluster.yaml" if max(epoch, newest.epoch) > trusted.epoch else afresh
+    if short := [each.epoch for each in (newest, trusted) if len(keys & set(each.by_number.values())) <= each.f]:
+        yield f"the receipt may be forged: its signatures would not suffice in epoch {short[0]}. {afresh if short[0] > epoch else remedy}"
+    if has_ended and (epoch not in trusted.recorded_epochs or at > trusted.recovered.get(epoch, at)):
+        yield f"the receipt may have been undone: its epoch has ended, and your cluster.yaml does not rule out a recovery. {remedy}"
+
+
+def check(cluster, data, history=None, answer=(), decisions=(), strict=False):
     receipt = content(b"receipt", data)
     require(receipt.take(16) == cluster.id, "the receipt is of another cluster")
     epoch, call, statement = receipt.take(4), receipt.field(), receipt.field()
     signatures = receipt.list(lambda: (receipt.number(), receipt.field()))
     signed = b"quorate-statement\0" + cluster.id + epoch + sha256(b"\7" + statement)
-    remarks = vouch(cluster, history, int.from_bytes(epoch, "big"), signed, signatures, last_changes(receipt))
+    keys, remarks = vouch(cluster, history, int.from_bytes(epoch, "big"), signed, signatures, last_changes(receipt))
 
     stated = Reader(statement)
     facts = {**remarks, "position": stated.number(8), "index": stated.number()}
@@ -583,10 +631,15 @@ def check(cluster, data, history=None, answer=()):
         require(verdict != CONTRADICTED, f"the member {member!r} contradicts the receipt")
         if verdict == UNVERIFIED:
             decoded.facts["answerVerified"] = False
-    return {**facts, **decoded.facts}
+    warnings = list(judge(cluster, history or {cluster.epoch: cluster}, decisions, keys, facts))
+    if "answerVerified" in decoded.facts:
+        warnings.append("the gateway's answer may be forged. Check the output of 'jq -r .receipt', and rely only on that")
+    require(not (strict and warnings), "; ".join(warnings))
+    return {**({"warnings": warnings} if warnings else {}), **facts, **decoded.facts}
 
 
 if __name__ == "__main__":
+    strict, sys.argv = "--strict" in sys.argv, [each for each in sys.argv if each != "--strict"]
     options = list(zip(sys.argv[3::2], sys.argv[4::2]))
     if len(sys.argv) != 3 + 2 * len(options) or set(dict(options)) - {"--history", "--decision"}:
         sys.exit(__doc__)
@@ -594,14 +647,15 @@ if __name__ == "__main__":
         with open(sys.argv[1], "rb") as config, open(sys.argv[2], "rb") as file:
             cluster, (data, answer) = Cluster(config), unwrap(file.read(256 << 20))
         folder = dict(options).get("--history")
-        facts = check(cluster, data, folder and follow(cluster, folder), answer)
-        for path in [path for name, path in options if name == "--decision"]:
-            with open(path, "rb") as file:
-                require(not withdraws(file.read(1 << 20), cluster, facts), f"a recovery has withdrawn this receipt, as {path} says")
+        decisions = [Decision(path, True) for name, path in options if name == "--decision"]
+        decisions += [Decision(path, False) for path in files_in(folder, "decision").values()] if folder else []
+        facts = check(cluster, data, folder and follow(cluster, folder), answer, decisions, strict)
     except (yaml.YAMLError, KeyError, TypeError, RecursionError):
         sys.exit(f"refused: {sys.argv[1]} is not a cluster.yaml")
     except (OSError, ValueError) as cause:
         sys.exit(f"refused: {cause}")
+    for warning in facts.pop("warnings", []):
+        print(f"warning: {warning}")
     print("valid" if facts.get("answerVerified", True) else "UNVERIFIED answer: only the following is signed")
     for name, value in facts.items():
         print(f"{name}: {value!r}", flush=True)

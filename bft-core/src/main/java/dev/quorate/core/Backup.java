@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import dev.quorate.core.backup.BackupReader;
 import dev.quorate.core.backup.Trust;
+import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.crypto.Digest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,7 +46,12 @@ public record Backup(
      * @throws InvalidBackupException if the file is incomplete or damaged, or {@code cluster} does not prove its state
      */
     public static Backup verify(Path file, ClusterConfig cluster) throws IOException {
-        return BackupReader.verify(file, Trust.in(cluster));
+        return verify(file, ClusterHistory.of(cluster));
+    }
+
+    /** Verifies a whole file against a history's trusted configuration, and applies the history's rule for old signatures. */
+    public static Backup verify(Path file, ClusterHistory history) throws IOException {
+        return BackupReader.verify(file, history.backupTrust());
     }
 
     /** Verifies a whole file, including its service files, against the cluster fingerprint at the time of the backup. */

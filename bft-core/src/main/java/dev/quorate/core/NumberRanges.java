@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -92,6 +93,11 @@ public final class NumberRanges {
 
     public boolean isEmpty() {
         return ranges.isEmpty();
+    }
+
+    /** Returns the lowest number, or empty if there is none. */
+    public OptionalLong first() {
+        return isEmpty() ? OptionalLong.empty() : OptionalLong.of(ranges.firstKey());
     }
 
     /** Returns one more than the highest number, or 0 if there is none. */

@@ -61,7 +61,7 @@ public final class StateProof {
      * @throws InvalidProofException if the proof cannot be verified against that configuration
      */
     public ProvenEntries check(ClusterConfig cluster) throws InvalidProofException {
-        return ProofChecker.check(content, cluster);
+        return ProofChecker.check(content, cluster).entries();
     }
 
     /**

@@ -119,7 +119,8 @@ public interface Trust {
                     + (isOlder ? "" : "no valid handovers lead there, and ") + known
                     + " of its replicas have signed the state, where " + (trusted.f() + 1)
                     + " are needed. Use cluster.yaml of " + claimed.epoch()
-                    + ", or its fingerprint if your records confirm it: " + head.fingerprint());
+                    + ", or its fingerprint if your records confirm it: " + head.fingerprint()
+                    + (isOlder ? ". Both also accept forgeries by retired keys" : ""));
         }
     }
 }

@@ -17,6 +17,7 @@ import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PublicKey;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,11 +47,12 @@ public final class Evidence {
             throw new InvalidProofException(
                     RejectionReason.WRONG_EPOCH,
                     "the " + noun + " is of " + Epoch.nameOf(epoch) + ", but the configuration is of the later "
-                            + trusted.epoch() + ": check it with a configuration from that time, or get a new " + noun);
+                            + trusted.epoch() + ": get a new " + noun
+                            + ". A configuration from that time can check it, but also accepts forgeries by retired keys");
         }
         ClusterConfig config = trusted;
         for (Bytes frame : handovers) {
-            config = after(config, frame);
+            config = after(config, frame).map(Step::config).orElse(config);
         }
         if (config.epoch().code() != epoch) {
             throw new InvalidProofException(
@@ -66,34 +68,62 @@ public final class Evidence {
      * epoch is skipped. Empty if none arrives.
      */
     public Optional<ClusterConfig> reach(ClusterConfig trusted, List<Bytes> offered, long epoch) {
-        ClusterConfig config = trusted;
+        return Optional.of(approach(trusted, offered, epoch).config())
+                .filter(reached -> reached.epoch().code() == epoch);
+    }
+
+    /**
+     * The keys that have signed a verified state. The first state of an epoch is signed in the handover. Empty if the state needs no
+     * signature, because it is the initial one or {@code trusted} names it.
+     */
+    public List<PublicKey> signers(
+            ClusterConfig trusted, List<Bytes> handovers, ClusterConfig config, StableCertificate certificate) {
+        return certificate.equals(StableCertificate.ofBegin(config.epoch()))
+                ? approach(trusted, handovers, config.epoch().code()).voters()
+                : keys(config, certificate);
+    }
+
+    private static List<PublicKey> keys(ClusterConfig config, StableCertificate certificate) {
+        return certificate.checkpoints().stream()
+                .map(vote -> config.replica(vote.message().replica()).key())
+                .toList();
+    }
+
+    /** A configuration, and the keys that have signed the handover to it. */
+    private record Step(ClusterConfig config, List<PublicKey> voters) {}
+
+    private Step approach(ClusterConfig trusted, List<Bytes> offered, long epoch) {
+        Step step = new Step(trusted, List.of());
         for (Bytes frame : offered) {
             try {
-                ClusterConfig next = after(config, frame);
-                config = Epoch.isBefore(epoch, next.epoch().code()) ? config : next;
+                step = after(step.config(), frame)
+                        .filter(next ->
+                                !Epoch.isBefore(epoch, next.config().epoch().code()))
+                        .orElse(step);
             } catch (InvalidProofException e) {
                 // A faulty replica has offered it. A later frame may be the right one.
             }
         }
-        return Optional.of(config).filter(reached -> reached.epoch().code() == epoch);
+        return step;
     }
 
-    /** The configuration to which a HANDOVER leads; the same one if the frame ends another epoch. */
-    private ClusterConfig after(ClusterConfig config, Bytes frame) throws InvalidProofException {
+    /** The configuration to which a HANDOVER leads; empty if the frame ends another epoch. */
+    private Optional<Step> after(ClusterConfig config, Bytes frame) throws InvalidProofException {
         Envelope envelope = envelope(frame, MessageType.HANDOVER);
         long ended = envelope.membershipEpoch();
         long current = config.epoch().code();
         return Epoch.haveSameNumber(ended, current) && !Epoch.isBefore(ended, current)
-                ? next(
+                ? Optional.of(next(
                         config,
-                        validate(frame, envelope, config).as(Handover.class).message())
-                : config;
+                        validate(frame, envelope, config).as(Handover.class).message()))
+                : Optional.empty();
     }
 
-    private ClusterConfig next(ClusterConfig ended, Handover handover) throws InvalidProofException {
+    private Step next(ClusterConfig ended, Handover handover) throws InvalidProofException {
         StableCertificate end = handover.certificate();
         try {
-            return ended.followedBy(handover.configuration(), end.sequenceNumber(), end.root());
+            return new Step(
+                    ended.followedBy(handover.configuration(), end.sequenceNumber(), end.root()), keys(ended, end));
         } catch (ConfigException | IllegalArgumentException e) {
             throw new InvalidProofException(
                     RejectionReason.MALFORMED,

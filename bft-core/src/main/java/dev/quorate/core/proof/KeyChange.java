@@ -41,8 +41,8 @@ public record KeyChange(int epoch, Bytes configuration, List<EpochEndVote> votes
 
     private static final Container FILE = new Container("handover", MAX_FILE_BYTES);
 
-    /** A change that a quorum has voted for, with only those votes, and the signers to which it leads. */
-    public record Proven(KeyChange change, Signers signers) {}
+    /** A change that a quorum has voted for, with only those votes, the signers to which it leads, and the last position before it. */
+    public record Proven(KeyChange change, Signers signers, long end) {}
 
     /**
      * What a replica offers to clients: the newest changes that fit, and that have changed who may sign. The raise to level 5
@@ -107,30 +107,36 @@ public record KeyChange(int epoch, Bytes configuration, List<EpochEndVote> votes
             Optional<Sha256Suffix> excerpt = voters.signExcerpts() ? Excerpt.decode(configuration) : Optional.empty();
             Digest next = excerpt.map(Sha256Suffix::digest).orElseGet(() -> Digest.sha256(configuration));
             Collection<EpochEndVote> valid = validVotes(cluster.clusterId(), next, voters.replicas());
-            if (valid.size() < voters.protocol().quorum(voters.replicas().size())) {
+            if (valid.size() < voters.quorum()) {
                 return Optional.empty();
             }
+            long last = valid.iterator()
+                    .next()
+                    .claimFor(cluster.clusterId(), epoch - 1L, next)
+                    .orElseThrow()
+                    .position();
             return excerpt.map(end -> Excerpt.signers(end, cluster.signatureScheme()))
                     .or(() -> parse(cluster, configuration)
                             .filter(config -> config.epoch().number() == epoch)
                             .map(Signers::of))
-                    .map(signers -> new Proven(withVotes(valid), signers));
+                    .map(signers -> new Proven(withVotes(valid), signers, last));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
     }
 
     private Collection<EpochEndVote> validVotes(Bytes clusterId, Digest next, List<Signers.Member> voters) {
-        Map<Bytes, Map<Integer, EpochEndVote>> byRoot = new TreeMap<>();
+        Map<EpochEndVote.Claim, Map<Integer, EpochEndVote>> byState = new TreeMap<>(
+                Comparator.comparing(EpochEndVote.Claim::root).thenComparingLong(EpochEndVote.Claim::position));
         for (EpochEndVote vote : votes) {
             vote.claimFor(clusterId, epoch - 1L, next)
                     .filter(claim -> claim.voter() >= 0
                             && claim.voter() < voters.size()
                             && voters.get(claim.voter()).hasSigned(vote.signed().unsafeArray(), vote.signature()))
-                    .ifPresent(claim -> byRoot.computeIfAbsent(claim.root(), root -> new TreeMap<>())
+                    .ifPresent(claim -> byState.computeIfAbsent(claim, first -> new TreeMap<>())
                             .put(claim.voter(), vote));
         }
-        return byRoot.values().stream()
+        return byState.values().stream()
                 .max(Comparator.comparingInt(Map::size))
                 .orElse(Map.of())
                 .values();

@@ -12,16 +12,22 @@ import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.smr.state.Manifest;
 import dev.quorate.core.wire.Envelope;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PublicKey;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Checks a proof, link by link. Nothing is parsed before the link above it vouches for it. */
 public final class ProofChecker {
 
     private ProofChecker() {}
 
+    /** What a proof shows, and its {@linkplain Evidence#signers signers}, which are computed on demand. */
+    public record Checked(ProvenEntries entries, Supplier<List<PublicKey>> keys) {}
+
     /** See {@link StateProof#check}. */
-    public static ProvenEntries check(ProofContent proof, ClusterConfig trusted) throws InvalidProofException {
+    public static Checked check(ProofContent proof, ClusterConfig trusted) throws InvalidProofException {
         Envelope stable = Evidence.OF_PROOF.envelope(proof.stable(), MessageType.STABLE);
         if (!stable.clusterId().equals(trusted.clusterId())) {
             throw new InvalidProofException(
@@ -42,7 +48,9 @@ public final class ProofChecker {
             throw new InvalidProofException(
                     RejectionReason.WRONG_DIGEST, "the proof's map is not the one that the replicas have signed");
         }
-        return run(proof).proven(config, at, proof.query());
+        return new Checked(
+                run(proof).proven(config, at, proof.query()),
+                () -> Evidence.OF_PROOF.signers(trusted, proof.handovers(), config, certificate));
     }
 
     /** Runs the query on the proof's nodes. It has to visit all of them, in their order. */

@@ -7,6 +7,7 @@ import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Statement;
 import dev.quorate.crypto.Digest;
+import dev.quorate.crypto.PublicKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +21,11 @@ import java.util.TreeMap;
 public final class ReceiptChecker {
     private ReceiptChecker() {}
 
+    /** The necessary parts of a receipt, and the keys that have signed it. */
+    public record Checked(ReceiptContent needed, List<PublicKey> keys) {}
+
     /** Returns the receipt with only those signatures and changes that convince somebody who trusts the signers of this epoch. */
-    public static ReceiptContent check(ReceiptContent receipt, ClusterConfig cluster, long epoch, Signers trusted)
+    public static Checked check(ReceiptContent receipt, ClusterConfig cluster, long epoch, Signers trusted)
             throws InvalidProofException {
         if (!receipt.clusterId().equals(cluster.clusterId())) {
             throw new InvalidProofException(
@@ -54,8 +58,15 @@ public final class ReceiptChecker {
         if (valid.size() <= signers.f()) {
             throw tooFew(valid.size(), signers.f() + 1, receipt.epoch(), reached);
         }
-        return new ReceiptContent(
-                receipt.clusterId(), receipt.epoch(), receipt.call(), receipt.statement(), valid, followed);
+        List<PublicKey> keys = valid.stream()
+                .map(ReceiptContent.Signature::replica)
+                .map(signers::numbered)
+                .map(signer -> signer.orElseThrow().key())
+                .toList();
+        return new Checked(
+                new ReceiptContent(
+                        receipt.clusterId(), receipt.epoch(), receipt.call(), receipt.statement(), valid, followed),
+                keys);
     }
 
     private static List<ReceiptContent.Signature> validSignatures(
@@ -78,6 +89,9 @@ public final class ReceiptChecker {
                 : new InvalidProofException(
                         RejectionReason.WRONG_EPOCH,
                         "the receipt was altered, or signed with other keys: " + count + ". It names epoch " + epoch
-                                + ": if keys have changed, check it with the cluster.yaml of that epoch, or with an earlier one and the history");
+                                + (epoch > reached
+                                        ? ": check it with the current cluster.yaml, or with the history"
+                                        : ": ask for a new receipt, or confirm a journalled call with 'check-receipt --journal EXPORT'. The cluster.yaml of that epoch may accept it")
+                                + ". An outdated cluster.yaml also accepts forgeries by retired keys");
     }
 }

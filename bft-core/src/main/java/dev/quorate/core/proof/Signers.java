@@ -45,7 +45,16 @@ public record Signers(Protocol protocol, List<Member> replicas, boolean signExce
         return protocol == other.protocol && replicas.equals(other.replicas);
     }
 
-    int f() {
+    /** How many of these replicas have one of the keys. */
+    public long countIn(List<PublicKey> keys) {
+        return replicas.stream().map(Member::key).filter(keys::contains).count();
+    }
+
+    public int quorum() {
+        return protocol.quorum(replicas.size());
+    }
+
+    public int f() {
         return protocol.maxFaulty(replicas.size());
     }
 }

@@ -1,44 +1,69 @@
 package dev.quorate.core.receipt;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.ConfigException;
+import dev.quorate.core.InvalidBackupException;
 import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.ProvenEntries;
 import dev.quorate.core.RejectionReason;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.StateProof;
+import dev.quorate.core.backup.Trust;
+import dev.quorate.core.message.Statement;
+import dev.quorate.core.proof.Evidence;
 import dev.quorate.core.proof.KeyChange;
+import dev.quorate.core.proof.ProofChecker;
+import dev.quorate.core.proof.ProofContent;
 import dev.quorate.core.proof.ReceiptChecker;
 import dev.quorate.core.proof.ReceiptContent;
 import dev.quorate.core.proof.Signers;
+import dev.quorate.core.receipt.KnownEpochs.Kind;
 import dev.quorate.core.runtime.EpochFile;
-import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import dev.quorate.crypto.PublicKey;
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * The replicas' keys in each epoch, derived from a trusted configuration. A history lets you verify receipts after any number of
  * key rotations. Immutable.
  *
+ * <p>Every check refuses evidence from after its epoch's end, and evidence that a known decision has withdrawn. Evidence is
+ * <em>doubtful</em> if its signatures would not suffice both in the trusted configuration and in the newest known epoch, or if an
+ * unknown recovery may have undone it. Doubts are ignored unless you use {@link #strict} or {@link #reportingTo}.
+ *
  * <pre>{@code
- * ClusterHistory history = ClusterHistory.of(ClusterConfig.load(firstClusterYaml)).following(historyDirectory);
+ * ClusterHistory history = ClusterHistory.of(ClusterConfig.load(currentClusterYaml)).strict();
  * ExecutedCall call = Receipt.read(file).check(history);
  * }</pre>
  */
 public final class ClusterHistory {
-    private final ClusterConfig trusted;
+    private final KnownEpochs known;
     private final NavigableMap<Long, Signers> epochs;
     private final boolean refusesOtherEpochs;
+    private final boolean isStrict;
+    private final Consumer<String> doubts;
 
-    private ClusterHistory(ClusterConfig trusted, NavigableMap<Long, Signers> epochs, boolean refusesOtherEpochs) {
-        this.trusted = trusted;
-        this.epochs = epochs;
+    private ClusterHistory(KnownEpochs known, boolean refusesOtherEpochs, boolean isStrict, Consumer<String> doubts) {
+        this.known = known;
+        this.epochs = known.signers();
         this.refusesOtherEpochs = refusesOtherEpochs;
+        this.isStrict = isStrict;
+        this.doubts = doubts;
     }
 
     /**
@@ -46,64 +71,74 @@ public final class ClusterHistory {
      * {@link Receipt#check(ClusterConfig)}.
      */
     public static ClusterHistory of(ClusterConfig trusted) {
-        return new ClusterHistory(trusted, new TreeMap<>(Map.of(trusted.epoch().number(), Signers.of(trusted))), false);
+        return new ClusterHistory(KnownEpochs.of(trusted), false, false, doubt -> {});
     }
 
     /**
      * Creates a history that trusts the configuration in your own cluster directory, and the
-     * {@linkplain ClusterFolder#configurationsDirectory earlier ones} there.
+     * {@linkplain ClusterFolder#configurationsDirectory earlier ones} there. The decisions in its history apply.
+     *
+     * @throws ConfigException if a configuration or a decision is damaged
      */
     public static ClusterHistory of(ClusterFolder trusted) throws IOException {
         ClusterConfig current = trusted.config();
-        NavigableMap<Long, Signers> epochs = new TreeMap<>(of(current).epochs);
+        KnownEpochs all = KnownEpochs.of(current);
         if (Files.exists(trusted.configurationsDirectory())) {
             for (Path file : EpochFile.CONFIGURATION
                     .list(trusted.configurationsDirectory())
                     .values()) {
                 ClusterConfig earlier = ClusterConfig.load(file);
                 if (earlier.clusterId().equals(current.clusterId())) {
-                    epochs.putIfAbsent(earlier.epoch().number(), Signers.of(earlier));
+                    all.add(earlier);
                 }
             }
         }
-        return new ClusterHistory(current, epochs, false);
+        if (Files.exists(trusted.historyDirectory())) {
+            all.addEndsIn(trusted.historyDirectory());
+        }
+        return new ClusterHistory(all, false, false, doubt -> {});
     }
 
     /**
-     * Verifies the handovers in a copy of a {@linkplain ClusterFolder#historyDirectory history}, and adds their epochs. The copy
-     * may come from anybody. Trust only extends forwards, so epochs before your first one are ignored. The result rejects
-     * receipts from an epoch that it lacks: otherwise a forger with retired keys could simply withhold the rotation.
+     * Verifies the handovers in a copy of a {@linkplain ClusterFolder#historyDirectory history}, and adds their epochs and
+     * its decisions. Trust only extends forwards, so handovers before your first epoch are ignored. The result rejects
+     * receipts from a later epoch that it lacks: otherwise a forger with retired keys could simply withhold the rotation.
      *
      * @throws InvalidProofException if a handover is damaged or forged; the message names its file
+     * @throws ConfigException if a decision is damaged
      */
     public ClusterHistory following(Path directory) throws IOException, InvalidProofException {
-        NavigableMap<Long, Signers> all = new TreeMap<>(epochs);
+        KnownEpochs all = known.copy();
+        all.addEndsIn(directory);
         for (Map.Entry<Long, Path> file :
                 EpochFile.HANDOVER.list(directory).tailMap(epochs.firstKey()).entrySet()) {
             long epoch = file.getKey();
             if (!hasEpoch(epoch)) {
-                all.put(epoch, verify(file.getValue(), epoch, all.lowerEntry(epoch)));
+                KeyChange.Proven change = all.verify(file.getValue(), epoch);
+                all.signers().put(epoch, change.signers());
+                all.begins().put(epoch, change.end());
             }
         }
-        return new ClusterHistory(trusted, all, true);
+        return new ClusterHistory(all, true, isStrict, doubts);
     }
 
-    private Signers verify(Path file, long epoch, Map.Entry<Long, Signers> before)
-            throws IOException, InvalidProofException {
-        try (InputStream in = Files.newInputStream(file)) {
-            return Optional.of(KeyChange.fromFile(Bytes.wrap(in.readNBytes(KeyChange.MAX_FILE_BYTES + 1))))
-                    .filter(change -> change.epoch() == epoch)
-                    .flatMap(change -> change.verify(trusted, before.getValue()))
-                    .orElseThrow(() -> new InvalidProofException(
-                            RejectionReason.BAD_SIGNATURE,
-                            "no quorum of epoch " + before.getKey() + " has signed it. "
-                                    + (before.getKey() + 1 < epoch
-                                            ? "The history lacks epoch " + (before.getKey() + 1)
-                                            : "It is forged, or from another cluster")))
-                    .signers();
-        } catch (InvalidProofException e) {
-            throw new InvalidProofException(e.reason(), file.getFileName() + ": " + e.getMessage());
-        }
+    /** Adds the decision in a file. Throws {@link ConfigException} if that is not a decision of this cluster. */
+    public ClusterHistory withDecision(Path file) throws IOException {
+        KnownEpochs all = known.copy();
+        all.withdrawals()
+                .add(Withdrawal.read(file, known.trusted(), true)
+                        .orElseThrow(() -> new ConfigException(file + " is not a decision of this cluster")));
+        return new ClusterHistory(all, refusesOtherEpochs, isStrict, doubts);
+    }
+
+    /** Returns a copy whose checks refuse doubtful evidence. They are conclusive only if the trusted configuration is current. */
+    public ClusterHistory strict() {
+        return new ClusterHistory(known, refusesOtherEpochs, true, doubts);
+    }
+
+    /** Returns a copy whose checks pass each doubt to the listener, as a message with a remedy, on the checking thread. */
+    public ClusterHistory reportingTo(Consumer<String> listener) {
+        return new ClusterHistory(known, refusesOtherEpochs, isStrict, listener);
     }
 
     /** Returns whether the keys of this epoch are known. If so, no other keys can sign for it. */
@@ -114,6 +149,29 @@ public final class ClusterHistory {
     /** Returns the number of the newest known epoch. The cluster may have been reconfigured since. */
     public long lastEpoch() {
         return epochs.lastKey();
+    }
+
+    /** Returns a digest of the newest known epoch's protocol and keys. Compare it with another party's to detect a forged history. */
+    public Digest lastKeys() {
+        Signers last = epochs.lastEntry().getValue();
+        StringBuilder text = new StringBuilder(last.protocol().configName());
+        last.replicas()
+                .forEach(replica -> text.append(
+                        " " + replica.number() + " " + replica.key().encoded().toHex()));
+        return Digest.sha256(text.toString().getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Returns the epochs that a recovery has ended, according to the trusted configuration and the known decisions. */
+    public SortedSet<Long> recoveredEpochs() {
+        SortedSet<Long> recovered =
+                new TreeSet<>(known.trusted().recoveries().checkpoints().keySet());
+        known.withdrawals().forEach(each -> recovered.add(each.decision().epoch()));
+        return recovered;
+    }
+
+    /** Returns the file of a known decision that has withdrawn a call, or empty if there is none. */
+    public Optional<Path> withdrawing(long signedInEpoch, ClientId client, SequenceNumber position) {
+        return known.withdrawing(each -> each.coversCall(signedInEpoch, client, position));
     }
 
     /**
@@ -131,20 +189,78 @@ public final class ClusterHistory {
         return replaced;
     }
 
+    /**
+     * Verifies the receipt of a read that vouches for the whole state up to its position, such as a page of the journal.
+     *
+     * @throws InvalidProofException as {@link Receipt#check(ClusterHistory)} does, and if a decision has withdrawn an earlier call
+     */
+    public ExecutedCall checkState(Receipt receipt) throws InvalidProofException {
+        return receipt.check(this, Kind.READ);
+    }
+
+    /** Verifies a proof {@linkplain StateProof#check against the trusted configuration}, and applies the rule for old signatures. */
+    public ProvenEntries check(StateProof proof) throws InvalidProofException {
+        ProofChecker.Checked checked = ProofChecker.check(ProofContent.decode(proof.encode()), known.trusted());
+        ProvenEntries entries = checked.entries();
+        judgeState(
+                Kind.PROOF,
+                entries.epoch().number(),
+                entries.position(),
+                checked.keys().get());
+        return entries;
+    }
+
+    /** Returns what the reader of a backup believes. For internal use only: call {@code Backup.verify}. */
+    public Trust backupTrust() {
+        return head -> {
+            boolean isProven = Trust.in(known.trusted()).provesConfig(head);
+            List<PublicKey> keys =
+                    Evidence.OF_BACKUP.signers(known.trusted(), head.handovers(), head.config(), head.certificate());
+            try {
+                judgeState(Kind.BACKUP, head.config().epoch().number(), head.checkpoint(), keys);
+            } catch (InvalidProofException e) {
+                throw new InvalidBackupException(e.getMessage());
+            }
+            return isProven;
+        };
+    }
+
     /** Returns the parts of the receipt that were needed. */
-    ReceiptContent check(ReceiptContent receipt) throws InvalidProofException {
+    ReceiptContent check(ReceiptContent receipt, Kind kind) throws InvalidProofException {
+        long epoch = receipt.epoch();
         if (refusesOtherEpochs
-                && !hasEpoch(receipt.epoch())
-                && receipt.clusterId().equals(trusted.clusterId())) {
+                && !hasEpoch(epoch)
+                && epoch > epochs.firstKey()
+                && receipt.clusterId().equals(known.trusted().clusterId())) {
             throw new InvalidProofException(
                     RejectionReason.WRONG_EPOCH,
-                    "the receipt names epoch " + receipt.epoch()
-                            + (receipt.epoch() < epochs.firstKey()
-                                    ? ", and a history leads only forwards: check it with a cluster.yaml of that epoch or an earlier one"
-                                    : ", which the history lacks: get a complete and current history"));
+                    "the receipt names epoch " + epoch
+                            + ", which the history lacks: get a complete and current history");
         }
-        Map.Entry<Long, Signers> keys = nearest(receipt.epoch());
-        return ReceiptChecker.check(receipt, trusted, keys.getKey(), keys.getValue());
+        Map.Entry<Long, Signers> keys = nearest(epoch);
+        ReceiptChecker.Checked checked = ReceiptChecker.check(receipt, known.trusted(), keys.getKey(), keys.getValue());
+        Statement statement = Statement.decode(receipt.statement());
+        SequenceNumber position = statement.origin().position();
+        if (kind == Kind.READ) {
+            judgeState(kind, epoch, position, checked.keys());
+        } else {
+            known.requireStanding(kind, epoch, position, withdrawing(epoch, statement.client(), position));
+            report(known.doubts(kind, epoch, position, checked.keys()));
+        }
+        return checked.needed();
+    }
+
+    private void judgeState(Kind kind, long epoch, SequenceNumber position, List<PublicKey> keys)
+            throws InvalidProofException {
+        known.requireStanding(kind, epoch, position, known.withdrawing(each -> each.coversState(epoch, position)));
+        report(known.doubts(kind, epoch, position, keys));
+    }
+
+    private void report(List<String> found) throws InvalidProofException {
+        found.forEach(doubts);
+        if (isStrict && !found.isEmpty()) {
+            throw new InvalidProofException(RejectionReason.WRONG_EPOCH, found.get(0));
+        }
     }
 
     /** Prefers a later epoch, because the keys of an earlier one may have been replaced. */

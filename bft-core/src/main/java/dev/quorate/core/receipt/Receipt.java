@@ -140,12 +140,16 @@ public final class Receipt {
 
     /**
      * Verifies the receipt with the keys of its own epoch, and returns the proven call. See also
-     * {@link ClusterHistory#replacedKeys}.
+     * {@link ClusterHistory#strict}.
      *
      * @throws InvalidProofException if the receipt cannot be verified against that history
      */
     public ExecutedCall check(ClusterHistory history) throws InvalidProofException {
-        List<Integer> signers = history.check(content).signatures().stream()
+        return check(history, KnownEpochs.Kind.RECEIPT);
+    }
+
+    ExecutedCall check(ClusterHistory history, KnownEpochs.Kind kind) throws InvalidProofException {
+        List<Integer> signers = history.check(content, kind).signatures().stream()
                 .map(ReceiptContent.Signature::replica)
                 .toList();
         Statement statement = Statement.decode(content.statement());
@@ -169,7 +173,7 @@ public final class Receipt {
 
     /** Returns the smallest receipt that can be verified against the given configuration. Throws as {@link #check} does. */
     public Receipt forChecker(ClusterConfig cluster) throws InvalidProofException {
-        ReceiptContent needed = ClusterHistory.of(cluster).check(content);
+        ReceiptContent needed = ClusterHistory.of(cluster).check(content, KnownEpochs.Kind.RECEIPT);
         return new Receipt(needed.encode(), needed);
     }
 

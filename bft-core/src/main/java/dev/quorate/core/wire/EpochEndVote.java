@@ -38,8 +38,8 @@ public record EpochEndVote(Bytes signed, Bytes signature) {
         }
     }
 
-    /** The id of the replica that has supposedly signed, and the root of the state with which the epoch ends. */
-    public record Claim(int voter, Bytes root) {}
+    /** The id of the replica that has supposedly signed, and the position and root of the state with which the epoch ends. */
+    public record Claim(int voter, long position, Bytes root) {}
 
     /** Empty unless this is a CHECKPOINT of the cluster, in the epoch with this number, that names {@code next}. */
     public Optional<Claim> claimFor(Bytes clusterId, long epoch, Digest next) {
@@ -59,7 +59,7 @@ public record EpochEndVote(Bytes signed, Bytes signature) {
             Shapes.payload(MessageType.CHECKPOINT).check(payload, ClusterConfig.MAX_REPLICAS);
             Wire.Checkpoint vote = Wire.Checkpoint.parseFrom(MessageCodec.input(payload));
             return MessageCodec.own(vote.getNext()).equals(next.toBytes())
-                    ? Optional.of(new Claim(voter, MessageCodec.own(vote.getRoot())))
+                    ? Optional.of(new Claim(voter, vote.getSequenceNumber(), MessageCodec.own(vote.getRoot())))
                     : Optional.empty();
         } catch (RejectedException | IOException e) {
             return Optional.empty();

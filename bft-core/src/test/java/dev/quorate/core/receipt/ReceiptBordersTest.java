@@ -145,7 +145,7 @@ class ReceiptBordersTest {
         assertThat(script(
                         Files.readString(samples.resolve(name + ".yaml")),
                         Files.readString(samples.resolve(name + ".receipt"))))
-                .startsWith("valid");
+                .contains("\nvalid\n");
     }
 
     @Test
@@ -156,9 +156,9 @@ class ReceiptBordersTest {
 
         assertThat(receipt.check(ClusterHistory.of(trusted).following(sample)).value())
                 .isEqualTo(receipt.check(trusted).value());
-        assertThat(script(trusted.toYaml(), receipt.toText())).startsWith("valid");
+        assertThat(script(trusted.toYaml(), receipt.toText())).contains("\nvalid\n");
         assertThat(script(trusted.toYaml(), receipt.toText(), "--history", sample.toString()))
-                .startsWith("valid");
+                .contains("\nvalid\n");
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.quorate.core.ProvenEntries;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateProof;
+import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KvResult.Entry;
 import dev.quorate.sample.kv.layout.KvLayout;
@@ -48,7 +49,12 @@ public record ProvenRange(
      *     existing keys
      */
     public static ProvenRange check(StateProof proof, ClusterConfig cluster) throws InvalidProofException {
-        ProvenEntries proven = proof.check(cluster);
+        return check(proof, ClusterHistory.of(cluster));
+    }
+
+    /** Verifies a proof against a history's trusted configuration, and applies the history's rule for old signatures. */
+    public static ProvenRange check(StateProof proof, ClusterHistory history) throws InvalidProofException {
+        ProvenEntries proven = history.check(proof);
         if (!proven.firstKey().equals(KvLayout.LAST_REMOVAL)) {
             throw new InvalidProofException(
                     RejectionReason.NOT_PERMITTED,

@@ -9,6 +9,7 @@ import dev.quorate.core.ProvenEntries;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateMap;
+import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Codecs;
 import dev.quorate.objects.codec.Names;
@@ -195,7 +196,12 @@ public final class Entries<K, V> {
      * @throws InvalidProofException if it is forged, or belongs to another cluster or collection
      */
     public ProvenValues<K, V> check(EntryProof proof, ClusterConfig cluster) throws InvalidProofException {
-        ProvenEntries proven = proof.check(cluster);
+        return check(proof, ClusterHistory.of(cluster));
+    }
+
+    /** Verifies a proof against a history's trusted configuration, and applies the history's rule for old signatures. */
+    public ProvenValues<K, V> check(EntryProof proof, ClusterHistory history) throws InvalidProofException {
+        ProvenEntries proven = proof.check(history);
         if (!layout.holds(proven.query().from(), proven.query().to())) {
             throw new InvalidProofException(RejectionReason.MALFORMED, "the proof is not of " + layout.name());
         }

@@ -8,6 +8,7 @@ import dev.quorate.core.ProvenEntries;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateProof;
+import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.ObjectFormat;
@@ -96,7 +97,12 @@ public final class EntryProof {
      * for objects.
      */
     public ProvenEntries check(ClusterConfig cluster) throws InvalidProofException {
-        ProvenEntries proven = proof.check(cluster);
+        return check(ClusterHistory.of(cluster));
+    }
+
+    /** Verifies like {@link #check(ClusterConfig)}, and applies the history's rule for old signatures. */
+    public ProvenEntries check(ClusterHistory history) throws InvalidProofException {
+        ProvenEntries proven = history.check(proof);
         Set<Bytes> versions = new TreeSet<>();
         for (StateMap.Entry entry : proven.entries()) {
             if (entry.value().length() < ObjectFormat.VERSION_BYTES) {

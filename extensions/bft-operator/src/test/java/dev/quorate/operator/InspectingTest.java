@@ -142,6 +142,33 @@ class InspectingTest {
                 .doesNotContain("Depot");
     }
 
+    @Test
+    @Tag("long")
+    void proofsAndBackupsOfRetiredKeysAreDoubted() throws Exception {
+        store(cluster.client(0), 7, "tin");
+        Path folder = cluster.folder().path();
+        Path first = Files.copy(cluster.folder().configFile(), dir.resolve("first.yaml"));
+        Path backup = backUp(); // Of an epoch's first state, which only a handover signs.
+        store(cluster.client(0), 8, "tea");
+        Path proof = Files.writeString(dir.resolve("proof"), prove(Span.key(east(7))));
+        String history = "--history=" + cluster.folder().historyDirectory();
+        run(0, "check-proof", first, proof, history, "--strict");
+        run(0, "verify-backup", backup, "--cluster", first, history, "--strict");
+
+        run(0, "keys", "rotate", folder, "all");
+        assertThat(run(0, "check-proof", first, proof, history))
+                .startsWith("{\n  'warnings': ['a proof of epoch 1 may be forged");
+        assertThat(run(2, "check-proof", first, proof, history, "--strict")).doesNotContain("'tin'");
+        for (String command : List.of("verify-backup", "dump-backup")) {
+            assertThat(run(0, command, backup, "--cluster", first, history).lines())
+                    .first()
+                    .asString()
+                    .contains("warning", "may be forged");
+            assertThat(run(2, command, backup, "--cluster", first, history, "--strict"))
+                    .hasLineCount(1);
+        }
+    }
+
     private Path backUp() throws IOException, InterruptedException {
         cluster.change(change -> change.mayBackUp(new ClientId(0), true));
         cluster.client(0).backUp(dir.resolve("backup"));

@@ -90,6 +90,9 @@ class RecoverCommandTest {
 
             assertThatThrownBy(bad.getKey()::get).hasMessageContaining("The administrators have refused this call");
             assertThat(call(cluster, "f")).isEqualTo("a b c d e f");
+            assertThat(cluster.config().recoveries().checkpoints()).containsOnlyKeys(0L);
+            assertThat(Notebook.run(4, "verify-backup", backup, "--cluster", folder(), "--strict"))
+                    .doesNotContain("warning");
             cluster.awaitCaughtUp();
             cluster.killAll();
             assertThat(Notebook.run(2, "recover", folder(), backup, folder().resolve("epoch-0-admin-0.decision")))

@@ -72,7 +72,7 @@ class TwentyChangesTest {
                     .asString(ISO_8859_1)
                     .doesNotContain("rival", "127.0.0.1");
             assertThat(terminal.expect(0, "check-receipt", trusted, recent)).contains("\"epochVerified\": false");
-            assertThat(script(trusted, recent)).startsWith("valid").contains("epoch verified: False");
+            assertThat(script(trusted, recent)).startsWith("warning").contains("epoch verified: False");
             assertThat(terminal.expect(2, "check-receipt", trusted, last)).contains("the history");
             assertThat(terminal.expect(0, "check-receipt", dir, first)).contains("keyReplacedInEpoch");
             assertThat(terminal.expect(0, "check-receipt", trusted, first, "--history", history))
@@ -81,10 +81,10 @@ class TwentyChangesTest {
                     .contains("\"epoch\": \"20\"")
                     .doesNotContain("keyReplacedInEpoch", "epochVerified");
             assertThat(script(trusted, first, "--history", history))
-                    .startsWith("valid")
+                    .startsWith("warning")
                     .contains("replaced in epoch");
             assertThat(script(trusted, last, "--history", history))
-                    .startsWith("valid")
+                    .startsWith("warning")
                     .doesNotContain("replaced");
             assertThat(terminal.expect(2, "check-journal", trusted, export())).contains("the history");
             assertThat(terminal.expect(0, "check-journal", trusted, export(), "--history", history))

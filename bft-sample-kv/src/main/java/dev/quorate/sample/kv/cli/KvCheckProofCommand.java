@@ -56,7 +56,8 @@ final class KvCheckProofCommand implements Callable<Integer> {
             if (CheckProofCommand.isOfObjects(proof)) {
                 return new CheckProofCommand().check(evidence, given);
             }
-            ProvenRange proven = ProvenRange.check(StateProof.decode(proof), evidence.cluster());
+            ProvenRange proven =
+                    ProvenRange.check(StateProof.decode(proof), evidence.trust().history());
             if (answer.isPresent() && !KvApi.agrees(answer.get(), proven)) {
                 throw evidence.refused(
                         "the answer differs from what its proof shows. Check the text of 'proof' alone to see that",
@@ -68,9 +69,11 @@ final class KvCheckProofCommand implements Callable<Integer> {
         }
     }
 
-    private int print(ProvenRange proven) {
+    private int print(ProvenRange proven) throws IOException {
         PrintWriter out = spec.commandLine().getOut();
+        evidence.trust().warnings().forEach(warning -> out.println("warning: " + warning));
         out.println("valid at position " + proven.position().value() + " in " + proven.epoch());
+        evidence.trust().historyEnd().forEach((name, value) -> out.println(name + ": " + value));
         if (!proven.isSingleKey() || proven.more()) {
             printRange(proven, out);
         } else if (proven.entries().isEmpty()) {

@@ -398,6 +398,7 @@ public final class SessionRun {
             if (!done.receipt().changes().isEmpty()
                     && !ReceiptChecker.check(
                                     done.receipt(), first, first.epoch().number(), Signers.of(first))
+                            .needed()
                             .changes()
                             .isEmpty()) {
                 world.situations().reached(Situation.RECEIPT_FOLLOWS_KEYS);

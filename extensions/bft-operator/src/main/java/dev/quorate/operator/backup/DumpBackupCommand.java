@@ -61,6 +61,9 @@ public final class DumpBackupCommand implements Callable<Integer> {
 
     private Backup dump(InputStream in, Trust trust) throws IOException {
         BackupReader reader = new BackupReader(in, trust);
+        if (!file.warnings().isEmpty()) {
+            print(Map.of("warnings", file.warnings()));
+        }
         States state = new States();
         Optional<StateImage> image = reader.readImage();
         if (image.isPresent()) {

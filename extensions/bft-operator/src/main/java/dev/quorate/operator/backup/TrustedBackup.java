@@ -1,8 +1,6 @@
 package dev.quorate.operator.backup;
 
 import dev.quorate.core.Backup;
-import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Fingerprint;
 import dev.quorate.core.InvalidBackupException;
 import dev.quorate.core.backup.Trust;
@@ -14,6 +12,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -36,6 +36,9 @@ final class TrustedBackup {
             description = "The cluster fingerprint at the time of the backup. Give either this or --cluster.")
     private Fingerprint fingerprint;
 
+    @Mixin
+    private dev.quorate.operator.inspect.Trust past;
+
     /** Reads a backup to its end. */
     interface Reading {
         Backup read(InputStream in, Trust trust) throws IOException;
@@ -44,6 +47,9 @@ final class TrustedBackup {
     Backup read(Reading reading) throws IOException {
         if ((cluster == null) == (fingerprint == null)) {
             throw CliException.mistake("name what you trust: either --cluster with a cluster.yaml, or --fingerprint");
+        } else if (cluster == null && past.isGiven()) {
+            throw CliException.mistake(
+                    "--strict, --history and --decision need --cluster: a fingerprint says nothing about later epochs");
         } else if (Files.isDirectory(file)) {
             throw CliException.mistake(
                     Text.quote(file) + " is a directory: name the backup, and the directory with --cluster");
@@ -61,9 +67,14 @@ final class TrustedBackup {
         if (fingerprint != null) {
             return Trust.inFingerprint(fingerprint);
         }
-        return Files.isDirectory(cluster)
-                ? Trust.in(new ClusterFolder(cluster).config()).withUsigOf(cluster)
-                : Trust.in(ClusterConfig.load(cluster));
+        past.load(cluster);
+        Trust trust = past.history().backupTrust();
+        return Files.isDirectory(cluster) ? trust.withUsigOf(cluster) : trust;
+    }
+
+    /** Once the head has been read. Throws under {@code --strict} if there are any. */
+    List<String> warnings() {
+        return past.warnings();
     }
 
     String name() {

@@ -36,6 +36,7 @@ public final class VerifyBackupCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Backup backup = file.read(BackupReader::verify);
         PrintWriter out = spec.commandLine().getOut();
+        file.warnings().forEach(warning -> out.println("warning: " + warning));
         out.println(file.name() + " is whole.");
         BackupSummary.print(out, backup);
         if (backup.config().epoch().begin().isAfter(backup.checkpoint())) {

@@ -68,10 +68,10 @@ public final class CheckProofCommand implements Callable<Integer> {
         try {
             if (isOfObjects(bytes)) {
                 EntryProof proof = EntryProof.decode(bytes.unsafeArray());
-                proven = proof.check(from.cluster());
+                proven = proof.check(from.trust().history());
                 proof.declarations().forEach(state::learn);
             } else {
-                proven = StateProof.decode(bytes).check(from.cluster());
+                proven = from.trust().history().check(StateProof.decode(bytes));
             }
         } catch (InvalidProofException e) {
             throw from.refused(e.getMessage(), e);
@@ -90,6 +90,7 @@ public final class CheckProofCommand implements Callable<Integer> {
         }
         from.compareMembers("proof", member -> from.answer().compare(member, proven, state, current));
         Map<String, Object> shown = Untyped.object("epoch", proven.epoch().number());
+        shown.putAll(from.trust().historyEnd());
         shown.put("position", proven.position().value());
         shown.put("serviceVersion", proven.serviceVersion());
         shown.putAll(state.proven(proven));

@@ -1,7 +1,6 @@
 package dev.quorate.operator.inspect;
 
 import dev.quorate.core.InvalidProofException;
-import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.objects.DecodedCall;
@@ -24,37 +23,30 @@ public class CheckReceiptCommand implements Callable<Integer> {
     @Mixin
     private Evidence evidence;
 
-    @Mixin
-    private HistoryOption historyOption;
-
-    @Mixin
-    private DecisionOption decisions;
-
     @Override
     public Integer call() throws IOException {
-        ClusterHistory history;
+
         ExecutedCall call;
         try {
             Receipt receipt = Receipt.decode(evidence.unwrap(evidence.read("receipt", Receipt.MAX_BYTES), "receipt"));
-            history = historyOption.load(evidence.clusterPath());
-            call = receipt.check(history);
+            call = evidence.trust().check(receipt);
         } catch (InvalidProofException e) {
             throw evidence.refused(e.getMessage(), e);
         }
         DecodedCall decoded = DecodedCall.of(call);
         String wrong = contradiction(call, evidence.answer().members()).orElse(null);
+        Map<String, Object> described = show(call);
+        boolean isDecoded = !described.containsKey("resultBytes");
         evidence.compareMembers(
                 "receipt",
                 member -> member.equals(wrong)
                         ? Verdict.CONTRADICTED
-                        : evidence.answer().compare(member, decoded));
-        decisions.load(evidence.cluster());
-        decisions.withdrawing(call.epoch(), call.client(), call.position()).ifPresent(decision -> {
-            throw evidence.refused(
-                    "a recovery has withdrawn this receipt, as " + decision + " says. Ask for a new one", null);
-        });
+                        : evidence.answer()
+                                .compare(member, decoded)
+                                .and(isDecoded || !member.equals("result") ? Verdict.VERIFIED : Verdict.UNVERIFIED));
+
         Map<String, Object> shown = Untyped.object("epoch", call.epoch(), "signers", call.signers());
-        shown.putAll(historyOption.remarks(history, call));
+        shown.putAll(evidence.trust().remarks(call));
         shown.put("position", call.position().value());
         shown.put("index", call.index());
         shown.put("time", call.time());
@@ -62,7 +54,7 @@ public class CheckReceiptCommand implements Callable<Integer> {
         shown.put("clientName", call.clientName().orElse(null));
         shown.put("serviceVersion", call.serviceVersion());
         call.key().ifPresent(key -> shown.put("keySha256", key.toBytes().toHex()));
-        shown.putAll(show(call));
+        shown.putAll(described);
         evidence.print(shown);
         return 0;
     }

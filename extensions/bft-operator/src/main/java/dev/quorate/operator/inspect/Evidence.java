@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Function;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -37,6 +38,9 @@ public final class Evidence {
             description = "The evidence, as binary, text or a saved gateway response; - for standard input.")
     private Path file;
 
+    @Mixin
+    private Trust trust;
+
     /** Has no members unless {@link #unwrap} has found a gateway's answer. */
     private GatewayAnswer answer = new GatewayAnswer(Map.of());
 
@@ -48,6 +52,14 @@ public final class Evidence {
 
     Path clusterPath() {
         return cluster;
+    }
+
+    /** Loads the cluster's past on the first call. */
+    public Trust trust() throws IOException {
+        if (trust.history() == null) {
+            trust.load(cluster);
+        }
+        return trust;
     }
 
     /** Reads a cluster.yaml, or the one in a directory. */
@@ -122,13 +134,17 @@ public final class Evidence {
                         null);
             }
         }
+        if (verdict == Verdict.UNVERIFIED) {
+            trust.doubt("the gateway's answer may be forged: the " + noun
+                    + " does not confirm all of it. Check the output of 'jq -r ." + noun + "', and rely only on that");
+        }
     }
 
     void print(Map<String, Object> proven) {
         if (verdict == Verdict.UNVERIFIED) {
             proven.put("answerVerified", false);
         }
-        JsonText.print(proven, spec.commandLine().getOut());
+        JsonText.print(trust.concluded(proven), spec.commandLine().getOut());
         if (!answer.members().isEmpty()) {
             spec.commandLine()
                     .getErr()

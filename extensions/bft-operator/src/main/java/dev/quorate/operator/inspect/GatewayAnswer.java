@@ -71,7 +71,7 @@ record GatewayAnswer(Map<String, Object> members) {
                         ? VERIFIED
                         : problem(shown, call, ProblemKind::outcome);
             case "detail" ->
-                verifiedIf(members.containsKey("title") && shown instanceof String detail && isReason(detail, call));
+                members.containsKey("title") && shown instanceof String detail ? detail(detail, call) : CONTRADICTED;
             default -> CONTRADICTED;
         };
     }
@@ -88,13 +88,16 @@ record GatewayAnswer(Map<String, Object> members) {
         return verifiedIf(possible.map(member).anyMatch(text -> text.equals(shown)));
     }
 
-    private boolean isReason(String detail, DecodedCall call) {
+    private Verdict detail(String detail, DecodedCall call) {
         boolean isQuoted = call.outcome() == DecodedCall.Outcome.REFUSED || members.containsKey("exception");
-        String reason = call.reason().filter(any -> isQuoted).orElse(detail);
-        return detail.equals(reason)
+        if (!isQuoted || call.reason().isEmpty()) {
+            return UNVERIFIED;
+        }
+        String reason = call.reason().get();
+        return verifiedIf(detail.equals(reason)
                 || (detail.length() > MIN_SHORTENED
                         && detail.endsWith("...")
-                        && reason.startsWith(detail.substring(0, detail.length() - 3)));
+                        && reason.startsWith(detail.substring(0, detail.length() - 3))));
     }
 
     private Verdict result(Object shown, DecodedCall call) {

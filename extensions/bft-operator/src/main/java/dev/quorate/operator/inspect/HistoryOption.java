@@ -5,6 +5,7 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.core.receipt.ExecutedCall;
+import dev.quorate.objects.codec.Untyped;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Text;
 import java.io.IOException;
@@ -20,7 +21,7 @@ final class HistoryOption {
             names = "--history",
             paramLabel = "HISTORY",
             description = "A copy of any replica's 'history' directory, which links your"
-                    + " cluster.yaml to the keys of later epochs. Its source need not be trusted.")
+                    + " cluster.yaml to the keys of later epochs. Its recovery decisions apply, too.")
     private Path directory;
 
     /** Verifies the history from a trusted cluster.yaml, or a trusted directory. */
@@ -52,9 +53,21 @@ final class HistoryOption {
         if (!replaced.isEmpty()) {
             remarks.put("keyReplacedInEpoch", replaced);
         }
-        if (directory != null) {
-            remarks.put("lastKnownEpoch", history.lastEpoch());
-        }
+        remarks.putAll(end(history));
         return remarks;
+    }
+
+    Map<String, Object> end(ClusterHistory history) {
+        return isGiven()
+                ? Untyped.object(
+                        "lastKnownEpoch",
+                        history.lastEpoch(),
+                        "lastKnownKeys",
+                        history.lastKeys().toHex())
+                : Map.of();
+    }
+
+    boolean isGiven() {
+        return directory != null;
     }
 }

@@ -61,15 +61,18 @@ final class ValueComparison {
 
     /** Compares the names of a constant, case or exception. One of the {@code known} signed names is no new name for another. */
     Verdict name(String owner, List<String> known, Object signed, Object shown) {
-        if (signed.equals(signedName(owner, shown))) {
+        if (signed.equals(signedName(owner, known, shown))) {
             return signed.equals(shown) ? VERIFIED : UNVERIFIED;
         }
         boolean isAskedFor = expected.stream().allMatch(all -> declares(all, owner, List.of()));
         return unverifiedIf(signedAs.isEmpty() && isAskedFor && !known.contains(shown));
     }
 
-    private Object signedName(String owner, Object shown) {
-        return signedAs.<Object>map(names -> names.get(owner + "." + shown)).orElse(shown);
+    /** Ignores a rename of a signed name, with which a forger could show any value under that name. */
+    private Object signedName(String owner, List<String> known, Object shown) {
+        return signedAs.filter(names -> !known.contains(shown))
+                .<Object>map(names -> names.get(owner + "." + shown))
+                .orElse(shown);
     }
 
     private static boolean isScalar(Object signed, Object shown) {
@@ -100,16 +103,16 @@ final class ValueComparison {
     /** In a result, unknown names stand for the missing components, in their order. */
     private Verdict record(Shape type, Map<?, ?> signed, Map<?, ?> shown) {
         Deque<String> missing = new ArrayDeque<>(type.labels());
-        shown.keySet().forEach(name -> missing.remove(signedName(type.name(), name)));
+        shown.keySet().forEach(name -> missing.remove(signedName(type.name(), type.labels(), name)));
         Verdict verdict = VERIFIED;
         for (Object name : shown.keySet()) {
-            Object claimed = signedName(type.name(), name);
+            Object claimed = signedName(type.name(), type.labels(), name);
             Object label = signed.containsKey(claimed) || isStored || missing.isEmpty() ? claimed : missing.remove();
             int index = type.labels().indexOf(label);
             verdict = verdict.and(
                     index < 0
                             ? unverifiedIf(isStored || signedAs.orElse(Map.of()).containsValue(label)) // A default.
-                            : name(type.name(), List.of(), label, name)
+                            : name(type.name(), type.labels(), label, name)
                                     .and(compare(type.parts().get(index), signed.get(label), shown.get(name))));
         }
         return missing.stream()

@@ -1,0 +1,112 @@
+package dev.quorate.operator.inspect;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.receipt.ClusterHistory;
+import dev.quorate.core.receipt.ExecutedCall;
+import dev.quorate.core.receipt.Receipt;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.Text;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that tell a checker of the cluster's past, and the doubts that it has collected. */
+public final class Trust {
+
+    private static final int MAX_DOUBTS = 10;
+
+    @Mixin
+    private HistoryOption historyOption;
+
+    @Option(
+            names = "--decision",
+            paramLabel = "FILE",
+            description =
+                    "A recovery decision, besides those in the history. Evidence that it withdrew is rejected. Repeatable.")
+    private List<Path> decisions = new ArrayList<>();
+
+    @Option(
+            names = "--strict",
+            description =
+                    "Exit with 2 instead of warning that the evidence may be forged or undone. Use it with the current cluster.yaml.")
+    private boolean isStrict;
+
+    private final Set<String> doubts = new LinkedHashSet<>();
+    private ClusterHistory history;
+
+    /** Reads a trusted cluster.yaml or directory, and the files that the options name. Call it before any check. */
+    public void load(Path cluster) throws IOException {
+        history = historyOption.load(cluster).reportingTo(this::doubt);
+        for (Path file : decisions) {
+            history = history.withDecision(file);
+        }
+    }
+
+    /** Whether any of the options was given. */
+    public boolean isGiven() {
+        return isStrict || historyOption.isGiven() || !decisions.isEmpty();
+    }
+
+    /** Checks against this history report their doubts here. */
+    public ClusterHistory history() {
+        return history;
+    }
+
+    ExecutedCall check(Receipt receipt) throws InvalidProofException {
+        return receipt.check(history);
+    }
+
+    /** See {@link ClusterHistory#checkState}. */
+    ExecutedCall checkState(Receipt receipt) throws InvalidProofException {
+        return history.checkState(receipt);
+    }
+
+    /** The quoted name of a decision that withdraws this call. */
+    Optional<String> withdrawing(long epoch, ClientId client, SequenceNumber position) {
+        return history.withdrawing(epoch, client, position).map(Text::quote);
+    }
+
+    SortedSet<Long> recoveredEpochs() {
+        return history.recoveredEpochs();
+    }
+
+    void doubt(String doubt) {
+        doubts.add(doubts.size() < MAX_DOUBTS || doubts.contains(doubt) ? doubt : "further warnings are omitted");
+    }
+
+    Map<String, Object> remarks(ExecutedCall call) {
+        return historyOption.remarks(history, call);
+    }
+
+    /** The members that say where {@code --history} ends. */
+    public Map<String, Object> historyEnd() {
+        return historyOption.end(history);
+    }
+
+    /** The doubts, to be printed before anything else. Throws under {@code --strict} if there are any. */
+    public List<String> warnings() {
+        if (isStrict && !doubts.isEmpty()) {
+            throw CliException.mistake(
+                    "refused by --strict: " + doubts.iterator().next());
+        }
+        return List.copyOf(doubts);
+    }
+
+    /** The output, with any {@link #warnings} as its first member. */
+    Map<String, Object> concluded(Map<String, Object> output) {
+        Map<String, Object> all = new LinkedHashMap<>(doubts.isEmpty() ? Map.of() : Map.of("warnings", warnings()));
+        all.putAll(output);
+        return all;
+    }
+}
