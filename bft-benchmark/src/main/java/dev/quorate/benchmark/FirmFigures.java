@@ -82,12 +82,12 @@ public final class FirmFigures {
         return client;
     }
 
-    private static ObjectService service(boolean hasJournal) {
+    static ObjectService service(boolean hasJournal) {
         ObjectService service = ObjectService.of(Values.class, Stored::new);
         return hasJournal ? service.withJournal(JournalRules.since(0)) : service;
     }
 
-    private static Turns.Caller puts(BftClient client) {
+    static Turns.Caller puts(BftClient client) {
         Values values = ObjectClient.of(Values.class, client);
         return Turns.repeating(caller -> put(values));
     }

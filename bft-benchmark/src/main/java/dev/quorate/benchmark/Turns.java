@@ -71,11 +71,16 @@ record Turns(Path directory, int seconds, int rounds, int callers) {
     /** Starts four replicas with PBFT, probes and metrics in this process, and adds them to {@code open}. */
     ClusterFolder start(Supplier<ReplicatedService> service, int clients, Deque<AutoCloseable> open)
             throws IOException {
+        return start(service, Versions.newest(service.get()), clients, open);
+    }
+
+    ClusterFolder start(Supplier<ReplicatedService> service, Versions versions, int clients, Deque<AutoCloseable> open)
+            throws IOException {
         Scratch scratch = Scratch.in(Files.createDirectories(directory), "figures-cluster", "");
         open.push(scratch);
         ClusterFolder folder =
                 ClusterFolder.create(scratch.path(), ClusterFolder.Choices.of(Protocol.PBFT), addresses(4), clients);
-        folder.setVersions(Versions.newest(service.get()));
+        folder.setVersions(versions);
         for (int id = 0; id < 4; id++) {
             ReplicaEndpoint endpoint =
                     ReplicaEndpoint.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

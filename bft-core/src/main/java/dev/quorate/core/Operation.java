@@ -184,10 +184,16 @@ public final class Operation {
      * method restarts the sequence. See {@link AgreedValues} for who can predict it.
      */
     public RandomGenerator random() {
-        byte[] place = ByteBuffer.allocate(Integer.BYTES).putInt(index).array();
-        byte[] seed = Digest.sha256(agreed().seed().unsafeArray(), place).toArray();
+
         // The algorithm of java.util.Random is part of its specification: the same on every machine.
-        return new Random(ByteBuffer.wrap(seed).getLong());
+        return new Random(ByteBuffer.wrap(seed().toArray()).getLong());
+    }
+
+    /** Returns this operation's share of the agreed seed. {@link #random} uses only its first eight bytes. For internal use only. */
+    public Digest seed() {
+        return Digest.sha256(
+                agreed().seed().unsafeArray(),
+                ByteBuffer.allocate(Integer.BYTES).putInt(index).array());
     }
 
     /** Returns the agreed prediction for this operation's batch, or empty if the service is not a {@link PredictingService}. */

@@ -93,6 +93,8 @@ public record Versions(int level, int service) {
         SHORT_NEW_VIEWS(5),
         /** Level 6: the configuration records every recovery. */
         RECORDED_RECOVERIES(6),
+        /** Level 6: each entry of a journal has a salt, its call's inputs, and the digest of the entries before it. */
+        CHAINED_JOURNAL(6),
         /** Level 6: a request releases the results that its client has received, and a new cluster allows 512 requests per session. */
         DEEP_SESSIONS(6);
 

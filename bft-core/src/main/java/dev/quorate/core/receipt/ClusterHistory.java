@@ -131,6 +131,13 @@ public final class ClusterHistory {
         return new ClusterHistory(all, refusesOtherEpochs, isStrict, doubts);
     }
 
+    /** Returns a copy that ignores decisions, for a caller that applies them to the parts of a result with {@link #withdrawing}. */
+    public ClusterHistory withoutDecisions() {
+        KnownEpochs all = known.copy();
+        all.withdrawals().clear();
+        return new ClusterHistory(all, refusesOtherEpochs, isStrict, doubts);
+    }
+
     /** Returns a copy whose checks refuse doubtful evidence. They are conclusive only if the trusted configuration is current. */
     public ClusterHistory strict() {
         return new ClusterHistory(known, refusesOtherEpochs, true, doubts);

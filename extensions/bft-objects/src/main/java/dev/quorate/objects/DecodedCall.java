@@ -7,6 +7,7 @@ import dev.quorate.core.CallKey;
 import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Codec;
+import dev.quorate.objects.codec.ExceptionShape;
 import dev.quorate.objects.codec.MethodShape;
 import dev.quorate.objects.codec.ObjectFormat;
 import dev.quorate.objects.codec.Shape;
@@ -196,20 +197,16 @@ public final class DecodedCall {
         boolean isThrown = in.in().readBool();
         String written = in.in().readString();
         if (isThrown) {
-            return readException(written, in);
+            return readException(ExceptionShape.parse(written), in);
         }
         Shape shape = written.isEmpty() ? expectedShape().orElse(null) : Shape.parse(written);
         return ifAtEnd(new Reply(shape, shape == null ? null : Untyped.read(shape, in), null, null), in);
     }
 
-    /** The shape is {@code Denied(message, long)} or {@code Denied(, long)}. In the second case, a message may follow the fields. */
-    private static Reply readException(String shape, Codec.Source in) throws IOException {
-        String[] parts = shape.split("\\(", 2);
-        Object message = parts[1].startsWith("message") ? Untyped.read(TEXT, in) : null;
-        List<Shape> fields = MethodShape.parse(parts[0] + ".new(" + parts[1].replaceFirst("^(message)?(, )?", ""))
-                .parameters();
-        DeclaredException exception = new DeclaredException(parts[0], Untyped.readAll(fields, in));
-        return new Reply(Shape.generic(parts[0], fields), null, exception, (String)
+    private static Reply readException(ExceptionShape shape, Codec.Source in) throws IOException {
+        Object message = shape.beginsWithMessage() ? Untyped.read(TEXT, in) : null;
+        DeclaredException exception = new DeclaredException(shape.name(), Untyped.readAll(shape.fields(), in));
+        return new Reply(Shape.generic(shape.name(), shape.fields()), null, exception, (String)
                 (in.in().isAtEnd() ? message : Untyped.read(TEXT, in)));
     }
 

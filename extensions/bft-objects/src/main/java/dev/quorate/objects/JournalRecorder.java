@@ -10,8 +10,12 @@ import dev.quorate.core.Versions;
 import dev.quorate.core.map.ServiceMap;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import dev.quorate.objects.codec.ObjectFormat;
 import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.journal.JournalRules;
+import dev.quorate.objects.journal.store.CallInputs;
+import dev.quorate.objects.journal.store.EntryBytes;
+import dev.quorate.objects.journal.store.JournalHead;
 import dev.quorate.objects.journal.store.JournalRead;
 import dev.quorate.objects.journal.store.JournalStore;
 import dev.quorate.objects.journal.store.JournalStore.Subject;
@@ -42,6 +46,11 @@ final class JournalRecorder {
     private Call call;
 
     private UnaryOperator<byte[]> presentReply;
+
+    /** The running call as its client has sent it, if it needs a receipt. */
+    private Optional<Bytes> forReceipt = Optional.empty();
+
+    private boolean isOverruled;
 
     /** Whether the running call has found no space, and counts only if it {@linkplain Releasing releases} something. */
     private boolean mustRelease;
@@ -80,13 +89,20 @@ final class JournalRecorder {
     /** The answer to a read of the journal; empty for any other operation. */
     Optional<byte[]> answer(Operation operation, ServiceMap map) throws OperationRefusedException {
         Optional<JournalRules> inForce = rules.of(operation);
-        Optional<JournalRead> read = inForce.flatMap(any -> JournalRead.of(operation.bytes()));
-        if (read.isPresent() && !inForce.orElseThrow().isReadableBy(operation.client())) {
+        if (inForce.isEmpty() || !readsJournal(operation)) {
+            return Optional.empty();
+        } else if (!inForce.orElseThrow().isReadableBy(operation.client())) {
             throw new OperationRefusedException(
                     operation.client() + " may not read the journal: see JournalRules.readableBy");
         }
-        return read.map(page ->
-                page.answer(new JournalStore(map.view()), operation.rules().maxResultBytes()));
+        JournalStore store = new JournalStore(map.view());
+        return JournalRead.of(operation.bytes())
+                .map(page -> page.answer(store, operation.rules().maxResultBytes()))
+                .or(() -> Optional.of(store.head().encode().toArray()));
+    }
+
+    private static boolean readsJournal(Operation operation) {
+        return JournalRead.of(operation.bytes()).isPresent() || JournalHead.isReadBy(operation);
     }
 
     /** A proof shows neighbouring entries, which may be the journal's. The rules of the state's last entry decide. On any thread. */
@@ -101,6 +117,12 @@ final class JournalRecorder {
     }
 
     // --- recording
+
+    /** An operation begins, and still has its key. */
+    void begin(Operation sent, boolean isRefusedByDecision) {
+        forReceipt = sent.needsReceipt() ? Optional.of(sent.bytes()) : Optional.empty();
+        isOverruled = isRefusedByDecision;
+    }
 
     /** Executes a call without a key, or a timer. */
     byte[] execute(Operation operation, ServiceMap map, KeyedCalls.Execution execution) throws Exception {
@@ -200,7 +222,9 @@ final class JournalRecorder {
     /**
      * Records what a decision has refused, even for a client without space: the log bounds that. Runs none of the service's code.
      */
-    void onRefused(Operation operation, ServiceMap map, OperationRefusedException refusal) throws Exception {
+    void onRefused(Operation sent, ServiceMap map, OperationRefusedException refusal) throws Exception {
+        begin(sent, true);
+        Operation operation = sent.isTimer() ? sent : KeyedCalls.withoutKey(sent);
         subject = subjectOf(operation).orElse(null);
         if (subject != null) {
             append(operation, map, Kind.REFUSED, refusal.reason());
@@ -221,7 +245,7 @@ final class JournalRecorder {
         if (subject != null) {
             subject = new Subject(
                     timers.name(),
-                    Signature.head(timers.name() + "(" + timers.keyType().shape() + ")"),
+                    ObjectFormat.head(timers.name() + "(" + timers.keyType().shape() + ")"),
                     Bytes.wrap(timers.keyType().encode(key)));
         }
     }
@@ -237,7 +261,7 @@ final class JournalRecorder {
         Bytes bytes = operation.bytes();
         if (operation.isTimer()) {
             return unread(tables.nameOf(bytes), bytes);
-        } else if (PageRead.of(operation).isPresent() || JournalRead.of(bytes).isPresent()) {
+        } else if (PageRead.of(operation).isPresent() || readsJournal(operation)) {
             return Optional.empty();
         }
         Methods inForce = methods.in(operation.serviceVersion());
@@ -301,14 +325,18 @@ final class JournalRecorder {
                     case REFUSED -> value;
                     case FAILED, TOO_LARGE -> new byte[0];
                 };
+
+        EntryBytes entry = EntryBytes.of(operation, ended, outcome, kept);
+        JournalStore.Circumstances circumstances = new JournalStore.Circumstances(
+                isOverruled,
+                forReceipt.map(sent -> CallInputs.receiptDigest(sent, outcome == Kind.RETURNED ? value : kept)));
         map.keepBooks(
                 operation.sequenceNumber(),
                 state -> new JournalStore(state)
                         .append(
                                 operation,
-                                ended,
-                                outcome,
-                                kept,
+                                entry,
+                                circumstances,
                                 rules.of(operation).orElseThrow()));
     }
 }

@@ -100,7 +100,7 @@ final class Methods {
         for (Signature form : signature.forms().toList()) {
             forms.computeIfAbsent(
                     form.sentDescription(),
-                    sent -> new Form(signature, form, Signature.head(sent), signature.replyShape()));
+                    sent -> new Form(signature, form, ObjectFormat.head(sent), signature.replyShape()));
         }
         maxDescription = Math.max(maxDescription, signature.description().length() + MAX_SURPLUS);
         byVersion.clear();

@@ -236,6 +236,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     }
 
     final byte[] transact(Operation operation) throws Exception {
+        objects.recorder().begin(operation, false);
         objects.follow(operation.serviceVersion());
         try {
             // A timer does not show that clients can retry their calls, so it must not age their outcomes.
@@ -251,7 +252,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
             return super.answerRefused(operation, refusal);
         } catch (OperationRefusedException e) {
             if (e.equals(refusal)) { // Otherwise this is a retry, which got the stored outcome.
-                objects.recorder().onRefused(KeyedCalls.withoutKey(operation), serviceMap(), refusal);
+                objects.recorder().onRefused(operation, serviceMap(), refusal);
             }
             throw e;
         } finally {

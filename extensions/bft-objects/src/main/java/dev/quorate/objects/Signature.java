@@ -86,7 +86,7 @@ final class Signature {
         this.exceptions = Thrown.of(version, method.getExceptionTypes());
         this.subclasses = new ThrownSubclasses(method, exceptions, version);
         this.description = shape().withoutConstants().toString();
-        this.head = head(description);
+        this.head = ObjectFormat.head(description);
         this.id = ByteBuffer.wrap(Digest.sha256(withExceptions().getBytes(StandardCharsets.UTF_8))
                         .toArray())
                 .getLong();
@@ -97,7 +97,7 @@ final class Signature {
                         name, shape().parameters(), in(0).shape().result())
                 .withoutConstants()
                 .toString();
-        this.sentHead = head(sentDescription);
+        this.sentHead = ObjectFormat.head(sentDescription);
         this.replyShape =
                 sentDescription.equals(description) ? "" : result.orElseThrow().shape();
     }
@@ -219,14 +219,6 @@ final class Signature {
 
     // --- a call
 
-    /** What precedes the arguments in a call with this description. */
-    static Bytes head(String description) {
-        return Bytes.wrap(Codec.bytesOf(out -> {
-            out.writeFixed64NoTag(ObjectFormat.DESCRIBED);
-            out.writeStringNoTag(description);
-        }));
-    }
-
     Bytes head() {
         return head;
     }
@@ -308,7 +300,8 @@ final class Signature {
         AlteredCalls calls = new AlteredCalls(random);
         MethodShape altered = calls.alter(shape());
         return Codec.bytesOf(out -> {
-            out.writeRawBytes(head(altered.withoutConstants().toString()).unsafeArray());
+            out.writeRawBytes(
+                    ObjectFormat.head(altered.withoutConstants().toString()).unsafeArray());
             for (Shape parameter : altered.parameters()) {
                 calls.write(parameter, out);
             }

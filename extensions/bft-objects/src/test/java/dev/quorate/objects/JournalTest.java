@@ -27,6 +27,11 @@ import dev.quorate.objects.evolution.SinceVersion;
 import dev.quorate.objects.journal.Journal;
 import dev.quorate.objects.journal.JournalEntry;
 import dev.quorate.objects.journal.JournalRules;
+import dev.quorate.objects.journal.store.CallInputs;
+import dev.quorate.objects.journal.store.Chain;
+import dev.quorate.objects.journal.store.JournalHead;
+import dev.quorate.objects.journal.store.JournalRead;
+import dev.quorate.objects.journal.store.StoredEntry;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,6 +40,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -411,6 +417,62 @@ class JournalTest {
         assertThat(Journal.read(client, 2).join().entries())
                 .map(entry -> entry.method() + " " + entry.outcome())
                 .containsExactly("Desk.file REFUSED", "Desk.ticks REFUSED");
+        assertThat(stored(client))
+                .map(entry -> CallInputs.decode(entry.inputs()).isOverruled())
+                .containsExactly(false, false, true, true);
+    }
+
+    private static List<StoredEntry> stored(BftClient client) {
+        JournalRead.PageAssembler assembler = new JournalRead.PageAssembler(0);
+        JournalRead.page(client, assembler).join();
+        return assembler.entries();
+    }
+
+    @Test
+    void theChainOutlastsExpiryAndEndsInTheHead() {
+        LocalClient client = LocalClient.of(service(RULES));
+        runs(client, file("a"));
+        StoredEntry expired = stored(client).get(0);
+        client.advance(Duration.ofDays(2));
+        runs(client, file("b"));
+
+        StoredEntry kept = stored(client).get(0);
+        assertThat(kept.previous()).isEqualTo(expired.link()).isNotEqualTo(Chain.START);
+        assertThat(JournalHead.decode(client.read(JournalHead.CALL.toArray()).join()))
+                .isEqualTo(new JournalHead(1, 2, expired.content().time(), kept.link()));
+        assertThat(runs(client.as(1), JournalHead.CALL.toArray())).isFalse();
+    }
+
+    @Test
+    void belowLevelSixTheHeadIsAnUnknownMethodAndEntriesAreUnchained() {
+        LocalClient client = LocalClient.of(service(RULES), new CallRules(5, Limits.defaults()));
+
+        assertThat(runs(client, JournalHead.CALL.toArray())).isFalse();
+        assertThat(stored(client)).map(StoredEntry::isChained).containsExactly(false);
+    }
+
+    @Test
+    void anEntryHasItsCallsInputsAndASaltThatDependsOnEarlierSeeds() throws Exception {
+        List<CallInputs> inputs = new ArrayList<>();
+        for (String earlierSeed : List.of("01", "02")) {
+            ObjectService service = service(RULES);
+            service.execute(seeded(earlierSeed));
+            service.execute(seeded("00"));
+            inputs.add(CallInputs.decode(stored(LocalClient.of(service)).get(1).inputs()));
+        }
+
+        assertThat(inputs.get(0).salt()).isNotEqualTo(inputs.get(1).salt());
+        assertThat(new Random(inputs.get(0).randomSeed()).nextLong())
+                .isEqualTo(seeded("00").random().nextLong());
+        assertThat(inputs.get(0))
+                .extracting(CallInputs::index, CallInputs::prediction, CallInputs::isOverruled)
+                .containsExactly(3, Bytes.fromHex("07"), false);
+    }
+
+    private static Operation seeded(String seed) {
+        AgreedValues agreed = new AgreedValues(Instant.EPOCH, Bytes.fromHex(seed), Bytes.fromHex("07"));
+        return new Operation(new ClientId(0), SequenceNumber.ZERO, Bytes.wrap(file("a")), agreed, 3)
+                .withRules(CallRules.newest());
     }
 
     @Test

@@ -30,6 +30,7 @@ import dev.quorate.operator.inspect.CheckJournalCommand;
 import dev.quorate.operator.inspect.CheckProofCommand;
 import dev.quorate.operator.inspect.CheckReceiptCommand;
 import dev.quorate.operator.inspect.ExportJournalCommand;
+import dev.quorate.operator.inspect.RedactJournalCommand;
 import dev.quorate.operator.replica.ReplicaCommand;
 import dev.quorate.operator.status.DashCommand;
 import dev.quorate.operator.status.MayStopCommand;
@@ -100,6 +101,7 @@ import picocli.CommandLine.Spec;
             CheckReceiptCommand.class,
             CheckProofCommand.class,
             ExportJournalCommand.class,
+            RedactJournalCommand.class,
             CheckJournalCommand.class
         },
         exitCodeListHeading = "%nExit codes:%n",
@@ -115,6 +117,7 @@ public final class OperatorCommand implements Runnable {
             CheckReceiptCommand.class,
             CheckProofCommand.class,
             ExportJournalCommand.class,
+            RedactJournalCommand.class,
             CheckJournalCommand.class);
 
     @Spec

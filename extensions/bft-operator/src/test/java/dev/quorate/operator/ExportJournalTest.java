@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/** Exports in signed pages, below level 6. See also {@link ChainedExportTest}. */
 @Tag("long")
 class ExportJournalTest {
     @TempDir
@@ -34,7 +35,8 @@ class ExportJournalTest {
 
     /** Returns the path for the export. */
     private Path start(UnaryOperator<TestClusterBuilder> options) {
-        cluster = options.apply(TestCluster.of(Depot::service).clients(2)).open();
+        cluster = options.apply(TestCluster.of(Depot::service).clients(2).versions(new Versions(5, 0)))
+                .open();
         return dir.resolve("export");
     }
 

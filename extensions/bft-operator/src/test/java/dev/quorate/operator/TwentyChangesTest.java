@@ -92,7 +92,7 @@ class TwentyChangesTest {
                             "\"verified\": \""
                                     + Journal.read(cluster.client(0), 0).get().end() + "\"",
                             "\"epoch\":\"20\"")
-                    .doesNotContain("\"receiptsWithReplacedKeys\": \"0\"");
+                    .contains("\"receiptsWithReplacedKeys\": \"0\"");
             requireAdministratorsSignatures(founded, folder.historyDirectory());
             requireTheStoreToFillAnEmptyHistory(cluster);
         }
@@ -122,7 +122,7 @@ class TwentyChangesTest {
                 .isEqualTo(CHANGES);
     }
 
-    private static void rotate(TestCluster cluster, int replica) throws IOException {
+    static void rotate(TestCluster cluster, int replica) throws IOException {
         PublicKey next =
                 ClusterFolder.newKey(ClusterFolder.next(cluster.folder().replicaKey(replica)));
         cluster.change(change -> change.replicaKey(

@@ -3,10 +3,15 @@ package dev.quorate.simulatedapp;
 import com.google.protobuf.CodedInputStream;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.crypto.Digest;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.Span;
 import dev.quorate.objects.journal.Journal;
 import dev.quorate.objects.journal.JournalEntry;
+import dev.quorate.objects.journal.store.Chain;
+import dev.quorate.objects.journal.store.JournalHead;
+import dev.quorate.objects.journal.store.JournalRead;
+import dev.quorate.objects.journal.store.StoredEntry;
 import dev.quorate.simulator.check.Exemption;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.situation.Situation;
@@ -42,6 +47,9 @@ final class Audit {
     /** The deadlines of the timers that have not fired, by order. */
     private final Map<Long, Instant> waiting = new TreeMap<>();
 
+    /** The link before each entry. */
+    private final Map<Long, Digest> links = new TreeMap<>();
+
     private long next;
 
     /** The booking or the timer of an order up to this one may have expired unread. */
@@ -70,6 +78,9 @@ final class Audit {
 
     /** Reads the journal to its end, which must then show an order whose outcome the process knows. */
     void check(AppProcess process, long order, boolean isBooked) throws Exception {
+        if (order % 4 == 1) {
+            process.attempt(Executors.callable(() -> checkHead(process), true));
+        }
         boolean isAtEnd = readToEnd(process, order % 4 == 0 ? 0 : Math.max(0, next - 3));
         process.world.judged(Invariant.TRUE_JOURNAL);
         JournalEntry entry = bookings.get(order);
@@ -101,6 +112,8 @@ final class Audit {
         for (JournalEntry entry : copy.values()) {
             if (!entry.position().isAfter(unchanged) && !entry.equals(again.copy.get(entry.number()))) {
                 process.violated(Invariant.TRUE_JOURNAL, "misses an entry after the recovery: " + entry);
+            } else if (!entry.position().isAfter(unchanged)) {
+                again.checkLink(process, entry.number() + 1, links.get(entry.number() + 1));
             }
         }
         process.inParallel(LongStream.rangeClosed(1, lastOrder.getAsLong())
@@ -175,9 +188,26 @@ final class Audit {
         return page.isPresent();
     }
 
+    /** Every read must give the same link before an entry, whatever has expired, crashed or been transferred meanwhile. */
+    private void checkLink(AppProcess process, long number, Digest link) {
+        if (!link.equals(links.computeIfAbsent(number, first -> link)) || link.equals(Chain.START) != (number == 0)) {
+            process.violated(Invariant.TRUE_JOURNAL, "finds the chain broken before entry " + number);
+        }
+    }
+
+    private void checkHead(AppProcess process) {
+        JournalHead head = JournalHead.decode(AppProcess.resultOf(process.client.read(JournalHead.CALL.toArray())));
+        checkLink(process, head.end(), head.link());
+    }
+
     private Optional<Journal.Page> read(AppProcess process, long from) throws Exception {
         return process.attempt(() -> {
-            Journal.Page page = AppProcess.resultOf(Journal.read(process.client, from));
+            JournalRead.PageAssembler assembler = new JournalRead.PageAssembler(from);
+            Journal.Page page = AppProcess.resultOf(JournalRead.page(process.client, assembler));
+            for (StoredEntry entry : assembler.entries()) {
+                checkLink(process, entry.content().number(), entry.previous());
+                checkLink(process, entry.content().number() + 1, entry.link());
+            }
             long first = from + page.missed();
             if (first > next) {
                 process.world.exempt(Exemption.EXPIRED_UNREAD);

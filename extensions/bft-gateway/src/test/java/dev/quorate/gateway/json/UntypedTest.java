@@ -15,6 +15,7 @@ import dev.quorate.objects.codec.Codecs;
 import dev.quorate.objects.codec.HostileRandom;
 import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.Untyped;
+import dev.quorate.objects.codec.UntypedWriter;
 import dev.quorate.operator.cli.JsonText;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -89,6 +90,20 @@ class UntypedTest {
                     text);
             assertThat(Json.read(withHalfPairs(text.toString())))
                     .isEqualTo(Json.read(Json.write(out -> mapping.write(value, out))));
+        }
+    }
+
+    @Test
+    void usualValuesAreRebuiltFromTheirJson() throws IOException {
+        Codec<All> codec = Codecs.of(All.class);
+        Shape shape = Shape.parse(codec.shape());
+        for (int seed = 0; seed < 100; seed++) {
+            byte[] bytes = codec.encode(codec.sample(new Random(seed)));
+            Object json = JsonText.read(
+                    JsonText.of(Untyped.read(shape, new Codec.Source(CodedInputStream.newInstance(bytes), false))));
+
+            assertThat(Codec.bytesOf(out -> UntypedWriter.write(shape, json, out)))
+                    .isEqualTo(bytes);
         }
     }
 

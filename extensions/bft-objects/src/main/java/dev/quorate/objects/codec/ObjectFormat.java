@@ -1,5 +1,7 @@
 package dev.quorate.objects.codec;
 
+import dev.quorate.crypto.Bytes;
+
 /** The marks and lengths in calls, snapshots and the map. Replicated objects write them, and the tools read them without the objects' classes. */
 public final class ObjectFormat {
     /** "QORTCALL" in little-endian order. Begins a call that describes its method. A call in the first format has the method's id here. */
@@ -18,4 +20,12 @@ public final class ObjectFormat {
     public static final int VERSION_BYTES = 12;
 
     private ObjectFormat() {}
+
+    /** What precedes the arguments in a call with this description. */
+    public static Bytes head(String description) {
+        return Bytes.wrap(Codec.bytesOf(out -> {
+            out.writeFixed64NoTag(ObjectFormat.DESCRIBED);
+            out.writeStringNoTag(description);
+        }));
+    }
 }

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /** Numbers, text, time and bytes. */
 final class Scalars {
@@ -154,6 +155,9 @@ final class Scalars {
                         random -> new byte[Extremes.length(random, few(random))])));
     }
 
+    private static final Map<String, Codec<?>> BY_SHAPE =
+            ALL.values().stream().collect(Collectors.toMap(Codec::shape, codec -> codec));
+
     private Scalars() {}
 
     /** The codec of one of these types; null for any other. */
@@ -163,10 +167,7 @@ final class Scalars {
 
     /** The codec with this shape; null if none of these types has it. */
     static Codec<?> named(String shape) {
-        return ALL.values().stream()
-                .filter(codec -> codec.shape().equals(shape))
-                .findAny()
-                .orElse(null);
+        return BY_SHAPE.get(shape);
     }
 
     private static <T> void add(

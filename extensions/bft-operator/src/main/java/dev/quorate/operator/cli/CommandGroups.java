@@ -42,7 +42,7 @@ public final class CommandGroups {
                     "sign",
                     "apply"),
             new Group("Create a cluster with other parties", "card", "found", "fingerprint", "join", "usig"),
-            new Group("Audit", "check-receipt", "check-proof", "export-journal", "check-journal"));
+            new Group("Audit", "check-receipt", "check-proof", "export-journal", "redact-journal", "check-journal"));
 
     private CommandGroups() {}
 

@@ -5,12 +5,15 @@ import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.objects.DecodedCall;
 import dev.quorate.objects.codec.Untyped;
+import dev.quorate.objects.inspect.JournalEntries;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code check-receipt}. */
 @Command(
@@ -23,12 +26,22 @@ public class CheckReceiptCommand implements Callable<Integer> {
     @Mixin
     private Evidence evidence;
 
+    @Option(
+            names = "--journal",
+            paramLabel = "EXPORT",
+            description =
+                    "Confirm the receipt by its entry in a current journal export, rather than by its signatures, and print that entry.")
+    private Path journal;
+
     @Override
     public Integer call() throws IOException {
 
         ExecutedCall call;
         try {
             Receipt receipt = Receipt.decode(evidence.unwrap(evidence.read("receipt", Receipt.MAX_BYTES), "receipt"));
+            if (journal != null) {
+                return confirm(receipt);
+            }
             call = evidence.trust().check(receipt);
         } catch (InvalidProofException e) {
             throw evidence.refused(e.getMessage(), e);
@@ -56,6 +69,15 @@ public class CheckReceiptCommand implements Callable<Integer> {
         call.key().ifPresent(key -> shown.put("keySha256", key.toBytes().toHex()));
         shown.putAll(described);
         evidence.print(shown);
+        return 0;
+    }
+
+    private int confirm(Receipt receipt) throws IOException, InvalidProofException {
+        if (!evidence.answer().members().isEmpty()) {
+            throw evidence.refused("--journal takes a bare receipt: check the output of 'jq -r .receipt'", null);
+        }
+        evidence.print(JournalEntries.show(
+                ReceiptInJournal.confirm(receipt, journal, evidence.cluster().clusterId(), evidence.trust())));
         return 0;
     }
 

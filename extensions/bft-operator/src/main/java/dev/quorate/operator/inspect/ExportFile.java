@@ -25,7 +25,8 @@ import java.util.regex.Pattern;
 
 /** A locked file of JSON Lines that all begin alike. A crash may have torn the last one. Nothing changes before {@link #append}. */
 final class ExportFile implements Closeable {
-    static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
+    /** The marker of an empty journal has the number -1. */
+    static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}|-1");
 
     private static final Pattern BEGINNING = Pattern.compile("\\{\\s*\"cluster\"\\s*:\\s*\"");
     private static final int BLOCK_BYTES = 8 << 10;
@@ -37,6 +38,9 @@ final class ExportFile implements Closeable {
     private long start;
 
     private long end;
+
+    /** Null until the file is changed. */
+    private Writer out;
 
     ExportFile(Path path) throws IOException {
         if (path.toString().equals("-")
@@ -119,10 +123,22 @@ final class ExportFile implements Closeable {
                         + " does not end like an export of a journal, with one entry in each line and in UTF-8; name another file");
     }
 
-    /** Drops a torn line. Flush the writer, but do not close it. */
-    Writer append() throws IOException {
-        file.truncate(end > 0 ? end + 1 : 0).position(end);
-        return new BufferedWriter(Channels.newWriter(file, UTF_8)).append(end > 0 ? "\n" : "");
+    /** The first call drops a torn line. */
+    void append(Map<String, Object> line) throws IOException {
+        JsonText.write(line, writer());
+        out.write('\n');
+    }
+
+    void flush() throws IOException {
+        writer().flush();
+    }
+
+    private Writer writer() throws IOException {
+        if (out == null) {
+            file.truncate(end > 0 ? end + 1 : 0).position(end);
+            out = new BufferedWriter(Channels.newWriter(file, UTF_8)).append(end > 0 ? "\n" : "");
+        }
+        return out;
     }
 
     @Override

@@ -9,17 +9,19 @@ import dev.quorate.objects.codec.Untyped;
 import dev.quorate.objects.inspect.JournalEntries;
 import dev.quorate.objects.journal.Journal;
 import dev.quorate.objects.journal.store.JournalRead;
+import dev.quorate.objects.journal.store.StoredEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * A page of the journal as lines of an export: one for the expired entries, if there are any, and one for each entry. The first line
+ * A page of the journal as lines of an export, for entries from before level 6: one for the expired entries, if there are any, and one for each entry. The first line
  * also has the receipts, from which all of the lines follow.
  *
  * @param receipts of the reads that gave the page: several if an entry exceeds a result, and none below level 4
  */
-record ExportPage(String cluster, long epoch, Journal.Page content, List<Receipt> receipts) {
+record ExportPage(String cluster, long epoch, Journal.Page content, List<StoredEntry> entries, List<Receipt> receipts) {
+    static final String MISSED = "missed";
     static final String EPOCH = "exportEpoch";
     static final String RECEIPTS = "receipts";
 
@@ -43,7 +45,12 @@ record ExportPage(String cluster, long epoch, Journal.Page content, List<Receipt
                 throw noPage();
             }
         }
-        return new ExportPage(first.clusterId().toHex(), first.epoch(), page.orElseThrow(ExportPage::noPage), receipts);
+        return new ExportPage(
+                first.clusterId().toHex(),
+                first.epoch(),
+                page.orElseThrow(ExportPage::noPage),
+                assembler.entries(),
+                receipts);
     }
 
     private static InvalidProofException noPage() {
@@ -60,12 +67,19 @@ record ExportPage(String cluster, long epoch, Journal.Page content, List<Receipt
         return content.entries().size() + Long.signum(content.missed());
     }
 
+    ExportLine meaning(int index) {
+        int entry = index - Long.signum(content.missed());
+        return entry < 0
+                ? new ExportLine.Marker(from() + content.missed() - 1, content.missed())
+                : new ExportLine.Disclosed(entries.get(entry), false);
+    }
+
     Map<String, Object> line(int index) {
         int entry = index - Long.signum(content.missed());
         Map<String, Object> line = Untyped.object("cluster", cluster, EPOCH, epoch);
         line.putAll(
                 entry < 0
-                        ? Untyped.object("number", from() + content.missed() - 1, "missed", content.missed())
+                        ? Untyped.object("number", from() + content.missed() - 1, MISSED, content.missed())
                         : JournalEntries.show(content.entries().get(entry)));
         if (index == 0 && !receipts.isEmpty()) {
             line.put(RECEIPTS, receipts.stream().map(Receipt::encode).toList());

@@ -3,69 +3,247 @@ package dev.quorate.operator.inspect;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.TextFiles;
+import dev.quorate.crypto.Digest;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.JsonText;
-import dev.quorate.operator.cli.Text;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.Reader;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.StringTokenizer;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Reads an export, holding one {@link ExportPage} at a time. Requires consecutive numbers from 0 on, and exactly the lines that follow
- * from each page's receipts. Unsigned lines may only precede the first page.
+ * Reads an export line by line, and checks all but its signatures: see docs/internals/journal-format.md. Unsigned lines come first, then
+ * {@linkplain ExportPage pages}, then {@linkplain ChainFormat chained lines}. A chained line counts only once its stretch has ended.
  */
 final class ExportReader {
-    /** An entry's size depends on the cluster's limits, so the heap is the bound. Parsed JSON takes many times the space of its text. */
-    private static final long MAX_LINE_CHARS = Math.min(Runtime.getRuntime().maxMemory() / 12, 1 << 30);
-
-    /** Decides what to believe. */
+    /** Decides what to believe. By default, it checks nothing. */
     interface Checker {
+        default void onUnsigned(long number, String line) {}
+
         /** Comes before the receipt's page is decoded. */
-        void onReceipt(Receipt receipt) throws InvalidProofException;
+        default void onReceipt(Receipt receipt) throws InvalidProofException {}
 
-        void onPage(ExportPage page);
+        default void onPage(ExportPage page) {}
 
-        void onUnsigned(long number, String line);
+        /** The chain ends, at a gap or with the file. This head vouches for it, except for the {@link #unvouched} entries. */
+        default void onStretch(SignedHead head) throws InvalidProofException {}
     }
 
-    private final Path path;
-    private final String cluster;
+    private final LineSource lines;
     private final Checker checker;
-    private final char[] buffer = new char[8 << 10];
-    private int position;
-    private int limit;
-    private long lineNumber;
+    private String cluster;
+    private String text;
+    private long epoch;
+    private long first;
     private long next;
+
+    /** That of the last entry; null if it is unknown. */
+    private Digest link;
 
     /** The latest page, and how many of its lines have been read; null before the first. */
     private ExportPage page;
 
     private int linesOfPage;
 
-    ExportReader(Path path, Bytes clusterId, Checker checker) {
-        this.path = path;
-        this.cluster = clusterId.toHex();
+    /** The latest head, and the format of its lines; null before the first. */
+    private SignedHead head;
+
+    private ChainFormat format;
+
+    /** The last head that the current stretch has reached; null if there is none. */
+    private SignedHead reached;
+
+    private long sinceReached;
+    private long unvouched;
+
+    /** @param clusterId empty to accept that of the first line */
+    ExportReader(LineSource lines, Optional<Bytes> clusterId, Checker checker) {
+        this.lines = lines;
+        this.cluster = clusterId.map(Bytes::toHex).orElse(null);
         this.checker = checker;
     }
 
-    /** Reads to the end, or throws a {@link CliException} that names the first bad line. */
-    void read(InputStream stream) throws IOException {
-        Reader in = TextFiles.reader(stream);
-        while (limit >= 0) {
-            String line = readLine(in).strip();
-            if (!line.isEmpty()) {
-                check(line);
+    /** Returns the next line, or null at the end. Throws a {@link CliException} that names a bad line. */
+    ExportLine read() throws IOException {
+        boolean isFirst = text == null;
+        text = lines.next();
+        try {
+            if (!text.isEmpty()) {
+                return follow(parse(isFirst));
+            }
+            endStretch();
+            return null;
+        } catch (InvalidProofException e) {
+            throw lines.refused(e.getMessage());
+        }
+    }
+
+    void forEach(Consumer<ExportLine> action) throws IOException {
+        for (ExportLine line = read(); line != null; line = read()) {
+            action.accept(line);
+        }
+    }
+
+    private ExportLine parse(boolean isFirst) throws InvalidProofException {
+        Map<String, String> members = JsonText.members(text);
+        long number = number(members.getOrDefault("number", ""));
+        long from = number + 1 - number(members.getOrDefault(ExportPage.MISSED, "1"));
+        cluster = cluster == null ? members.getOrDefault("cluster", "") : cluster;
+        if (!cluster.equals(members.get("cluster"))) {
+            throw lines.refused("it is of another cluster, or from before a restore");
+        }
+        boolean isInPage = page != null && linesOfPage < page.lineCount();
+        List<Receipt> receipts = isInPage ? List.of() : receipts(members.getOrDefault(ExportPage.RECEIPTS, ""));
+        head = receipts.isEmpty() ? head : SignedHead.in(receipts.get(0)).orElse(head);
+        if (isFirst && head != null) {
+            first = Math.max(0, from);
+            next = first;
+        }
+        if (from != next || from > number + 1) {
+            throw lines.refused("expected entry " + next + ", but found " + from
+                    + ": entries are missing, duplicated or reordered");
+        }
+        next = number + 1;
+        if (head != null) {
+            return parseChained(number);
+        } else if (page == null && !members.containsKey(ExportPage.RECEIPTS)) {
+            checker.onUnsigned(number, text);
+            return new ExportLine.Unsigned(number);
+        } else if (!isInPage) {
+            beginPage(receipts);
+        }
+        if (page.lineCount() == 0 || !JsonText.represents(text, page.line(linesOfPage))) {
+            throw differs(number);
+        }
+        return page.meaning(linesOfPage++);
+    }
+
+    private ExportLine parseChained(long number) {
+        enter(head.epoch());
+        format = format == null ? new ChainFormat(cluster) : format;
+        return format.parse(text, number, link, head).orElseThrow(() -> differs(number));
+    }
+
+    private void beginPage(List<Receipt> receipts) throws InvalidProofException {
+        if (receipts.isEmpty()) {
+            throw lines.refused("a page begins here, but has no receipts");
+        }
+        for (Receipt receipt : receipts) {
+            checker.onReceipt(receipt);
+        }
+        page = ExportPage.of(receipts);
+        enter(page.epoch());
+        linesOfPage = 0;
+        checker.onPage(page);
+    }
+
+    /** Keys of an earlier epoch may have been replaced because they were stolen. */
+    private void enter(long later) {
+        if (later < epoch) {
+            throw lines.refused("a page of epoch " + later + " follows one of epoch " + epoch);
+        }
+        epoch = later;
+    }
+
+    /** Follows the chain over one line. */
+    private ExportLine follow(ExportLine line) throws InvalidProofException {
+        if (line instanceof ExportLine.Entry entry) {
+            requireLink(entry.previous());
+            link = entry.link();
+            sinceReached += head == null ? 0 : 1;
+        } else if (line instanceof ExportLine.Marker marker && marker.missed() > 0) {
+            endStretch();
+            link = null;
+        }
+        if (head != null && next > head.content().end()) {
+            throw lines.refused("no head vouches for entry " + line.number());
+        } else if (head != null && next == head.content().end()) {
+            requireLink(head.content().link());
+            link = head.content().link();
+            reached = head;
+            sinceReached = 0;
+        }
+        return line;
+    }
+
+    private void requireLink(Digest expected) {
+        if (link != null && !link.equals(expected)) {
+            throw lines.refused("the chain is broken: entry " + (next - 1)
+                    + " or an earlier one was changed, by an edit or a recovery");
+        }
+    }
+
+    private void endStretch() throws InvalidProofException {
+        if (reached != null) {
+            checker.onStretch(reached);
+        }
+        unvouched += sinceReached;
+        reached = null;
+        sinceReached = 0;
+    }
+
+    private CliException differs(long number) {
+        return lines.refused(
+                "entry " + number + " differs from what the replicas have signed, in its members or their order");
+    }
+
+    private long number(String digits) {
+        if (!ExportFile.NUMBER.matcher(digits).matches()) {
+            throw lines.refused("it is not a whole entry of an export, which has one JSON object in each line");
+        }
+        return Long.parseLong(digits);
+    }
+
+    /** Ignores the array's syntax, because the whole line is compared afterwards. */
+    private List<Receipt> receipts(String array) throws InvalidProofException {
+        List<Receipt> receipts = new ArrayList<>();
+        for (StringTokenizer texts = new StringTokenizer(array, "[\",]"); texts.hasMoreTokens(); ) {
+            try {
+                receipts.add(Receipt.decode(Bytes.wrap(Base64.getDecoder().decode(texts.nextToken()))));
+            } catch (IllegalArgumentException e) {
+                throw lines.refused("a receipt is not in Base64");
             }
         }
+        return receipts;
+    }
+
+    // --- what has been read
+
+    String cluster() {
+        return cluster;
+    }
+
+    /** The last line as it stands in the file. */
+    String text() {
+        return text;
+    }
+
+    /** The epoch that the latest receipt names. */
+    long epoch() {
+        return epoch;
+    }
+
+    Optional<SignedHead> head() {
+        return Optional.ofNullable(head);
+    }
+
+    Optional<Digest> link() {
+        return Optional.ofNullable(link);
+    }
+
+    /** The chained entries of runs that were cut short, and never continued. */
+    long unvouched() {
+        return unvouched;
+    }
+
+    /** The number at which the file begins. */
+    long first() {
+        return first;
     }
 
     /** The first number that the file lacks. */
@@ -84,95 +262,5 @@ final class ExportReader {
                 : IntStream.range(linesOfPage, page.lineCount())
                         .mapToObj(page::line)
                         .toList();
-    }
-
-    private void check(String line) {
-        Map<String, String> members = JsonText.members(line);
-        long number = number(members.getOrDefault("number", ""));
-        if (!cluster.equals(members.get("cluster"))) {
-            throw refused("it is of another cluster, or from before a restore");
-        }
-        long from = number + 1 - Math.max(1, number(members.getOrDefault("missed", "1")));
-        if (from != next) {
-            throw refused("expected entry " + next + ", but found " + from
-                    + ": entries are missing, duplicated or reordered");
-        }
-        next = number + 1;
-        if (page == null && !members.containsKey(ExportPage.RECEIPTS)) {
-            checker.onUnsigned(number, line);
-            return;
-        }
-        if (page == null || linesOfPage == page.lineCount()) {
-            beginPage(members.getOrDefault(ExportPage.RECEIPTS, ""));
-        }
-        if (page.lineCount() == 0 || !JsonText.represents(line, page.line(linesOfPage++))) {
-            throw refused(
-                    "entry " + number + " differs from what the replicas have signed, in its members or their order");
-        }
-    }
-
-    private long number(String text) {
-        if (!ExportFile.NUMBER.matcher(text).matches()) {
-            throw refused("it is not a whole entry of an export, which has one JSON object in each line");
-        }
-        return Long.parseLong(text);
-    }
-
-    private void beginPage(String array) {
-        long earliestEpoch = page == null ? 0 : page.epoch();
-        try {
-            page = ExportPage.of(receipts(array));
-        } catch (InvalidProofException e) {
-            throw refused(e.getMessage());
-        }
-        if (page.epoch() < earliestEpoch) {
-            // Keys of the earlier epoch may have been replaced because they were stolen.
-            throw refused("a page of epoch " + page.epoch() + " follows one of epoch " + earliestEpoch);
-        }
-        linesOfPage = 0;
-        checker.onPage(page);
-    }
-
-    /** Ignores the array's syntax, because the whole line is compared afterwards. */
-    private List<Receipt> receipts(String array) throws InvalidProofException {
-        List<Receipt> receipts = new ArrayList<>();
-        for (StringTokenizer texts = new StringTokenizer(array, "[\",]"); texts.hasMoreTokens(); ) {
-            Receipt receipt;
-            try {
-                receipt = Receipt.decode(Bytes.wrap(Base64.getDecoder().decode(texts.nextToken())));
-            } catch (IllegalArgumentException e) {
-                throw refused("a receipt is not in Base64");
-            }
-            checker.onReceipt(receipt);
-            receipts.add(receipt);
-        }
-        if (receipts.isEmpty()) {
-            throw refused("a page begins here, but has no receipts");
-        }
-        return receipts;
-    }
-
-    private String readLine(Reader in) throws IOException {
-        lineNumber++;
-        StringBuilder line = new StringBuilder();
-        while (limit >= 0) {
-            int start = position;
-            while (position < limit && buffer[position] != '\n') {
-                position++;
-            }
-            if (line.append(buffer, start, position - start).length() > MAX_LINE_CHARS) {
-                throw refused("it has more than " + MAX_LINE_CHARS
-                        + " characters. If an entry can be that large, raise Java's -Xmx");
-            } else if (position++ < limit) {
-                break;
-            }
-            position = 0;
-            limit = in.read(buffer);
-        }
-        return line.toString();
-    }
-
-    private CliException refused(String why) {
-        return CliException.mistake(Text.quote(path) + ", line " + lineNumber + ": " + why);
     }
 }

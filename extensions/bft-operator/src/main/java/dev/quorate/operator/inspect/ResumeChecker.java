@@ -9,9 +9,7 @@ import dev.quorate.core.receipt.Receipt;
 import dev.quorate.objects.inspect.JournalEntries;
 import dev.quorate.objects.journal.Journal;
 import dev.quorate.objects.journal.JournalEntry;
-import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.JsonText;
-import dev.quorate.operator.cli.Text;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +17,9 @@ import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
 /**
- * Checks an export that is to be resumed. Signatures of the current epoch suffice. All other entries are also compared with the
+ * Checks an export that is to be resumed. {@link JournalExporter} compares its chain with the cluster's.
+ *
+ * <p>For pages, signatures of the current epoch suffice. All other entries are also compared with the
  * cluster's journal, because a recovery begins an epoch, and may change an entry without changing those after it.
  */
 final class ResumeChecker implements ExportReader.Checker {
@@ -34,7 +34,7 @@ final class ResumeChecker implements ExportReader.Checker {
     ResumeChecker(Path path, ClusterConfig current, ClusterHistory history, LongFunction<Journal.Page> journal) {
         this.path = path;
         this.current = current;
-        this.history = history;
+        this.history = history.withoutDecisions();
         this.journal = journal;
     }
 
@@ -51,6 +51,11 @@ final class ResumeChecker implements ExportReader.Checker {
         } else if (history.hasEpoch(epoch)) {
             receipt.check(history);
         }
+    }
+
+    @Override
+    public void onStretch(SignedHead head) throws InvalidProofException {
+        onReceipt(head.receipt());
     }
 
     @Override
@@ -79,8 +84,7 @@ final class ResumeChecker implements ExportReader.Checker {
         long index = number - fetched.next() + fetched.entries().size();
         if (number >= fetched.end()
                 || (index >= 0 && !agrees.test(fetched.entries().get((int) index)))) {
-            throw CliException.mistake(Text.quote(path) + " has a different history from the cluster: entry " + number
-                    + " differs. A recovery or an edit has changed it. Keep this file, and name a new one");
+            throw JournalExporter.differentHistory(path, "entry " + number);
         }
         return index < 0 ? 1 : 0;
     }

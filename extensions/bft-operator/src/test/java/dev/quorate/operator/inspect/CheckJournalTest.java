@@ -10,6 +10,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.Limit;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Origin;
 import dev.quorate.core.message.Result;
@@ -24,7 +25,11 @@ import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.journal.Journal;
 import dev.quorate.objects.journal.JournalEntry;
+import dev.quorate.objects.journal.store.Chain;
+import dev.quorate.objects.journal.store.EntryBytes;
+import dev.quorate.objects.journal.store.JournalHead;
 import dev.quorate.objects.journal.store.JournalRead;
+import dev.quorate.objects.journal.store.StoredEntry;
 import dev.quorate.operator.Depot;
 import dev.quorate.operator.OperatorCommand;
 import dev.quorate.operator.cli.JsonText;
@@ -46,12 +51,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /**
@@ -158,7 +167,8 @@ class CheckJournalTest {
                 sign(0, read(1), Result.ok(reply)),
                 sign(0, read(0), Result.refused(reply)),
                 sign(0, read(0), Result.ok(Bytes.EMPTY)))) {
-            assertThat(check(2, text(new ExportPage(page.cluster(), 0, page.content(), List.of(other)))))
+            assertThat(check(
+                            2, text(new ExportPage(page.cluster(), 0, page.content(), page.entries(), List.of(other)))))
                     .contains("do not show one page");
         }
         trust(ClusterKeys.of(4, 1).config().toBuilder()
@@ -228,7 +238,11 @@ class CheckJournalTest {
 
     private ResumeChecker resume(String export, ClusterConfig current, Journal.Page journal) throws IOException {
         ResumeChecker checker = new ResumeChecker(dir, current, ClusterHistory.of(current), from -> journal);
-        new ExportReader(dir, current.clusterId(), checker).read(new ByteArrayInputStream(export.getBytes(UTF_8)));
+        new ExportReader(
+                        new LineSource(dir, new ByteArrayInputStream(export.getBytes(UTF_8))),
+                        Optional.of(current.clusterId()),
+                        checker)
+                .forEach(line -> {});
         return checker;
     }
 
@@ -252,12 +266,43 @@ class CheckJournalTest {
         assertThat(checkInSmallHeap(2, file)).contains("line 1: it has more than");
     }
 
-    /** The entry is as large as the default limits allow for arguments and result together, and JSON triples its text. */
     @Test
     @Tag("long")
-    void anEntryOfTwoMibPassesInASmallHeap() throws Exception {
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void aMillionChainedEntriesPassInASmallHeap() throws Exception {
+        playReplicas();
+        EntryBytes plain = page(0, 0, reply(0, 1, 1)).entries().get(0).bytes();
+        Bytes inputs = Bytes.wrap(new byte[29]);
+        Supplier<Stream<StoredEntry>> entries = () -> Stream.iterate(
+                        plain.chained(Chain.START, inputs).decode(0),
+                        last -> plain.chained(last.link(), inputs)
+                                .decode(last.content().number() + 1))
+                .limit(1_000_000);
+        JournalHead end = new JournalHead(
+                0,
+                1_000_000,
+                Instant.EPOCH,
+                entries.get().reduce((first, last) -> last).orElseThrow().link());
+        SignedHead head = new SignedHead(sign(0, JournalHead.CALL, Result.ok(end.encode())), 0, end);
+        ChainFormat format = new ChainFormat(keys.clusterId().toHex());
+        Path file = dir.resolve("large");
+        try (PrintWriter out = new PrintWriter(Files.newBufferedWriter(file))) {
+            entries.get()
+                    .forEach(entry ->
+                            out.println(JsonText.of(format.next(new ExportLine.Disclosed(entry, false), head))));
+        }
+
+        assertThat(checkInSmallHeap(0, file)).contains("\"verified\": \"1000000\"");
+    }
+
+    /** The entry is as large as the default limits allow for arguments and result together, and JSON triples its text. */
+    @ParameterizedTest
+    @CsvSource({"5, 8", "6, 6"})
+    @Tag("long")
+    void anEntryOfTwoMibPassesInASmallHeap(int level, int lineMib) throws Exception {
         Path file = dir.resolve("large");
         try (TestCluster cluster = TestCluster.of(Depot::service)
+                .versions(new Versions(level, 0))
                 .limit(Limit.MAX_OPERATION_BYTES, 2_200_000)
                 .open()) {
             Depot depot = ObjectClient.of(Depot.class, cluster.client(0));
@@ -269,7 +314,7 @@ class CheckJournalTest {
                     .execute(cluster.folder().path().toString(), file.toString());
             trust(cluster.config());
         }
-        assertThat(Files.size(file)).isGreaterThan(8 << 20);
+        assertThat(Files.size(file)).isGreaterThan((long) lineMib << 20);
         checkInSmallHeap(0, file);
 
         String members =

@@ -212,6 +212,11 @@ final class OutcomeFaults {
                     application()),
             new PlantedFault(
                     Invariant.TRUE_JOURNAL,
+                    "a link forgets the entries before it",
+                    new Edit("objects/journal/store/Chain", "link = link([[link]], number", "START"),
+                    application()),
+            new PlantedFault(
+                    Invariant.TRUE_JOURNAL,
                     "entries expire early",
                     new Edit(
                             "objects/journal/store/JournalStore",

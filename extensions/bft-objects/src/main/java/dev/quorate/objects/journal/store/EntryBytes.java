@@ -6,6 +6,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.Operation;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.journal.JournalEntry;
 import java.io.IOException;
@@ -20,13 +21,13 @@ import java.util.Optional;
  *
  * @param shared what all calls of a method have in common: its name, and the beginning of the operation
  * @param own time in ms, client, position, client's name, service version, whether it is a timer, the rest of the operation,
- *     outcome, value
+ *     outcome, value. From level 6 on, the previous link (32) and the {@link CallInputs} follow
  */
-record EntryBytes(Bytes shared, Bytes own) {
+public record EntryBytes(Bytes shared, Bytes own) {
     /** In the order of their codes. */
     private static final List<Kind> KINDS = List.of(Kind.RETURNED, Kind.REFUSED, Kind.FAILED, Kind.TOO_LARGE);
 
-    static EntryBytes of(Operation operation, JournalStore.Subject subject, Kind outcome, byte[] value) {
+    public static EntryBytes of(Operation operation, JournalStore.Subject subject, Kind outcome, byte[] value) {
         byte[] shared = Codec.bytesOf(out -> {
             out.writeStringNoTag(subject.method());
             out.writeByteArrayNoTag(subject.head().unsafeArray());
@@ -45,7 +46,21 @@ record EntryBytes(Bytes shared, Bytes own) {
         return new EntryBytes(Bytes.wrap(shared), Bytes.wrap(own));
     }
 
-    JournalEntry decode(long number) {
+    /** Returns this entry with the parts that level 6 adds. */
+    public EntryBytes chained(Digest previous, Bytes inputs) {
+        return new EntryBytes(shared, join(own, join(previous.toBytes(), inputs)));
+    }
+
+    public Digest digest() {
+        return digest(Digest.sha256(shared));
+    }
+
+    Digest digest(Digest ofShared) {
+        return Digest.sha256(ofShared.toArray(), own.unsafeArray());
+    }
+
+    /** Other bytes may cause a {@link RuntimeException}. */
+    public StoredEntry decode(long number) {
         CodedInputStream common = CodedInputStream.newInstance(shared.unsafeArray());
         CodedInputStream in = CodedInputStream.newInstance(own.unsafeArray());
         try {
@@ -58,7 +73,7 @@ record EntryBytes(Bytes shared, Bytes own) {
             int version = in.readUInt32();
             boolean isTimer = in.readBool();
             Bytes call = join(Bytes.wrap(head), Bytes.wrap(in.readByteArray()));
-            return new JournalEntry(
+            JournalEntry content = new JournalEntry(
                     number,
                     position,
                     time,
@@ -71,6 +86,12 @@ record EntryBytes(Bytes shared, Bytes own) {
                     head.length > 0 ? Bytes.EMPTY : call,
                     KINDS.get(in.readUInt32()),
                     Bytes.wrap(in.readByteArray()));
+            Digest previous = in.isAtEnd() ? Chain.START : Digest.of(in.readRawBytes(Digest.LENGTH));
+            Bytes inputs = own.last(own.length() - in.getTotalBytesRead());
+            if (!inputs.isEmpty()) {
+                var unused = CallInputs.decode(inputs);
+            }
+            return new StoredEntry(content, this, previous, inputs);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

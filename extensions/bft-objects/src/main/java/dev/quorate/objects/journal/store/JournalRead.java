@@ -4,7 +4,6 @@ import dev.quorate.core.BftClient;
 import dev.quorate.core.InvocationException;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.journal.Journal;
-import dev.quorate.objects.journal.JournalEntry;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -40,12 +39,14 @@ public record JournalRead(long from, long offset) {
                 : Optional.empty();
     }
 
-    /** At a replica. */
+    /** At a replica. A page ends where the chain begins, because exports sign earlier entries page by page. */
     public byte[] answer(JournalStore store, int maxResultBytes) {
         long start = Math.max(from, store.first());
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.writeBytes(JournalStore.longs(start, store.next()).unsafeArray());
-        for (long number = start; number < store.next(); number++) {
+        for (long number = start;
+                number < store.next() && store.isChained(number) == store.isChained(start);
+                number++) {
             EntryBytes entry = store.get(number);
             Bytes lengths =
                     JournalStore.longs(entry.shared().length(), entry.own().length());
@@ -65,7 +66,7 @@ public record JournalRead(long from, long offset) {
         return page(client, new PageAssembler(from));
     }
 
-    private static CompletableFuture<Journal.Page> page(BftClient client, PageAssembler assembler) {
+    public static CompletableFuture<Journal.Page> page(BftClient client, PageAssembler assembler) {
         return client.read(assembler.nextCall().unsafeArray())
                 .exceptionallyCompose(JournalRead::explained)
                 .thenCompose(reply -> assembler
@@ -82,9 +83,16 @@ public record JournalRead(long from, long offset) {
         /** What has arrived of the entry {@code number}. It may expire meanwhile. */
         private Bytes begun = Bytes.EMPTY;
 
+        private List<StoredEntry> entries = List.of();
+
         public PageAssembler(long from) {
             this.from = from;
             this.number = from;
+        }
+
+        /** The entries of the whole page. */
+        public List<StoredEntry> entries() {
+            return entries;
         }
 
         public Bytes nextCall() {
@@ -101,15 +109,19 @@ public record JournalRead(long from, long offset) {
             }
             begun = EntryBytes.join(start == number ? begun : Bytes.EMPTY, Bytes.read(in, in.remaining()));
             number = start;
-            List<JournalEntry> entries = wholeEntries(start, begun.unsafeBuffer());
+            entries = wholeEntries(start, begun.unsafeBuffer());
             return entries.isEmpty() && start < end
                     ? Optional.empty()
-                    : Optional.of(new Journal.Page(entries, start - from, start + entries.size(), end));
+                    : Optional.of(new Journal.Page(
+                            entries.stream().map(StoredEntry::content).toList(),
+                            start - from,
+                            start + entries.size(),
+                            end));
         }
     }
 
-    private static List<JournalEntry> wholeEntries(long start, ByteBuffer in) {
-        List<JournalEntry> entries = new ArrayList<>();
+    private static List<StoredEntry> wholeEntries(long start, ByteBuffer in) {
+        List<StoredEntry> entries = new ArrayList<>();
         while (in.remaining() >= 2 * Long.BYTES) {
             int shared = (int) in.getLong();
             int own = (int) in.getLong();

@@ -38,8 +38,9 @@ public final class JournalScan {
         ByteBuffer in = ByteBuffer.wrap(pieces.toByteArray());
         pieces.reset();
         return in.hasRemaining()
-                ? Optional.of(
-                        new EntryBytes(sharedParts.get(in.getLong()), Bytes.read(in, in.remaining())).decode(number))
+                ? Optional.of(new EntryBytes(sharedParts.get(in.getLong()), Bytes.read(in, in.remaining()))
+                        .decode(number)
+                        .content())
                 : Optional.empty();
     }
 }

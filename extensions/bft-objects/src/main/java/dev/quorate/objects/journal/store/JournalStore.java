@@ -1,15 +1,16 @@
 package dev.quorate.objects.journal.store;
 
-import dev.quorate.core.CallKey;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Operation;
 import dev.quorate.core.StateMap;
+import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.objects.journal.JournalEntry;
 import dev.quorate.objects.journal.JournalRules;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -18,7 +19,8 @@ import java.util.Optional;
  * <pre>
  * 5, 0, id (8)                 the shared part of {@link EntryBytes}. The id begins its SHA-256
  * 5, 1, number (8), piece (8)  an id and the own part, in pieces that fit into a value
- * 5, 2                         the first number, the next one, the last entry's service version, a time that no entry precedes (8 each)
+ * 5, 2                         the first number, the next one, the last entry's service version, a time that no entry precedes (8 each);
+ *                              from level 6 on, the {@link Chain}
  * 5, 3, client (8)             what the client's entries weigh (8)
  * </pre>
  */
@@ -47,11 +49,17 @@ public final class JournalStore {
      */
     public record Subject(String method, Bytes head, Bytes rest) {}
 
+    /** The parts of {@link CallInputs} that only the recorder knows. */
+    public record Circumstances(boolean isOverruled, Optional<Digest> receipt) {}
+
     private final StateMap map;
     private long first;
     private long next;
     private long version;
     private long oldestMillis;
+
+    /** Null until an entry is added at level 6. */
+    private Chain chain;
 
     public JournalStore(StateMap map) {
         this.map = map;
@@ -60,6 +68,7 @@ public final class JournalStore {
             next = in.getLong();
             version = in.getLong();
             oldestMillis = in.getLong();
+            chain = in.hasRemaining() ? new Chain(in) : null;
         });
     }
 
@@ -100,14 +109,41 @@ public final class JournalStore {
     }
 
     /** Adds an entry, whether or not there is space. */
-    public void append(
-            Operation operation, Subject subject, CallKey.Outcome.Kind outcome, byte[] value, JournalRules rules) {
+    public void append(Operation operation, EntryBytes plain, Circumstances call, JournalRules rules) {
+        if (chain == null && operation.rules().has(Versions.Feature.CHAINED_JOURNAL)) {
+            chain = new Chain(next, oldestMillis);
+        }
         removeExpired(operation, rules);
-        EntryBytes entry = EntryBytes.of(operation, subject, outcome, value);
-        put(next++, entry);
-        charge(operation.client(), weight(entry));
+        Digest ofShared = Digest.sha256(plain.shared());
+        EntryBytes entry = plain;
+        if (chain != null) {
+            entry = plain.chained(chain.lastLink(), inputs(operation, call).encode());
+            chain.add(next, operation.time(), entry.digest(ofShared));
+        }
+        put(next, ofShared.toBytes().unsafeBuffer().getLong(), entry);
+        charge(operation.client(), weight(next++, entry));
         version = operation.serviceVersion();
         putTotals();
+    }
+
+    private CallInputs inputs(Operation operation, Circumstances call) {
+        Digest seed = operation.seed();
+        return new CallInputs(
+                chain.nextSalt(seed),
+                seed.toBytes().unsafeBuffer().getLong(),
+                operation.index(),
+                call.isOverruled(),
+                call.receipt(),
+                operation.prediction());
+    }
+
+    public JournalHead head() {
+        Chain known = chain == null ? new Chain(next, oldestMillis) : chain;
+        return new JournalHead(first, next, Instant.ofEpochMilli(known.expiredMillis), known.lastLink());
+    }
+
+    boolean isChained(long number) {
+        return chain != null && number >= chain.origin;
     }
 
     /** Removes some of the expired entries, the oldest first, for a call that finds no space. */
@@ -120,22 +156,28 @@ public final class JournalStore {
         long bytesLeft = (long) EXPIRED_BYTES + now.bytes().length();
         while (mayHaveExpired(now, rules) && bytesLeft > 0) {
             EntryBytes bytes = get(first);
-            JournalEntry oldest = bytes.decode(first);
+            JournalEntry oldest = bytes.decode(first).content();
             oldestMillis = oldest.time().toEpochMilli();
             if (mayHaveExpired(now, rules)) {
+                long weight = weight(first, bytes);
                 pieces(first++).forEach(piece -> map.delete(piece.key()));
-                charge(oldest.client(), -weight(bytes));
-                bytesLeft -= weight(bytes);
+                charge(oldest.client(), -weight);
+                bytesLeft -= weight;
+                if (chain != null) {
+                    chain.expiredMillis = oldestMillis;
+                }
             }
         }
     }
 
-    private static long weight(EntryBytes entry) {
-        return (long) OVERHEAD_BYTES + entry.own().length();
+    /** The chain's fixed bytes are free, so that raising the level fills no client's quota. */
+    private long weight(long number, EntryBytes entry) {
+        return (long) OVERHEAD_BYTES
+                + entry.own().length()
+                - (isChained(number) ? Digest.LENGTH + CallInputs.FIXED_BYTES : 0);
     }
 
-    private void put(long number, EntryBytes entry) {
-        long id = Digest.sha256(entry.shared()).toBytes().unsafeBuffer().getLong();
+    private void put(long number, long id, EntryBytes entry) {
         if (map.get(key(SHARED, id)).isEmpty()) {
             map.put(key(SHARED, id), entry.shared());
         }
@@ -159,7 +201,10 @@ public final class JournalStore {
     }
 
     private void putTotals() {
-        map.put(TOTALS, longs(first, next, version, oldestMillis));
+        map.put(
+                TOTALS,
+                EntryBytes.join(
+                        longs(first, next, version, oldestMillis), chain == null ? Bytes.EMPTY : chain.encode()));
     }
 
     long first() {

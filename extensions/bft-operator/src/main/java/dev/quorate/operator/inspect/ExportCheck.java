@@ -1,0 +1,181 @@
+package dev.quorate.operator.inspect;
+
+import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.receipt.ExecutedCall;
+import dev.quorate.core.receipt.Receipt;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.codec.Untyped;
+import dev.quorate.objects.journal.JournalEntry;
+import dev.quorate.objects.journal.store.JournalHead;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.Text;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Verifies one export. Believes only signatures, and counts the entries that they do not cover. */
+final class ExportCheck implements ExportReader.Checker {
+    private static final int UNSIGNED = 3;
+    private static final int WITHHELD = 5;
+
+    /** Sees each line before it is verified. */
+    interface Listener {
+        void onLine(ExportLine line) throws IOException;
+    }
+
+    private final Path file;
+    private final Trust trust;
+    private final AuditPeriod period;
+    private ExportReader reader;
+    private ExecutedCall lastRead;
+    private long withReplacedKeys;
+    private long expired;
+    private long unsigned;
+    private long withheld;
+
+    /** The number after the last gap. */
+    private long expiredEnd;
+
+    // Whether such entries may lie in the period.
+    private boolean lacksExpired;
+    private boolean lacksWithheld;
+
+    private boolean hasEntryBeforePeriod;
+    private boolean isPeriodOver;
+
+    ExportCheck(Path file, Trust trust, AuditPeriod period) {
+        this.file = file;
+        this.trust = trust;
+        this.period = period;
+    }
+
+    /** Throws a {@link CliException} unless the file is valid. */
+    void run(Bytes clusterId, Listener listener) throws IOException {
+        try (InputStream in = LineSource.open(file)) {
+            reader = new ExportReader(new LineSource(file, in), Optional.of(clusterId), this);
+            for (ExportLine line = reader.read(); line != null; line = reader.read()) {
+                count(line);
+                listener.onLine(line);
+            }
+        }
+        long end = reader.head()
+                .map(head -> head.content().end())
+                .or(() -> reader.lastPage().map(page -> page.content().end()))
+                .orElseThrow(
+                        () -> refused("has no signed page, so it proves nothing. Export the journal to a new file"));
+        if (reader.next() < end) {
+            throw refused("ends early: entries " + reader.next() + " to " + (end - 1)
+                    + " are missing. Run export-journal again to add them");
+        } else if (period.reachesBeyond(lastRead.time())) {
+            throw refused(
+                    "was exported at " + lastRead.time() + ", before the period was over. Ask for a later export");
+        }
+        reader.head().map(SignedHead::content).ifPresent(this::judgeGaps);
+        unsigned += reader.unvouched();
+        if (unsigned > 0) {
+            trust.doubt(
+                    unsigned
+                            + " entries are unsigned. Export the journal to a new file, or drop them with redact-journal --from");
+        }
+    }
+
+    /** Agreed time never decreases, so an entry's time bounds those of its neighbours. */
+    private void count(ExportLine line) {
+        if (line instanceof ExportLine.Entry entry) {
+            boolean isWithheld = entry instanceof ExportLine.Withheld;
+            withheld += isWithheld ? 1 : 0;
+            isPeriodOver = period.isOverAt(entry.time());
+            if (period.startsAfter(entry.time())) {
+                hasEntryBeforePeriod = true;
+                lacksExpired = false;
+            } else {
+                lacksWithheld |= isWithheld && !isPeriodOver;
+            }
+        } else if (line instanceof ExportLine.Marker marker && marker.missed() > 0) {
+            expired += marker.missed();
+            expiredEnd = marker.number() + 1;
+            lacksExpired |= !isPeriodOver;
+        }
+    }
+
+    private void judgeGaps(JournalHead head) {
+        if (expiredEnd > head.first()) {
+            throw refused("says that entry " + (expiredEnd - 1) + " has expired, but the replicas still had it");
+        }
+        boolean expiredBeforePeriod = period.startsAfter(head.expiredUntil());
+        lacksExpired &= !expiredBeforePeriod;
+        lacksWithheld |= !hasEntryBeforePeriod && reader.first() > (expiredBeforePeriod ? head.first() : 0);
+    }
+
+    @Override
+    public void onUnsigned(long number, String line) {
+        unsigned = number + 1;
+    }
+
+    @Override
+    public void onReceipt(Receipt receipt) throws InvalidProofException {
+        // A recovery may have dropped the read, and kept all of its entries.
+        onVerified(trust.history().withoutDecisions().checkState(receipt));
+        trust.withdrawing(lastRead.epoch(), lastRead.client(), lastRead.position())
+                .ifPresent(
+                        decision -> trust.doubt(decision + " has withdrawn the read of a page. Ask for a new export"));
+    }
+
+    @Override
+    public void onPage(ExportPage page) {
+        for (JournalEntry entry : page.content().entries()) {
+            trust.withdrawing(page.epoch(), entry.client(), entry.position()).ifPresent(decision -> {
+                throw refused("has entry " + entry.number() + ", which " + decision
+                        + " has withdrawn. Export the journal to a new file");
+            });
+        }
+    }
+
+    @Override
+    public void onStretch(SignedHead head) throws InvalidProofException {
+        onVerified(trust.checkState(head.receipt()));
+    }
+
+    private void onVerified(ExecutedCall read) {
+        lastRead = read;
+        withReplacedKeys += trust.history().replacedKeys(read).isEmpty() ? 0 : 1;
+    }
+
+    boolean hasUnsigned() {
+        return unsigned > 0;
+    }
+
+    Map<String, Object> summary() {
+        long verified = Math.max(0, reader.next() - reader.first() - expired - unsigned - withheld);
+        Map<String, Object> shown = Untyped.object("verified", verified, "expired", expired, "unsigned", unsigned);
+        if (reader.first() + withheld > 0) {
+            shown.put("withheld", withheld);
+            shown.put("firstNumber", reader.first());
+        }
+        Map<String, Object> last = Untyped.object(
+                "epoch", lastRead.epoch(), "position", lastRead.position().value(), "time", lastRead.time());
+        last.putAll(trust.remarks(lastRead));
+        shown.put("completeAt", last);
+        shown.put("receiptsWithReplacedKeys", withReplacedKeys);
+        if (!trust.recoveredEpochs().isEmpty()) {
+            shown.put("recoveredEpochs", List.copyOf(trust.recoveredEpochs()));
+        }
+        return shown;
+    }
+
+    int exitCode() {
+        if (hasUnsigned()) {
+            return UNSIGNED;
+        } else if (lacksWithheld) {
+            return WITHHELD;
+        }
+        return lacksExpired ? ExportJournalCommand.MISSED : 0;
+    }
+
+    private CliException refused(String why) {
+        return CliException.mistake(Text.quote(file) + " " + why);
+    }
+}

@@ -1,0 +1,216 @@
+package dev.quorate.operator.inspect;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Epoch;
+import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.InvocationException;
+import dev.quorate.core.Versions;
+import dev.quorate.core.receipt.Receipt;
+import dev.quorate.crypto.Digest;
+import dev.quorate.objects.journal.Journal;
+import dev.quorate.objects.journal.store.JournalHead;
+import dev.quorate.objects.journal.store.JournalRead;
+import dev.quorate.objects.journal.store.StoredEntry;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.Text;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+
+/** Appends a cluster's new entries to an export that has been checked. */
+final class JournalExporter {
+    static final String NO_JOURNAL = "this service keeps no journal: only replicated objects can have one";
+
+    private final BftClient client;
+    private final Path path;
+    private final ExportFile file;
+    private final Consumer<String> warnings;
+    private long next;
+    private long missed;
+
+    /** That of the file's last entry, if it is known. */
+    private Optional<Digest> link;
+
+    JournalExporter(BftClient client, Path path, ExportFile file, Consumer<String> warnings) {
+        this.client = client;
+        this.path = path;
+        this.file = file;
+        this.warnings = warnings;
+    }
+
+    /** Writes at least the entries before {@code end}. */
+    void resume(ExportReader existing, long end) throws IOException {
+        next = existing.next();
+        link = existing.link();
+        for (Map<String, Object> line : existing.restOfPage()) {
+            file.append(line);
+            next++;
+            link = Optional.empty();
+        }
+        if (has(Versions.Feature.CHAINED_JOURNAL)) {
+            appendChain();
+        } else {
+            appendPages(end);
+        }
+    }
+
+    /** The first number that the file lacks. */
+    long next() {
+        return next;
+    }
+
+    /** How many entries had expired since the last run. */
+    long missed() {
+        return missed;
+    }
+
+    /** Reads the head after the first page and after a gap, so that it confirms what has expired. */
+    private void appendChain() throws IOException {
+        ExportPage page = read(client, next);
+        for (; !page.entries().isEmpty() && !page.entries().get(0).isChained(); page = read(client, next)) {
+            appendPage();
+        }
+        ChainFormat format = new ChainFormat(page.cluster());
+        SignedHead head = readHead();
+        boolean isQuiet = next == head.content().end();
+        append(page, head, format);
+        while (next < head.content().end()) {
+            page = read(client, next);
+            requireSameHistory(page.content().next() > next);
+            head = page.content().missed() > 0 ? readHead() : head;
+            append(page, head, format);
+        }
+        requireSameHistory(next == head.content().end()
+                && link.stream().allMatch(head.content().link()::equals));
+        if (isQuiet) {
+            file.append(format.next(new ExportLine.Marker(next - 1, 0), head));
+        }
+        file.flush();
+    }
+
+    private void append(ExportPage page, SignedHead head, ChainFormat format) throws IOException {
+        if (skipExpired(page)) {
+            file.append(format.next(page.meaning(0), head));
+        }
+        for (StoredEntry entry : page.entries()) {
+            if (next < head.content().end()) {
+                follow(entry);
+                file.append(format.next(ExportLine.Disclosed.of(entry), head));
+            }
+        }
+    }
+
+    /** Goes on while it gains on the cluster, so that the last page shows the journal's end. */
+    private void appendPages(long end) throws IOException {
+        long backlog = Long.MAX_VALUE;
+        long earlierBacklog;
+        do {
+            earlierBacklog = backlog;
+            backlog = appendPage();
+        } while (backlog > 0 && (next < end || backlog < earlierBacklog));
+        if (!has(Versions.Feature.RECEIPTS)) {
+            warnings.accept("the entries are unsigned, because receipts need level 4");
+        }
+    }
+
+    /** Returns how many entries follow the page. */
+    private long appendPage() throws IOException {
+        ExportPage page = has(Versions.Feature.RECEIPTS) ? readSigned() : read(client, next);
+        skipExpired(page);
+        page.entries().forEach(this::follow);
+        for (int i = 0; i < page.lineCount(); i++) {
+            file.append(page.line(i));
+        }
+        file.flush();
+        return page.content().end() - next;
+    }
+
+    private boolean skipExpired(ExportPage page) {
+        long count = page.content().missed();
+        if (count > 0) {
+            warnings.accept("entries " + next + " to " + (next + count - 1)
+                    + " have expired unread. Export more often, or raise keptFor");
+            missed += count;
+            next += count;
+            link = Optional.empty();
+        }
+        return count > 0;
+    }
+
+    private void follow(StoredEntry entry) {
+        requireSameHistory(link.stream().allMatch(entry.previous()::equals));
+        link = Optional.of(entry.link());
+        next++;
+    }
+
+    private void requireSameHistory(boolean holds) {
+        if (!holds) {
+            throw differentHistory(path, "an entry before " + next);
+        }
+    }
+
+    static CliException differentHistory(Path path, String entry) {
+        return CliException.mistake(Text.quote(path) + " has a different history from the cluster: " + entry
+                + " differs. A recovery or an edit has changed it. Keep this file, and name a new one");
+    }
+
+    private boolean has(Versions.Feature feature) {
+        return client.cluster().versions().has(feature);
+    }
+
+    // --- reads
+
+    private SignedHead readHead() {
+        List<Receipt> receipts = new CopyOnWriteArrayList<>();
+        await(Receipt.collecting(client, receipts::add).read(JournalHead.CALL.toArray()));
+        try {
+            return SignedHead.in(receipts.get(0)).orElseThrow(() -> CliException.failure(NO_JOURNAL));
+        } catch (InvalidProofException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private ExportPage readSigned() {
+        Epoch before = client.cluster().epoch();
+        List<Receipt> receipts = new CopyOnWriteArrayList<>();
+        await(Journal.read(Receipt.collecting(client, receipts::add), next));
+        try {
+            return ExportPage.of(receipts);
+        } catch (InvalidProofException e) {
+            if (client.cluster().epoch().equals(before)) {
+                throw unreadable(e);
+            }
+            return readSigned(); // The epoch has ended between two parts of an entry.
+        }
+    }
+
+    /** Reads a page without receipts. */
+    static ExportPage read(BftClient client, long from) {
+        JournalRead.PageAssembler assembler = new JournalRead.PageAssembler(from);
+        Journal.Page content = await(JournalRead.page(client, assembler));
+        ClusterConfig cluster = client.cluster();
+        return new ExportPage(
+                cluster.clusterId().toHex(), cluster.epoch().number(), content, assembler.entries(), List.of());
+    }
+
+    private static <T> T await(CompletableFuture<T> read) {
+        try {
+            return read.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof InvocationException failure
+                    ? unreadable(failure)
+                    : CliException.failure(NO_JOURNAL, e);
+        }
+    }
+
+    private static CliException unreadable(Exception cause) {
+        return CliException.failure("cannot read the journal: " + cause.getMessage(), cause);
+    }
+}

@@ -1,0 +1,70 @@
+package dev.quorate.operator.inspect;
+
+import dev.quorate.crypto.TextFiles;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.Pipes;
+import dev.quorate.operator.cli.Text;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The lines of an untrusted text file, without the blank ones. */
+final class LineSource {
+    /** An entry's size depends on the cluster's limits, so the heap is the bound. Parsed JSON takes many times the space of its text. */
+    private static final long MAX_LINE_CHARS = Math.min(Runtime.getRuntime().maxMemory() / 12, 1 << 30);
+
+    private final Path path;
+    private final Reader in;
+    private final char[] buffer = new char[8 << 10];
+    private int position;
+    private int limit;
+    private long lineNumber;
+
+    LineSource(Path path, InputStream stream) throws IOException {
+        this.path = path;
+        this.in = TextFiles.reader(stream);
+    }
+
+    /** Opens an export that a user has named. */
+    static InputStream open(Path file) throws IOException {
+        if (Files.isDirectory(file) || (!Pipes.isStandard(file) && Files.notExists(file))) {
+            throw CliException.mistake(Text.quote(file) + " is not a file; check the order of the arguments");
+        }
+        return Pipes.open(file);
+    }
+
+    /** Empty at the end. */
+    String next() throws IOException {
+        String line = "";
+        while (line.isEmpty() && limit >= 0) {
+            line = readLine().strip();
+        }
+        return line;
+    }
+
+    private String readLine() throws IOException {
+        lineNumber++;
+        StringBuilder line = new StringBuilder();
+        while (limit >= 0) {
+            int start = position;
+            while (position < limit && buffer[position] != '\n') {
+                position++;
+            }
+            if (line.append(buffer, start, position - start).length() > MAX_LINE_CHARS) {
+                throw refused("it has more than " + MAX_LINE_CHARS
+                        + " characters. If an entry can be that large, raise Java's -Xmx");
+            } else if (position++ < limit) {
+                break;
+            }
+            position = 0;
+            limit = in.read(buffer);
+        }
+        return line.toString();
+    }
+
+    CliException refused(String why) {
+        return CliException.mistake(Text.quote(path) + ", line " + lineNumber + ": " + why);
+    }
+}
