@@ -55,7 +55,8 @@ public final class ChangeText {
         List<PublicKey> administrators = before.administrators().keys();
         for (int place = 0; place < administrators.size(); place++) {
             if (!next.administrators().keys().contains(administrators.get(place))) {
-                lines.add("administrator " + place + " is removed");
+                lines.add("administrator " + place + " is removed, whose key is "
+                        + administrators.get(place).encoded().toHex());
             }
         }
         if (!before.administrators().equals(next.administrators())) {
@@ -224,7 +225,8 @@ public final class ChangeText {
         if (ids.size() > MOST_NAMED) {
             lines.add(ids.size() + " clients are " + what + ": " + ranges(ids));
         } else {
-            ids.forEach(id -> lines.add("client " + id + " is " + what));
+            ids.forEach(id -> lines.add("client " + id
+                    + clients.get(id).name().map(name -> " (" + name + ")").orElse("") + " is " + what));
         }
     }
 

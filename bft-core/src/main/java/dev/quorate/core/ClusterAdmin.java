@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reconfigures a running cluster: its replicas, clients, keys, limits and administrators. Clients keep working meanwhile.
@@ -43,7 +44,8 @@ public final class ClusterAdmin implements AutoCloseable {
     }
 
     /**
-     * Signs and submits a reconfiguration. The future completes with the new configuration once it is in effect.
+     * Signs and submits a reconfiguration. The future completes with the new configuration once it is in effect. Unlike the
+     * commands, this accepts a configuration that tolerates no fault, and logs a warning.
      *
      * <p>On failure, it completes with an {@link InvocationException}. {@link InvocationException.Reason#REFUSED} means that the
      * replicas refused the reconfiguration, and the message says why. After {@link InvocationException.Reason#TIMEOUT}, it may
@@ -53,12 +55,26 @@ public final class ClusterAdmin implements AutoCloseable {
      * @throws ConfigException if one of the keys is not an administrator's
      */
     public CompletableFuture<ClusterConfig> change(ClusterChange change) {
-        return client.change(SignedChange.of(change.inForce(), change.next(), administrators));
+        return change(SignedChange.of(change.inForce(), change.next(), administrators));
     }
 
     /** Submits a reconfiguration that was signed elsewhere. */
     public CompletableFuture<ClusterConfig> change(SignedChange change) {
+        if (losesTolerance(change)) {
+            LoggerFactory.getLogger(ClusterAdmin.class)
+                    .warn(
+                            "The next epoch tolerates no fault (f = 0), so one replica's key can forge its results and receipts."
+                                    + " Add a successor before removing a replica");
+        }
         return client.change(change);
+    }
+
+    private boolean losesTolerance(SignedChange change) {
+        try {
+            return cluster().f() > 0 && change.next(cluster()).f() == 0;
+        } catch (IllegalArgumentException | ConfigException e) {
+            return false; // The future reports why the change is refused.
+        }
     }
 
     @Override
