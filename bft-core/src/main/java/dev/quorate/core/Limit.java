@@ -134,7 +134,14 @@ public enum Limit {
             "timers of one client that fire in a batch; 0 pauses all timers"),
     JOURNAL_MIB(
             "journalMib", 0, 0, 1 << 30, "MiB", "replaces each client's share of the journal; 0 for the service's own"),
-    TOOLBOX_QUOTA_PERCENT("toolboxQuotaPercent", 100, 1, 1_000_000, "percent", "scales all quotas of the Toolbox");
+    TOOLBOX_QUOTA_PERCENT("toolboxQuotaPercent", 100, 1, 1_000_000, "percent", "scales all quotas of the Toolbox"),
+    KEPT_RESULT_SECONDS(
+            "keptResultSeconds",
+            14_400,
+            1,
+            1 << 30,
+            "s",
+            "how long a session may be idle before its results can expire");
 
     private final String configName;
     private final int defaultValue;

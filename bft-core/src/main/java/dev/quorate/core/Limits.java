@@ -136,6 +136,7 @@ public final class Limits {
                     KEYED_CALL_SECONDS -> 3;
             case PRIMARY_TRIAL_SECONDS, MAX_PAGE_ENTRIES -> 4;
             case STRIPE_BYTES, TIMERS_PER_BATCH, JOURNAL_MIB, TOOLBOX_QUOTA_PERCENT -> 5;
+            case KEPT_RESULT_SECONDS -> 6;
             default -> 1;
         };
     }

@@ -96,7 +96,11 @@ public record Versions(int level, int service) {
         /** Level 6: each entry of a journal has a salt, its call's inputs, and the digest of the entries before it. */
         CHAINED_JOURNAL(6),
         /** Level 6: a request releases the results that its client has received, and a new cluster allows 512 requests per session. */
-        DEEP_SESSIONS(6);
+        DEEP_SESSIONS(6),
+        /** Level 6: the results of an idle session expire. */
+        EXPIRING_RESULTS(6),
+        /** Level 6: the timers of a revoked client keep its name. */
+        LASTING_NAMES(6);
 
         private final int level;
 

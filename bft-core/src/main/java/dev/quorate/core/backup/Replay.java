@@ -251,7 +251,12 @@ final class Replay {
         return snapshot(
                 end.at(),
                 Bookkeeping.of(
-                        new Bookkeeping.Head(head.timeMillis(), Optional.of(end), head.rejoins(), head.protocol()),
+                        new Bookkeeping.Head(
+                                head.timeMillis(),
+                                Optional.of(end),
+                                head.rejoins(),
+                                head.protocol(),
+                                head.retention().leaving(config)),
                         parts.sessions()));
     }
 
@@ -260,7 +265,12 @@ final class Replay {
         return snapshot(
                 begin,
                 Bookkeeping.of(
-                        new Bookkeeping.Head(head.timeMillis(), Optional.empty(), new TreeMap<>(), Bytes.EMPTY),
+                        new Bookkeeping.Head(
+                                head.timeMillis(),
+                                Optional.empty(),
+                                new TreeMap<>(),
+                                Bytes.EMPTY,
+                                head.retention().leaving(config)),
                         new SessionTable(config.limits())));
     }
 

@@ -56,7 +56,9 @@ public final class DueTimers {
                     if (unpaid.merge(hasTurn(owner) ? owner : timer.client(), 1, Integer::sum) > 0) {
                         allUnpaid++;
                     }
-                    return operation(timer, batch.sequenceNumber(), turn.agreed(), turn.rules(), fired++);
+                    return operation(timer, batch.sequenceNumber(), turn.agreed(), turn.rules(), fired++)
+                            .withClientName(
+                                    Optional.ofNullable(turn.revokedNames().get(timer.client())));
                 });
     }
 

@@ -396,10 +396,12 @@ public final class ServiceRunner {
         return result;
     }
 
+    /** The timer of a revoked client brings its name. */
     private Operation asServiceSees(Operation operation) {
         return operation
                 .withServiceVersion(version)
-                .withClientName(Optional.ofNullable(clientNames.get(operation.client())));
+                .withClientName(
+                        Optional.ofNullable(clientNames.get(operation.client())).or(operation::clientName));
     }
 
     private Result fire(Operation timer) {

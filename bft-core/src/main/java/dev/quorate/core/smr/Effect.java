@@ -134,7 +134,7 @@ public sealed interface Effect {
         }
 
         /** What the operations of a batch's timers are made of. */
-        public record TimerTurn(AgreedValues agreed, CallRules rules) {}
+        public record TimerTurn(AgreedValues agreed, CallRules rules, Map<ClientId, String> revokedNames) {}
     }
 
     /** Let the service read, after everything that was given to it before. */

@@ -60,6 +60,9 @@ public sealed interface Notice {
     /** A CLOSE has been executed. It is no call of a program, so no other notice lists it as ordered or executed. */
     record SessionClosed(RequestId request, SequenceNumber sequenceNumber) implements Notice {}
 
+    /** This batch drops the results of idle sessions. */
+    record ResultsExpired(SequenceNumber sequenceNumber) implements Notice {}
+
     /** A request was in a batch, but was not next in its session: every replica skips it. */
     record RequestSkipped(RequestId request, SequenceNumber sequenceNumber) implements Notice {}
 

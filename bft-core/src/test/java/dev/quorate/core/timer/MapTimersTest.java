@@ -28,6 +28,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
@@ -95,7 +96,7 @@ class MapTimersTest {
                         position,
                         operations,
                         OptionalInt.empty(),
-                        Optional.of(new Effect.Execute.TimerTurn(agreed, rules))),
+                        Optional.of(new Effect.Execute.TimerTurn(agreed, rules, Map.of()))),
                 early -> {});
     }
 

@@ -35,8 +35,10 @@ import dev.quorate.core.receipt.Recoveries;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.state.Bookkeeping;
+import dev.quorate.core.smr.state.Retention;
 import dev.quorate.core.smr.state.SessionTable;
 import dev.quorate.core.smr.state.StateImage;
+import dev.quorate.core.smr.state.TestImages;
 import dev.quorate.core.smr.stripe.Striper;
 import dev.quorate.core.timer.MapTimers;
 import dev.quorate.core.timer.Timer;
@@ -101,6 +103,7 @@ class LevelsTest {
                         signersLines(),
                         scatteredResults(),
                         spans(),
+                        retention(),
                         hints())
                 .forEach(present::addAll);
         Files.write(Path.of("target/formats.txt"), present);
@@ -319,6 +322,15 @@ class LevelsTest {
         requests.forEach(request -> sessions.schedule(request, AT));
         sessions.complete(AT, requests, List.of(Result.refused(Bytes.EMPTY), Result.ok(Bytes.wrap(new byte[100_000]))));
         return List.of("state: " + rootWith(sessions));
+    }
+
+    private static List<String> retention() {
+        Retention retention = new Retention(AT, 1000, new TreeMap<>(Map.of(new ClientId(3), "delta")));
+        Bookkeeping.Head head = new Bookkeeping.Head(1234, Optional.empty(), new TreeMap<>(), Bytes.EMPTY, retention);
+        StateImage state = TestImages.of(Bookkeeping.of(head, new SessionTable(Limits.defaults())), Bytes.EMPTY);
+        assertThat(Bookkeeping.headOf(state)).isEqualTo(head);
+        return List.of(
+                "bookkeeping with a sweep and a name: " + state.bookkeeping().toHex());
     }
 
     private static String rootWith(SessionTable sessions) throws IOException {

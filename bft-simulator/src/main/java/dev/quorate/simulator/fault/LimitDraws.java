@@ -58,6 +58,10 @@ final class LimitDraws {
             vary(plan, Limit.JOURNAL_MIB, 0.3, List.of(2, 2_048), random);
             vary(plan, Limit.TOOLBOX_QUOTA_PERCENT, 0.3, List.of(150, 1_000_000), random);
         }
+        if (plan.versions.has(Versions.Feature.EXPIRING_RESULTS)) {
+            // Shorter than clients wait, so that they also repeat calls whose results have expired.
+            vary(plan, Limit.KEPT_RESULT_SECONDS, 0.7, List.of(1, 1, 2), random);
+        }
     }
 
     /** Short turns make backlogs. A run that begins with a pause keeps it until its limits change. */

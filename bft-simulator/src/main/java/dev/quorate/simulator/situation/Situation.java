@@ -175,6 +175,7 @@ public enum Situation {
     // --- clients
     REQUEST_SKIPPED("replica skips an ordered request that is not next in its session"),
     SESSION_EVICTED("client learns that its session was evicted"),
+    RESULTS_EXPIRED("replica drops the results of an idle session"),
     RESULT_FORGOTTEN("client learns that its result is no longer kept"),
     RESULT_TOO_LARGE("client learns that its result is too large"),
     FAST_READ("read completes without being ordered"),

@@ -84,6 +84,7 @@ public final class Situations {
             replica.reaches(Situation.WRONG_STATE_NAMED, notice instanceof Notice.WrongState);
             replica.reaches(Situation.CHECKPOINTS_STALL, notice instanceof Notice.CheckpointsStall);
             replica.reaches(Situation.ORDERLY_STOP, notice instanceof Notice.ReadyToStop);
+            replica.reaches(Situation.RESULTS_EXPIRED, notice instanceof Notice.ResultsExpired);
             replica.reaches(Situation.REQUEST_SKIPPED, notice instanceof Notice.RequestSkipped);
             views.noticed(replica, notice);
         }

@@ -45,7 +45,7 @@ public interface Agreed {
     /** Returns the calling client or, in a timer, the client that last set it. */
     ClientId client();
 
-    /** Returns the name of {@link #client} in the cluster's configuration; empty if it has none. */
+    /** Returns the name of {@link #client} in the cluster's configuration, or its last name if it was revoked; empty if it has none. */
     default Optional<String> clientName() {
         return Optional.empty();
     }

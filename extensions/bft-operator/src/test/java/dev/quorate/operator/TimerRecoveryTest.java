@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicatedService;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.operator.cli.OneLineErrors;
@@ -12,6 +13,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -30,9 +32,13 @@ class TimerRecoveryTest {
 
     /** Runs a command with the service that has timers. */
     static String run(int exitCode, Object... words) {
+        return runWith(EggTimers::new, exitCode, words);
+    }
+
+    static String runWith(Supplier<ReplicatedService> service, int exitCode, Object... words) {
         StringWriter out = new StringWriter();
         CommandLine program = OneLineErrors.in(
-                OperatorCommand.addTo(new CommandLine(CommandSpec.create().name("timers")), EggTimers::new));
+                OperatorCommand.addTo(new CommandLine(CommandSpec.create().name("timers")), service));
         program.setOut(new PrintWriter(out, true)).setErr(new PrintWriter(out, true));
         assertThat(program.execute(Stream.of(words).map(String::valueOf).toArray(String[]::new)))
                 .as("%s", out)

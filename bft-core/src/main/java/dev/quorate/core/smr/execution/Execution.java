@@ -22,6 +22,7 @@ import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Window;
 import dev.quorate.core.smr.request.RequestPool;
 import dev.quorate.core.smr.state.Bookkeeping;
+import dev.quorate.core.smr.state.Retention;
 import dev.quorate.core.smr.state.SessionTable;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.wire.Batches;
@@ -102,6 +103,8 @@ public final class Execution {
 
     /** The agreed time of the last batch that had one: replicated state. */
     private long timeMillis;
+
+    private Retention retention = Retention.NONE;
     /** Whether the service is getting another state: until then it is given nothing. */
     private boolean installing;
 
@@ -293,6 +296,7 @@ public final class Execution {
                 }
             }
         }
+        sweepIfDue(at, batch);
         // Not beside requests for the replica alone: a proof takes such a batch for one that has changed nothing.
         boolean firesTimers =
                 rules.has(Versions.Feature.TIMERS) && batch.hasTime() && (isPulse || !operations.isEmpty());
@@ -306,7 +310,18 @@ public final class Execution {
                 at,
                 operations,
                 epochEnd.migrationAt(at),
-                firesTimers ? Optional.of(new Effect.Execute.TimerTurn(agreed, rules)) : Optional.empty()));
+                firesTimers
+                        ? Optional.of(new Effect.Execute.TimerTurn(agreed, rules, retention.names()))
+                        : Optional.empty()));
+    }
+
+    private void sweepIfDue(SequenceNumber at, Batch batch) {
+        if (retention.isSweepDue(batch.values().timeMillis(), rules)) {
+            if (sessions.expire(retention.sweptAt(), at)) {
+                effects.report(new Notice.ResultsExpired(at));
+            }
+            retention = retention.afterSweep(at, timeMillis);
+        }
     }
 
     private static List<RequestId> withoutCloses(List<Request> requests) {
@@ -390,14 +405,16 @@ public final class Execution {
     /** What the replica itself keeps as replicated state. */
     private Bookkeeping bookkeeping() {
         unstable.add(executed, sessions.takeNewResultBytes(), window.low());
+        Retention kept = hasEnded() ? retention.leaving(epochEnd.config()) : retention;
         return Bookkeeping.of(
                 new Bookkeeping.Head(
-                        timeMillis, epochEnd.snapshot(), rejoins.snapshot(), protocolState.snapshot(executed)),
+                        timeMillis, epochEnd.snapshot(), rejoins.snapshot(), protocolState.snapshot(executed), kept),
                 sessions);
     }
 
     private void restore(SequenceNumber at, Bookkeeping.Head head) {
         timeMillis = head.timeMillis();
+        retention = head.retention().within(epochEnd.config());
         epochEnd.restore(head.end());
         rejoins.restore(head.rejoins());
         protocolState.restore(at, head.protocol());

@@ -27,6 +27,8 @@ import java.util.TreeMap;
  *   each              replica number (4), reserved (40), position (8), length (4) and bytes that are reserved
  * protocol's state    position (8), entries (4)
  *   each              replica number (4), three numbers (24), length (4) and bytes
+ * retention           unless it is {@link Retention#NONE}: -1 (4), position (8) and time (8) of the last sweep, names (4)
+ *   each              client (4), length (4) and UTF-8
  * sessions, results   see {@link SessionTable} and {@link KeptResults}
  * </pre>
  *
@@ -52,9 +54,17 @@ public final class Bookkeeping {
      * @param protocol the state that the protocol adds; empty if there is none
      */
     public record Head(
-            long timeMillis, Optional<End> end, NavigableMap<Integer, SequenceNumber> rejoins, Bytes protocol) {
+            long timeMillis,
+            Optional<End> end,
+            NavigableMap<Integer, SequenceNumber> rejoins,
+            Bytes protocol,
+            Retention retention) {
         public Head {
             rejoins = Collections.unmodifiableNavigableMap(new TreeMap<>(rejoins));
+        }
+
+        public Head(long timeMillis, Optional<End> end, NavigableMap<Integer, SequenceNumber> rejoins, Bytes protocol) {
+            this(timeMillis, end, rejoins, protocol, Retention.NONE);
         }
     }
 
@@ -78,11 +88,13 @@ public final class Bookkeeping {
                 .map(end -> 2 * Long.BYTES + Integer.BYTES + end.configuration().length())
                 .orElse(0);
         int rejoins = head.rejoins().size();
+        byte[] retention = head.retention().encode();
         ByteBuffer out = ByteBuffer.allocate(Long.BYTES
                 + endBytes
                 + Integer.BYTES
                 + rejoins * REJOIN_BYTES
-                + head.protocol().length());
+                + head.protocol().length()
+                + retention.length);
         out.putLong(head.end().isPresent() ? ~head.timeMillis() : head.timeMillis());
         head.end()
                 .ifPresent(end -> out.putLong(end.nextEpoch())
@@ -95,7 +107,7 @@ public final class Bookkeeping {
                         .put(new byte[RESERVED_BYTES])
                         .putLong(at.value())
                         .putInt(0));
-        return Bytes.wrap(out.put(head.protocol().unsafeBuffer()).array());
+        return Bytes.wrap(out.put(head.protocol().unsafeBuffer()).put(retention).array());
     }
 
     /** Reads the head of a state that this replica has written, or that a quorum vouches for. */
@@ -124,7 +136,12 @@ public final class Bookkeeping {
             rejoins.put(number, new SequenceNumber(in.getLong()));
             skip(in, in.getInt());
         }
-        return new Head(time < 0 ? ~time : time, end, rejoins, count < 0 ? takeProtocolState(in) : Bytes.EMPTY);
+        return new Head(
+                time < 0 ? ~time : time,
+                end,
+                rejoins,
+                count < 0 ? takeProtocolState(in) : Bytes.EMPTY,
+                Retention.read(in));
     }
 
     /** The section has no length, and the protocol that reads a state need not be the one that wrote it. */

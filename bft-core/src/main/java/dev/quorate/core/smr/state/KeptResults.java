@@ -138,10 +138,14 @@ final class KeptResults {
         }
     }
 
-    /** Drops the results of a session that no longer exists. */
+    boolean hasSession(ClientId of, long session) {
+        return clients.containsKey(of) && clients.get(of).sessions.containsKey(session);
+    }
+
+    /** Drops the results of a session. */
     void removeSession(ClientId of, long session) {
-        Client client = clients.get(of);
-        if (client != null && client.sessions.containsKey(session)) {
+        if (hasSession(of, session)) {
+            Client client = clients.get(of);
             client.sessions.remove(session).values().forEach(kept -> forget(client, kept));
             sortAgain(client);
         }

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
@@ -71,7 +72,7 @@ public class SessionTable {
         }
     }
 
-    /** A request in the batch at {@code at} evicted {@code session}. */
+    /** The batch at {@code at} drops the results of {@code session}. */
     private record Eviction(SequenceNumber at, ClientId client, long session) {}
 
     private static final long STEP = RequestId.SESSION_STEP;
@@ -128,6 +129,23 @@ public class SessionTable {
         evictions.add(new Eviction(at, last.client(), last.session()));
         clients.get(last.client()).trim(Session::isClosed, sessionsPerClient);
         return Result.error(Result.Outcome.SESSION_EVICTED);
+    }
+
+    /**
+     * Drops the results of the sessions last used before {@code usedBefore}, once the batch at {@code at} is complete. The sessions
+     * keep their numbers, so they can go on, and no request executes twice.
+     *
+     * @return whether any of them has results now; only for reports, since it depends on the service's progress
+     */
+    public boolean expire(SequenceNumber usedBefore, SequenceNumber at) {
+        List<Eviction> idle = new ArrayList<>();
+        clients.forEach((client, own) -> own.sessions.forEach((id, session) -> {
+            if (!session.isClosed() && usedBefore.isAfter(session.lastUsed())) {
+                idle.add(new Eviction(at, client, id));
+            }
+        }));
+        evictions.addAll(idle);
+        return idle.stream().anyMatch(each -> results.hasSession(each.client(), each.session()));
     }
 
     /**
