@@ -38,7 +38,8 @@ class UpgradeCommandTest {
             assertThat(terminal.expect(0, "upgrade", "level", dir, "3")).contains("the level is 3 instead of 2");
             assertThat(terminal.expect(0, "upgrade", "level", dir, "4")).contains("the level is 4 instead of 3");
             assertThat(terminal.expect(0, "upgrade", "level", dir, "5")).contains("the level is 5 instead of 4");
-            assertThat(terminal.expect(2, "upgrade", "level", dir, "6")).contains("the newest of this release");
+            assertThat(terminal.expect(0, "upgrade", "level", dir, "6")).contains("the level is 6 instead of 5");
+            assertThat(terminal.expect(2, "upgrade", "level", dir, "7")).contains("the newest of this release");
 
             for (int number = 0; number < 3; number++) {
                 // Without a quorum that can run it, not even force helps.
