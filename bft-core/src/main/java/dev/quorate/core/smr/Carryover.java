@@ -1,6 +1,7 @@
 package dev.quorate.core.smr;
 
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.smr.state.ExpiredResults;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.util.Collections;
@@ -16,6 +17,7 @@ import java.util.TreeMap;
  *
  * @param epochsWithLaggard how many renewals in a row have left a replica behind
  * @param chunks what an unfinished state transfer has fetched, by digest
+ * @param expired the swept results for which clients may still wait
  */
 public record Carryover(
         Timing timing,
@@ -23,7 +25,8 @@ public record Carryover(
         CoolDown coolDown,
         Ends ends,
         int epochsWithLaggard,
-        SortedMap<Digest, Bytes> chunks) {
+        SortedMap<Digest, Bytes> chunks,
+        List<ExpiredResults.Carried> expired) {
     public static final Carryover NONE = new Carryover(new Timing(0, 0, Optional.empty()), new TreeMap<>());
 
     /**
@@ -61,7 +64,7 @@ public record Carryover(
 
     /** That of a replica whose service is quick, and which has tried no primary. */
     public Carryover(Timing timing, SortedMap<Digest, Bytes> chunks) {
-        this(timing, new Judging(0, List.of()), new CoolDown(0, 0), Ends.NONE, 0, chunks);
+        this(timing, new Judging(0, List.of()), new CoolDown(0, 0), Ends.NONE, 0, chunks, List.of());
     }
 
     /**

@@ -225,6 +225,7 @@ public final class Execution {
 
     /** A status interval has passed. */
     public void onTick() {
+        sessions.expired().onTick();
         ticksAtEnd = waitsForStable() && window.low().equals(stableBefore) ? ticksAtEnd + 1 : 0;
         stableBefore = window.low();
         if (ticksAtEnd > 0 && ticksAtEnd % LONGEST_FOR_RESULTS == 0) {

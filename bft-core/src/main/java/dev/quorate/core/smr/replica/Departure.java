@@ -148,7 +148,8 @@ public final class Departure {
                 parts.coolDown.carryover(),
                 parts.rejoins.delay().carryover(end.message()),
                 isRenewal ? parts.laggards.carryover() : 0,
-                parts.stateTransfer.fetched());
+                parts.stateTransfer.fetched(),
+                parts.sessions.expired().carryover());
     }
 
     /** Takes over what the last epoch has {@linkplain #carryover carried over}. */
@@ -159,6 +160,7 @@ public final class Departure {
         parts.rejoins.delay().inherit(carryover);
         parts.laggards.inherit(carryover.epochsWithLaggard());
         parts.stateTransfer.inherit(carryover);
+        carryover.expired().forEach(parts.sessions.expired()::keep);
     }
 
     /** The last state of the epoch is stable, and in the store of this replica. */

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -109,10 +110,18 @@ final class KeptResults {
 
     /** Null if it is not kept. */
     Result find(RequestId request) {
+        KeptResult kept = entry(request);
+        return kept == null ? null : kept.result();
+    }
+
+    boolean has(RequestId request) {
+        return entry(request) != null;
+    }
+
+    private KeptResult entry(RequestId request) {
         Client client = clients.get(request.client());
         NavigableMap<Long, KeptResult> ofSession = client == null ? null : client.sessions.get(request.session());
-        KeptResult kept = ofSession == null ? null : ofSession.get(request.number());
-        return kept == null ? null : kept.result();
+        return ofSession == null ? null : ofSession.get(request.number());
     }
 
     /** The next request has executed, with this {@linkplain dev.quorate.core.message.Request#span span}. */
@@ -134,7 +143,7 @@ final class KeptResults {
         sortAgain(client);
         // A statement of the largest result may exceed the limit. Keep the statement if no other result is left.
         while (bytes > maxBytes && !(result.outcome() == Result.Outcome.STATED && bytes == kept.bytes())) {
-            removeOldest(byBytes.last());
+            remove(byBytes.last().byOrder.values().iterator().next().request());
         }
     }
 
@@ -142,13 +151,16 @@ final class KeptResults {
         return clients.containsKey(of) && clients.get(of).sessions.containsKey(session);
     }
 
-    /** Drops the results of a session. */
-    void removeSession(ClientId of, long session) {
-        if (hasSession(of, session)) {
-            Client client = clients.get(of);
-            client.sessions.remove(session).values().forEach(kept -> forget(client, kept));
-            sortAgain(client);
+    /** Drops the results of a session, and returns them. */
+    Collection<KeptResult> removeSession(ClientId of, long session) {
+        if (!hasSession(of, session)) {
+            return List.of();
         }
+        Client client = clients.get(of);
+        Collection<KeptResult> removed = client.sessions.remove(session).values();
+        removed.forEach(kept -> forget(client, kept));
+        sortAgain(client);
+        return removed;
     }
 
     /** Drops the results of all other clients. */
@@ -160,13 +172,15 @@ final class KeptResults {
         }
     }
 
-    private void removeOldest(Client client) {
-        KeptResult oldest = client.byOrder.values().iterator().next();
-        client.sessions.computeIfPresent(oldest.request().session(), (session, results) -> {
-            results.remove(oldest.request().number());
+    void remove(RequestId request) {
+        if (!has(request)) {
+            return;
+        }
+        Client client = clients.get(request.client());
+        client.sessions.computeIfPresent(request.session(), (session, results) -> {
+            forget(client, results.remove(request.number()));
             return results.isEmpty() ? null : results;
         });
-        forget(client, oldest);
         sortAgain(client);
     }
 

@@ -16,6 +16,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
@@ -73,19 +74,26 @@ public class SessionTable {
     }
 
     /** The batch at {@code at} drops the results of {@code session}. */
-    private record Eviction(SequenceNumber at, ClientId client, long session) {}
+    private record Eviction(SequenceNumber at, ClientId client, long session, boolean isSweep) {}
 
     private static final long STEP = RequestId.SESSION_STEP;
 
     private final int sessionsPerClient;
     private final NavigableMap<ClientId, ClientSessions> clients = new TreeMap<>();
     private final KeptResults results;
+    private final ExpiredResults expired;
     /** Evictions by batches that are not complete. The evicted sessions keep their results until then. */
     private final Deque<Eviction> evictions = new ArrayDeque<>();
 
     public SessionTable(Limits limits) {
         this.sessionsPerClient = limits.get(Limit.SESSIONS_PER_CLIENT);
         this.results = new KeptResults(limits);
+        this.expired = new ExpiredResults(limits);
+    }
+
+    /** The only part of the table that is not replicated. */
+    public ExpiredResults expired() {
+        return expired;
     }
 
     /** Decides about a request in the batch at {@code at}, and counts it as given to the service if it executes. */
@@ -111,7 +119,7 @@ public class SessionTable {
     private Session open(RequestId first, ClientSessions client, SequenceNumber at) {
         if (client.sessions.size() >= sessionsPerClient) {
             client.trim(other -> !other.isClosed(), sessionsPerClient - 1)
-                    .forEach(evicted -> evictions.add(new Eviction(at, first.client(), evicted)));
+                    .forEach(evicted -> evictions.add(new Eviction(at, first.client(), evicted, false)));
         }
         Session session = new Session();
         client.sessions.put(first.session(), session);
@@ -126,7 +134,7 @@ public class SessionTable {
      */
     public Result close(RequestId last, SequenceNumber at) {
         find(last).close();
-        evictions.add(new Eviction(at, last.client(), last.session()));
+        evictions.add(new Eviction(at, last.client(), last.session(), false));
         clients.get(last.client()).trim(Session::isClosed, sessionsPerClient);
         return Result.error(Result.Outcome.SESSION_EVICTED);
     }
@@ -141,7 +149,7 @@ public class SessionTable {
         List<Eviction> idle = new ArrayList<>();
         clients.forEach((client, own) -> own.sessions.forEach((id, session) -> {
             if (!session.isClosed() && usedBefore.isAfter(session.lastUsed())) {
-                idle.add(new Eviction(at, client, id));
+                idle.add(new Eviction(at, client, id, true));
             }
         }));
         evictions.addAll(idle);
@@ -166,7 +174,10 @@ public class SessionTable {
         }
         while (!evictions.isEmpty() && !evictions.peek().at().isAfter(at)) {
             Eviction eviction = evictions.remove();
-            results.removeSession(eviction.client(), eviction.session());
+            Collection<KeptResult> removed = results.removeSession(eviction.client(), eviction.session());
+            if (eviction.isSweep()) {
+                removed.forEach(expired::add);
+            }
         }
     }
 
@@ -213,8 +224,9 @@ public class SessionTable {
         if (session == null || request.number() > session.completed()) {
             return Optional.empty();
         }
-        Result kept = results.find(request);
-        return Optional.of(kept == null ? Result.error(Result.Outcome.NUMBER_TOO_OLD) : kept);
+        return Optional.ofNullable(results.find(request))
+                .or(() -> expired.find(request))
+                .or(() -> Optional.of(Result.error(Result.Outcome.NUMBER_TOO_OLD)));
     }
 
     private Session find(RequestId request) {

@@ -274,7 +274,13 @@ class RejoinsStepsTest extends TestParts {
         use(4, SMALL.with(Limit.STATUS_INTERVAL, 100).with(Limit.IDLE_STATUS_INTERVAL, 300));
         Carryover none = Carryover.NONE;
         bare.inherit(new Carryover(
-                none.timing(), none.judging(), new Carryover.CoolDown(2, 4), AFTER_REJOIN_OF_2, 0, none.chunks()));
+                none.timing(),
+                none.judging(),
+                new Carryover.CoolDown(2, 4),
+                AFTER_REJOIN_OF_2,
+                0,
+                none.chunks(),
+                List.of()));
         parts.rejoins.restore(new TreeMap<>(Map.of(2, seq(4))));
         parts.rejoins.onRejoin(rejoin(2, NONCE));
 
@@ -330,6 +336,6 @@ class RejoinsStepsTest extends TestParts {
 
     private void inherit(Carryover.Ends ends) {
         Carryover none = Carryover.NONE;
-        bare.inherit(new Carryover(none.timing(), none.judging(), none.coolDown(), ends, 0, none.chunks()));
+        bare.inherit(new Carryover(none.timing(), none.judging(), none.coolDown(), ends, 0, none.chunks(), List.of()));
     }
 }

@@ -20,7 +20,13 @@ class RenewalDelayTest extends TestParts {
         Carryover none = Carryover.NONE;
         RenewalDelay delay = new RenewalDelay(keys.config());
         delay.inherit(new Carryover(
-                none.timing(), none.judging(), none.coolDown(), new Carryover.Ends(rejoined, false), 0, none.chunks()));
+                none.timing(),
+                none.judging(),
+                none.coolDown(),
+                new Carryover.Ends(rejoined, false),
+                0,
+                none.chunks(),
+                List.of()));
 
         repeat(ticks - 1, delay::onTick);
         assertThat(delay.permits(id(2))).isFalse();

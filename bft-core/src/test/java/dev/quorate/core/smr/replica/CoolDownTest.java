@@ -54,7 +54,8 @@ class CoolDownTest extends TestParts {
                 new Carryover.CoolDown(6, 20),
                 Carryover.Ends.NONE,
                 0,
-                new TreeMap<>());
+                new TreeMap<>(),
+                List.of());
         bare.inherit(last);
         assertThat(parts.coolDown.carryover()).isEqualTo(last.coolDown());
         assertThat(parts.judge.carryover()).isEqualTo(last.judging());

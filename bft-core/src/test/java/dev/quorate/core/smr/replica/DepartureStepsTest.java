@@ -90,7 +90,8 @@ class DepartureStepsTest extends TestParts {
                                 learned.coolDown(),
                                 new Carryover.Ends(List.of(List.of(2)), false),
                                 0,
-                                learned.chunks())));
+                                learned.chunks(),
+                                List.of())));
         assertThat(memory.at()).isEqualTo(seq(0));
         assertThat(departure.isDone()).isTrue();
     }

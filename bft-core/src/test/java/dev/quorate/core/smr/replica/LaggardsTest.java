@@ -39,8 +39,8 @@ class LaggardsTest extends TestParts {
         use(TestCluster.of(Protocol.PBFT, 4, 4, SMALL, fastReads).renewedAt(seq(4)), InstantLinks.pbft());
         Carryover none = Carryover.NONE;
         Carryover.Ends ends = new Carryover.Ends(List.of(List.of(2)), false);
-        bare.inherit(
-                new Carryover(none.timing(), none.judging(), none.coolDown(), ends, epochsWithLaggard, none.chunks()));
+        bare.inherit(new Carryover(
+                none.timing(), none.judging(), none.coolDown(), ends, epochsWithLaggard, none.chunks(), List.of()));
         shows(0, 4);
         shows(3, 3);
     }
