@@ -143,8 +143,8 @@ class ReceiptsTest {
             assertThat(late.forChecker(cluster.config()).encode().length()).isLessThan(400);
             assertThatThrownBy(() -> early.check(cluster.config())).hasMessageContaining("names epoch 0");
 
-            assertThat(script(first, late)).startsWith("valid").contains("outcome: 'answered'", "result: b'late'");
-            assertThat(script(sameKeys, early)).startsWith("valid");
+            assertThat(script(first, late)).startsWith("warning").contains("outcome: 'answered'", "result: b'late'");
+            assertThat(script(sameKeys, early)).startsWith("warning: the receipt may have been undone");
             assertThat(script(cluster.config(), early)).startsWith("refused: too few signatures");
             assertThat(script(first, late.forChecker(cluster.config()))).startsWith("refused: too few signatures");
         }
@@ -185,7 +185,7 @@ class ReceiptsTest {
                 .start();
         String printed = new String(run.getInputStream().readAllBytes(), UTF_8);
 
-        assertThat(run.waitFor()).as(printed).isEqualTo(printed.startsWith("valid") ? 0 : 1);
+        assertThat(run.waitFor()).as(printed).isEqualTo(printed.startsWith("refused") ? 1 : 0);
         return printed;
     }
 }

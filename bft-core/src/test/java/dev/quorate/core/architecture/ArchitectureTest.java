@@ -217,8 +217,6 @@ class ArchitectureTest {
             Map.entry("KeyedCalls -> map.ServiceMap", "outcomes are written beside the call, which may be undone"),
             Map.entry("FolderFiles -> runtime.EpochFile", "it writes the files that the checkers of receipts read"),
             Map.entry("SignedChange -> proof.Excerpt", "receipts quote the last line of a change"),
-            Map.entry("BftClient -> receipt.Receipt", "a stable package of its own"),
-            Map.entry("CallKey -> receipt.Receipt", "a call may have both"),
             Map.entry("CallKey -> runtime.ClientView", "it shares that with receipts"),
             Map.entry("KeyedCalls -> message.Origin", "a repeated call gets the receipt of its first execution"),
             Map.entry("Operation -> message.Origin", "which the operation tells the replica"),
@@ -226,6 +224,7 @@ class ArchitectureTest {
             Map.entry("MapService -> timer.TimerSource", "it passes on the timers in its map"),
             Map.entry("StateProof -> proof.ProofContent", "a proof is decoded without a runtime"),
             Map.entry("StateProof -> proof.ProofChecker", "and checked without one"),
+            Map.entry("StateProof -> proof.ProofChecker$Checked", "the result of that check"),
             Map.entry("Replica -> runtime.ReplicaObserver", "a recorder is told all that a replica does"),
             Map.entry("Replica -> runtime.ReplicaSetup", "what the runtime starts a replica with"),
             Map.entry("Replica -> runtime.RuntimeProvider", "the runtime is found on the class path"),
@@ -245,6 +244,8 @@ class ArchitectureTest {
                 }
             }
         }
+        // The types of receipts, including the record of recoveries in a configuration, are stable API themselves.
+        known.removeIf(dependency -> dependency.contains(" -> receipt."));
         assertThat(known).containsExactlyInAnyOrderElementsOf(KNOWN_BELOW.keySet());
     }
 

@@ -69,6 +69,8 @@ class SharedFixtureTest {
                                 "GuideTerminal",
                                 "InspectingTest",
                                 "ReceiptBordersTest",
+                                "OldSignaturesTest",
+                                "EditedAnswersTest",
                                 "ReceiptsTest",
                                 "TwentyChangesTest")),
                 new Rule(
