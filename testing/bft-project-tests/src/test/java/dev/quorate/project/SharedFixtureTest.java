@@ -63,6 +63,7 @@ class SharedFixtureTest {
                                 "ConfigurationPageTest",
                                 "DocumentedCommandsTest",
                                 // .ci/inputs.sh covers these.
+                                "Auditor",
                                 "CheckersAgreeTest",
                                 "CostCommandTest",
                                 "Edit",
