@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -230,5 +231,67 @@ class ChainedExportTest {
         assertThat(Files.readAllLines(file))
                 .map(line -> line.contains("entryBytes"))
                 .containsExactly(false, false, false, false, true);
+    }
+
+    @Test
+    void aCopyThatCannotShowWhereItsPeriodBeginsSaysSo() throws Exception {
+        start(builder -> builder.versions(new Versions(5, 0)));
+        Instant from = timeOf(write("tin")).plusMillis(1);
+        cluster.change(change -> change.raiseLevel());
+        cluster.advance(Duration.ofMinutes(1));
+        write("tea");
+        export(0, file);
+        check(0, file, "--from", from);
+
+        String printed = run(0, "redact-journal", file, dir.resolve("copy"), "--from", from);
+        check(5, dir.resolve("copy"), "--from", from);
+        assertThat(printed).contains("warning", "exit with 5");
+    }
+
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
+    void theChainSurvivesARestartAndARestore(Protocol protocol) throws Exception {
+        start(builder -> builder.protocol(protocol));
+        Path receipt = Files.writeString(dir.resolve("receipt"), write("milk").toText());
+        cluster.restart(1);
+        write("tea");
+        export(0, file);
+        cluster.awaitCaughtUp();
+        cluster.killAll();
+        Path old = cluster.folder().path();
+        run(0, "backup", old, dir.resolve("backup"), "--stores");
+        run(0, "restore", dir.resolve("restored"), dir.resolve("backup"), "--from", old);
+        cluster.close();
+
+        cluster = TestCluster.of(Depot::service).folder(dir.resolve("restored")).open();
+        write("rum");
+        Path after = dir.resolve("after");
+        export(0, after);
+        assertThat(check(0, after, "--against", file)).contains("'verified': '3'", "'confirmedInEarlier': '2'");
+        strict("check-receipt", 0, receipt, "--journal", after);
+    }
+
+    @Test
+    void aRedactedCopyResumesWhileClientsWrite() throws Exception {
+        start(builder -> builder);
+        write("tin");
+        Instant from = timeOf(write("tea")).plusMillis(1);
+        export(0, file);
+        Path copy = dir.resolve("copy");
+        run(0, "redact-journal", file, copy, "--from", from);
+        cluster.advance(Duration.ofMinutes(1));
+
+        FutureTask<Void> writes = new FutureTask<>(() -> {
+            for (int i = 0; i < 30; i++) {
+                write("x".repeat(20_000));
+            }
+            return null;
+        });
+        new Thread(writes).start();
+        do {
+            export(0, copy);
+            check(0, copy, "--from", from);
+        } while (!writes.isDone());
+        writes.get();
     }
 }

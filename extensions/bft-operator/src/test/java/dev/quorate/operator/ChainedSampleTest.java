@@ -7,6 +7,7 @@ import dev.quorate.operator.cli.JsonText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,6 +86,30 @@ class ChainedSampleTest {
         assertThat(run(2, "redact-journal", SAMPLE, copy, "--withhold", 60)).contains("no entry after 5");
         assertThat(run(2, "redact-journal", SAMPLE, copy, "--from", "1.4.2030")).contains("2030-01-01");
         assertThat(run(2, "redact-journal", SAMPLE, SAMPLE)).contains("name a new file");
+        assertThat(dir).isEmptyDirectory();
+    }
+
+    @Test
+    void noLineCanHideBeforeTheFirstEntry() throws IOException {
+        String first = Files.readAllLines(SAMPLE).get(0);
+        String forged = first.replace("\"number\":\"0\"", "\"number\":\"-1\",\"missed\":\"0\"")
+                .replace("milk", "gold")
+                .replaceFirst(",\"previous\".*", "}\n");
+        assertThat(check(2, edited(SAMPLE, first, forged + first))).contains("line 1");
+    }
+
+    @Test
+    void anEarlierExportCannotPassOffKeptEntriesAsExpired() throws IOException {
+        List<String> lines = Files.readAllLines(SAMPLE);
+        String gap = lines.get(6).replace("\"5\",\"missed\":\"0\"", "\"2\",\"missed\":\"3\"");
+        Path earlier = edited(SAMPLE, String.join("\n", lines.subList(0, 3)), gap);
+        assertThat(check(2, SAMPLE, "--against", earlier)).contains("entry 2 has expired");
+    }
+
+    @Test
+    void anEmptyListDoesNotDiscloseEverything() {
+        run(2, "redact-journal", SAMPLE, dir.resolve("copy"), "--withhold", "");
+        run(2, "redact-journal", SAMPLE, dir.resolve("copy"), "--withhold", 0, "--withhold", 1);
         assertThat(dir).isEmptyDirectory();
     }
 }

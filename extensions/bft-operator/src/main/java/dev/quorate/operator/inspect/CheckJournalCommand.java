@@ -75,7 +75,7 @@ public final class CheckJournalCommand implements Callable<Integer> {
                 EarlierExport earlier = new EarlierExport(earlierFile, in);
                 check.run(clusterId, earlier);
                 summary = check.summary();
-                summary.put("confirmedInEarlier", earlier.conclude(clusterId, trust));
+                summary.put("confirmedInEarlier", earlier.conclude(check, clusterId, trust));
             }
         }
         JsonText.print(trust.concluded(summary), spec.commandLine().getOut());

@@ -24,6 +24,7 @@ final class EarlierExport implements ExportCheck.Listener {
 
     private long entries;
     private long confirmed;
+    private long lastExpired = -1;
 
     /** The first number at which the two are known to differ. */
     private OptionalLong fork = OptionalLong.empty();
@@ -38,6 +39,7 @@ final class EarlierExport implements ExportCheck.Listener {
         line = reader.read();
         if (line instanceof ExportLine.Marker marker) {
             pending = marker.missed() > 0 ? 0 : pending;
+            lastExpired = marker.missed() > 0 ? marker.number() : lastExpired;
         } else if (line != null) {
             entries++;
             pending = line instanceof ExportLine.Entry entry && !entry.link().equals(Chain.START) ? pending + 1 : 0;
@@ -73,7 +75,7 @@ final class EarlierExport implements ExportCheck.Listener {
     }
 
     /** The later export is valid. Returns how many entries it confirms, and throws unless the two are one history. */
-    long conclude(Bytes clusterId, Trust trust) throws IOException {
+    long conclude(ExportCheck later, Bytes clusterId, Trust trust) throws IOException {
         while (line != null) {
             advance();
         }
@@ -86,6 +88,10 @@ final class EarlierExport implements ExportCheck.Listener {
         } else if (confirmed < entries) {
             trust.doubt((entries - confirmed) + " entries of " + Text.quote(file)
                     + " are not confirmed. Give the older export to --against, and ask for a newer one that covers it");
+        }
+        if (later.wasKept(lastExpired)) { // Only a doubt, because a recovery or a restore can bring entries back.
+            trust.doubt(Text.quote(file) + " says that entry " + lastExpired
+                    + " has expired, but the replicas still had it later. Rely on the later export");
         }
         return confirmed;
     }

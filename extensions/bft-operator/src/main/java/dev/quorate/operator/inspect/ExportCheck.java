@@ -144,6 +144,11 @@ final class ExportCheck implements ExportReader.Checker {
         withReplacedKeys += trust.history().replacedKeys(read).isEmpty() ? 0 : 1;
     }
 
+    /** Whether the last head shows that this entry had not expired. */
+    boolean wasKept(long number) {
+        return reader.head().filter(head -> number >= head.content().first()).isPresent();
+    }
+
     boolean hasUnsigned() {
         return unsigned > 0;
     }

@@ -80,6 +80,9 @@ final class ExportReader {
             return null;
         } catch (InvalidProofException e) {
             throw lines.refused(e.getMessage());
+        } catch (OutOfMemoryError e) {
+            // A line is decoded before any signature covers it, and its length does not bound its values' size.
+            throw lines.refused("its values do not fit in memory. If an entry can be that large, raise Java's -Xmx");
         }
     }
 
@@ -112,6 +115,9 @@ final class ExportReader {
         if (head != null) {
             return parseChained(number);
         } else if (page == null && !members.containsKey(ExportPage.RECEIPTS)) {
+            if (from == next) { // It would not count as unsigned.
+                throw lines.refused("it stands for no entry, and has no head");
+            }
             checker.onUnsigned(number, text);
             return new ExportLine.Unsigned(number);
         } else if (!isInPage) {

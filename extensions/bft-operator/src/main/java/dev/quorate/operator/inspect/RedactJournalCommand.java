@@ -47,7 +47,7 @@ public final class RedactJournalCommand implements Callable<Integer> {
     private AuditPeriod period;
 
     @Option(names = "--withhold", paramLabel = "NUMBERS", description = "Withhold these entries, such as 7,20-29.")
-    private String withhold = "";
+    private String withhold;
 
     @Option(names = "--only", paramLabel = "NUMBERS", description = "Withhold all other entries.")
     private String only;
@@ -59,12 +59,13 @@ public final class RedactJournalCommand implements Callable<Integer> {
     private ChainFormat format;
     private boolean isBeforePeriod;
     private boolean hasDropped;
+    private boolean hasEntryBeforePeriod;
     private long disclosed;
 
     @Override
     public Integer call() throws IOException {
         period.requireNotEmpty();
-        NumberRanges hidden = numbers(withhold);
+        NumberRanges hidden = withhold == null ? NumberRanges.NONE : numbers(withhold);
         NumberRanges shown = only == null ? NumberRanges.NONE : numbers(only);
         isChosen = number -> !hidden.contains(number) && (only == null || shown.contains(number));
         isBeforePeriod = period.hasStart();
@@ -86,11 +87,18 @@ public final class RedactJournalCommand implements Callable<Integer> {
         } finally {
             Files.deleteIfExists(draft);
         }
+        if (hasDropped && !hasEntryBeforePeriod) {
+            String warning = "no chained entry precedes --from, so a check of this period may exit with 5";
+            spec.commandLine().getErr().println(spec.root().name() + ": warning: " + warning);
+        }
         spec.commandLine().getOut().println("Entries disclosed in " + Text.quote(copy) + ": " + disclosed + ".");
         return 0;
     }
 
     private static NumberRanges numbers(String text) {
+        if (text.isBlank()) {
+            throw CliException.mistake("the list of entries is empty: write numbers such as 7,20-29");
+        }
         try {
             return NumberRanges.parse(text);
         } catch (IllegalArgumentException e) {
@@ -143,6 +151,7 @@ public final class RedactJournalCommand implements Callable<Integer> {
             boolean isOnlyHead = line.content() instanceof ExportLine.Marker marker && marker.missed() == 0;
             lead.subList(isOnlyHead && !lead.isEmpty() ? 1 : 0, lead.size()).clear();
             lead.add(line);
+            hasEntryBeforePeriod |= line.content() instanceof ExportLine.Entry;
         } else {
             writeLead(out);
             write(line, out);

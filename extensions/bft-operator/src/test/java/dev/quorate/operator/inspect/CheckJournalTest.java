@@ -322,6 +322,17 @@ class CheckJournalTest {
         assertThat(checkInSmallHeap(2, Files.writeString(file, members))).contains("not a whole entry");
     }
 
+    @Test
+    @Tag("long")
+    void aLineThatOutgrowsTheHeapIsRefused() throws Exception {
+        trusted = SAMPLE.resolveSibling("export-2").resolve("cluster.yaml");
+        String wide = Files.readAllLines(trusted.resolveSibling("journal.jsonl"))
+                .get(0)
+                .replace("\"arguments\":[", "\"arguments\":[" + "0,".repeat(4_000_000));
+        assertThat(checkInSmallHeap(2, Files.writeString(dir.resolve("wide"), wide)))
+                .contains("line 1", "-Xmx");
+    }
+
     private String checkInSmallHeap(int exitCode, Path file) throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
