@@ -170,12 +170,13 @@ class ChainedExportTest {
         Instant from = timeOf(write("rum")).plusMillis(1);
         cluster.advance(Duration.ofMinutes(1));
         write("oil");
-        Path fresh = dir.resolve("fresh");
+        rotateAll();
+Path fresh = dir.resolve("fresh");
 
         export(0, file);
         export(0, fresh);
 
-        assertThat(run(0, "check-journal", cluster.folder().path(), file)).contains("'verified': '4'");
+        assertThat(run(0, "check-journal", cluster.folder().path(), file)).contains("warnings", "'verified': '4'", "'receiptsWithReplacedKeys': '1'");
         assertThat(check(0, fresh, "--against", file)).contains("'confirmedInEarlier': '4'");
         assertThat(run(0, "check-receipt", cluster.folder().path(), receipt, "--journal", fresh))
                 .contains("before level 6");

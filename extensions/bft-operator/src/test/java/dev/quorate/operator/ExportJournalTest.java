@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Exports in signed pages, below level 6. See also {@link ChainedExportTest}. */
+/** Exports in signed pages, at level 5 unless a test names another. See also {@link ChainedExportTest}. */
 @Tag("long")
 class ExportJournalTest {
     @TempDir
@@ -55,7 +55,7 @@ class ExportJournalTest {
 
     /** An export without its receipts, as release 84570080 wrote it. */
     static String readable(String export) {
-        return export.replaceAll(",\"receipts\":.*", "}");
+        return export.replaceAll(",\"(types|receipts)\":.*", "}");
     }
 
     @ParameterizedTest
@@ -104,9 +104,9 @@ class ExportJournalTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Protocol.class)
-    void aBackupShowsTheExportedEntriesEvenIfTheyComeInPieces(Protocol protocol) throws Exception {
-        Path file = start(builder -> builder.protocol(protocol).limit(Limit.MAX_OPERATION_BYTES, 1_200_000));
+    @CsvSource({"PBFT, 5", "MINBFT, 5", "PBFT, 6", "MINBFT, 6"})
+void aBackupShowsTheExportedEntriesEvenIfTheyComeInPieces(Protocol protocol, int level) throws Exception {
+Path file = start(builder -> builder.protocol(protocol).versions(new Versions(level, 0)).limit(Limit.MAX_OPERATION_BYTES, 1_200_000));
         store(cluster.client(1), 1, "tin");
         String large = "x".repeat(StateMap.MAX_VALUE_BYTES);
         assertThatThrownBy(() -> store(cluster.client(1), 1, large)).hasMessage("taken");
@@ -156,9 +156,10 @@ class ExportJournalTest {
         check(4, file);
     }
 
-    @Test
-    void anExportLeavesOtherFilesAndHistoriesAlone() throws Exception {
-        Path file = start(builder -> builder);
+    @ParameterizedTest
+@CsvSource({"5, entry 0 differs, entry 1 differs", "6, chain is broken, chain is broken"})
+void anExportLeavesOtherFilesAndHistoriesAlone(int level, String firstEdited, String secondEdited) throws Exception {
+Path file = start(builder -> builder.versions(new Versions(level, 0)));
         store(cluster.client(1), 1, "tin");
         store(cluster.client(1), 2, "tea");
         assertThat(run(1, "export-journal", cluster.folder().path(), file, "--client", 1))
@@ -167,13 +168,13 @@ class ExportJournalTest {
         export(0, file);
         String whole = Files.readString(file);
         assertRefused(whole.replace(cluster.config().clusterId().toHex(), "00"), "another cluster");
-        assertRefused(whole.replace("\"tea", "\"rum"), "entry 1 differs");
+        assertRefused(whole.replace("\"tea", "\"rum"), secondEdited);
         assertRefused(whole.replace("\"number\":\"1\"", "\"number\":\"2\""), "expected entry 1");
         for (String other : List.of("notes", whole.replace('\n', '\r'), whole + "{\n", "{\"cluster\":\"a\"}")) {
             assertRefused(other, "does not end like an export");
         }
         cluster.change(change -> change.limit(Limit.KEYED_CALL_MIB, 7));
-        assertRefused(whole.replace("\"tin", "\"rum"), "entry 0 differs");
+        assertRefused(whole.replace("\"tin", "\"rum"), firstEdited);
         export(0, file);
     }
 

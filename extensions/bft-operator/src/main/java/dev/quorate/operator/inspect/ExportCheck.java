@@ -102,7 +102,7 @@ final class ExportCheck implements ExportReader.Checker {
     }
 
     private void judgeGaps(JournalHead head) {
-        if (expiredEnd > head.first()) {
+        if (wasKept(expiredEnd - 1)) {
             throw refused("says that entry " + (expiredEnd - 1) + " has expired, but the replicas still had it");
         }
         boolean expiredBeforePeriod = period.startsAfter(head.expiredUntil());

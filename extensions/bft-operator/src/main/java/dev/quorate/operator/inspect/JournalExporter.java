@@ -84,7 +84,10 @@ final class JournalExporter {
         while (next < head.content().end()) {
             page = read(client, next);
             requireSameHistory(page.content().next() > next);
-            head = page.content().missed() > 0 ? readHead() : head;
+            if (page.content().missed() > 0) {
+warnings.accept("expiry has overtaken this run, so its entries before " + next + " stay unsigned. For strict checks, start a new file");
+head = readHead();
+}
             append(page, head, format);
         }
         requireSameHistory(next == head.content().end()
