@@ -23,6 +23,11 @@ public final class ChangeText {
     public static List<String> lines(ClusterConfig before, ClusterConfig next) {
         List<String> lines = new ArrayList<>();
         versions(before.versions(), next.versions(), lines);
+        if (before.versions().has(Versions.Feature.RECORDED_RECOVERIES)
+                && next.recoveries().since() != before.recoveries().since()) {
+            lines.add("the record of recoveries is falsified to begin with epoch "
+                    + next.recoveries().since());
+        }
         if (before.protocol() != next.protocol()) {
             lines.add("the cluster switches to " + next.protocol().configName() + " instead of "
                     + before.protocol().configName());

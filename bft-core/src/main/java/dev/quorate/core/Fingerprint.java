@@ -50,6 +50,9 @@ public record Fingerprint(Bytes value) {
         List<String> parts = new ArrayList<>(
                 List.of("quorate-fingerprint", config.fingerprint().toHex()));
         config.replicas().forEach(replica -> parts.add(Address.of(replica).toString()));
+        if (config.recoveries().since() > 0) {
+            parts.add("recoveries since " + config.recoveries().since());
+        }
         for (Map.Entry<String, Bytes> file : settings.entrySet()) {
             String text = new String(file.getValue().toArray(), UTF_8);
             parts.add(file.getKey());

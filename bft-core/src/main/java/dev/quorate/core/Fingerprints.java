@@ -38,9 +38,7 @@ final class Fingerprints {
         add("epoch", config.epoch().code());
         add("begin", config.epoch().begin().value());
         add("state", config.epoch().state().toHex());
-        if (config.recoveries().since() > 0) {
-            add("recoveries.since", config.recoveries().since());
-        }
+        // Not the record's start, which the raise to level 6 sets: clients of level 5 need this digest to take backups.
         config.recoveries().checkpoints().forEach((epoch, at) -> add("recovery." + epoch, at.value()));
     }
 

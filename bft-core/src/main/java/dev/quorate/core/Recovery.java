@@ -244,7 +244,8 @@ public final class Recovery implements Closeable {
                 .filter(checkpoint()::isAfter)
                 .orElse(checkpoint());
         return next.toBuilder()
-                .recoveries(next.recoveries().with(inForce.epoch().number(), kept))
+                .recoveries(ClusterChange.recoveriesAfter(inForce, next.versions())
+                        .with(inForce.epoch().number(), kept))
                 .build();
     }
 

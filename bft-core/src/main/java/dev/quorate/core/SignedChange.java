@@ -146,7 +146,11 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
             long ended = inForce.epoch().number();
             expected = expected.with(ended, next.recoveries().checkpoint(ended).orElse(SequenceNumber.ZERO));
         }
-        if (!next.recoveries().equals(expected)) {
+        // A log may be replayed with a backup's configuration, whose record has an unverified start. Signers review
+        // that instead.
+        boolean checksStart = isRecovery || !inForce.versions().has(Versions.Feature.RECORDED_RECOVERIES);
+        if (!next.recoveries().checkpoints().equals(expected.checkpoints())
+                || (checksStart && next.recoveries().since() != expected.since())) {
             throw new IllegalArgumentException("the change falsifies the record of recoveries");
         }
         return next;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.core.receipt.Recoveries;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Only a recovery adds to the record in the configuration, and nothing removes from it. */
@@ -52,13 +53,25 @@ class RecordedRecoveriesTest {
         assertThat(reconfigure(recovered, next).recoveries()).isEqualTo(recovered.recoveries());
         for (Recoveries altered : List.of(
                 raised.recoveries(),
-                Recoveries.NONE.with(1, AT),
                 next.recoveries().with(1, AT.next()),
                 next.recoveries().with(2, AT))) {
             assertThat(with(next, altered).fingerprint()).isNotEqualTo(next.fingerprint());
             assertThatThrownBy(() -> reconfigure(recovered, with(next, altered)))
                     .hasMessageContaining("falsifies");
         }
+    }
+
+    @Test
+    void peopleSeeTheRecordsStartButTheDigestThatOlderClientsComputeOmitsIt() {
+        ClusterConfig next = ClusterChange.of(raised).next();
+        ClusterConfig stripped = with(next, Recoveries.NONE);
+
+        assertThat(stripped.fingerprint()).isEqualTo(next.fingerprint());
+        assertThat(Fingerprint.of(stripped, new TreeMap<>())).isNotEqualTo(Fingerprint.of(next, new TreeMap<>()));
+        assertThat(ChangeText.lines(raised, stripped)).anyMatch(line -> line.contains("falsified"));
+        assertThat(ChangeText.lines(old, raised)).noneMatch(line -> line.contains("falsified"));
+        assertThatThrownBy(() -> recover(raised, with(next, Recoveries.NONE.with(2, AT))))
+                .hasMessageContaining("falsifies");
     }
 
     @Test

@@ -171,12 +171,13 @@ class ChainedExportTest {
         cluster.advance(Duration.ofMinutes(1));
         write("oil");
         rotateAll();
-Path fresh = dir.resolve("fresh");
+        Path fresh = dir.resolve("fresh");
 
         export(0, file);
         export(0, fresh);
 
-        assertThat(run(0, "check-journal", cluster.folder().path(), file)).contains("warnings", "'verified': '4'", "'receiptsWithReplacedKeys': '1'");
+        assertThat(run(0, "check-journal", cluster.folder().path(), file))
+                .contains("warnings", "'verified': '4'", "'receiptsWithReplacedKeys': '1'");
         assertThat(check(0, fresh, "--against", file)).contains("'confirmedInEarlier': '4'");
         assertThat(run(0, "check-receipt", cluster.folder().path(), receipt, "--journal", fresh))
                 .contains("before level 6");

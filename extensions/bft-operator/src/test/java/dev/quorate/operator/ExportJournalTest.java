@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Exports in signed pages, at level 5 unless a test names another. See also {@link ChainedExportTest}. */
@@ -105,8 +106,10 @@ class ExportJournalTest {
 
     @ParameterizedTest
     @CsvSource({"PBFT, 5", "MINBFT, 5", "PBFT, 6", "MINBFT, 6"})
-void aBackupShowsTheExportedEntriesEvenIfTheyComeInPieces(Protocol protocol, int level) throws Exception {
-Path file = start(builder -> builder.protocol(protocol).versions(new Versions(level, 0)).limit(Limit.MAX_OPERATION_BYTES, 1_200_000));
+    void aBackupShowsTheExportedEntriesEvenIfTheyComeInPieces(Protocol protocol, int level) throws Exception {
+        Path file = start(builder -> builder.protocol(protocol)
+                .versions(new Versions(level, 0))
+                .limit(Limit.MAX_OPERATION_BYTES, 1_200_000));
         store(cluster.client(1), 1, "tin");
         String large = "x".repeat(StateMap.MAX_VALUE_BYTES);
         assertThatThrownBy(() -> store(cluster.client(1), 1, large)).hasMessage("taken");
@@ -157,9 +160,10 @@ Path file = start(builder -> builder.protocol(protocol).versions(new Versions(le
     }
 
     @ParameterizedTest
-@CsvSource({"5, entry 0 differs, entry 1 differs", "6, chain is broken, chain is broken"})
-void anExportLeavesOtherFilesAndHistoriesAlone(int level, String firstEdited, String secondEdited) throws Exception {
-Path file = start(builder -> builder.versions(new Versions(level, 0)));
+    @CsvSource({"5, entry 0 differs, entry 1 differs", "6, chain is broken, chain is broken"})
+    void anExportLeavesOtherFilesAndHistoriesAlone(int level, String firstEdited, String secondEdited)
+            throws Exception {
+        Path file = start(builder -> builder.versions(new Versions(level, 0)));
         store(cluster.client(1), 1, "tin");
         store(cluster.client(1), 2, "tea");
         assertThat(run(1, "export-journal", cluster.folder().path(), file, "--client", 1))

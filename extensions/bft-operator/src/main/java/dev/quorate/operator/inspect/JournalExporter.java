@@ -85,9 +85,10 @@ final class JournalExporter {
             page = read(client, next);
             requireSameHistory(page.content().next() > next);
             if (page.content().missed() > 0) {
-warnings.accept("expiry has overtaken this run, so its entries before " + next + " stay unsigned. For strict checks, start a new file");
-head = readHead();
-}
+                warnings.accept("expiry has overtaken this run, so its entries before " + next
+                        + " stay unsigned. For strict checks, start a new file");
+                head = readHead();
+            }
             append(page, head, format);
         }
         requireSameHistory(next == head.content().end()

@@ -1,20 +1,22 @@
 package dev.quorate.operator.inspect;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.Optional;
-import dev.quorate.objects.ObjectClient;
-import org.junit.jupiter.api.Tag;
-import dev.quorate.core.BftClient;
-import picocli.CommandLine;
-import dev.quorate.operator.Depot;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.time.Duration;
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.BftClient;
 import dev.quorate.junit.TestCluster;
+import dev.quorate.objects.ObjectClient;
+import dev.quorate.operator.Depot;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 @Tag("long")
 class OvertakenExportTest {
@@ -48,9 +50,9 @@ class OvertakenExportTest {
             ExportReader empty = new ExportReader(
                     new LineSource(path, file.wholeLines()), Optional.empty(), new ExportReader.Checker() {});
             List<String> warnings = new ArrayList<>();
-new JournalExporter(slow, path, file, warnings::add).resume(empty, 3);
+            new JournalExporter(slow, path, file, warnings::add).resume(empty, 3);
 
-assertThat(warnings.get(0)).contains("before 1 stay unsigned");
+            assertThat(warnings.get(0)).contains("before 1 stay unsigned");
 
             assertThat(new CommandLine(new CheckJournalCommand())
                             .execute(cluster.folder().path().toString(), path.toString()))
