@@ -160,21 +160,7 @@ class Single(float):
     """A float of 32 bits. Its JSON has only enough digits to tell it from other such floats."""
 
 
-def read_varint(values, left=10):
-    low = values.number(1)
-    return low if low < 128 or left == 1 else low - 128 + (read_varint(values, left - 1) << 7)
-
-
-def read_string(values):
-    is_utf8, data = values.flag(), values.block()
-    if is_utf8:
-        return re.sub(rb"\xed[\xa0-\xbf][\x80-\xbf]?", b"\xff", data).decode(errors="replace")  # One U+FFFD for a whole surrogate.
-    return data[:len(data) // 2 * 2].decode("utf-16-be", "surrogatepass")
-
-
-# Even malformed arguments must be read as in Java, or one client could spoil an export for this script.
-Values.varint = read_varint
-receipts.SCALARS.update(String=read_string, float=lambda values: Single(*struct.unpack("<f", values.take(4))))
+receipts.SCALARS.update(float=lambda values: Single(*struct.unpack("<f", values.take(4))))
 
 
 def whole(text):

@@ -61,9 +61,9 @@ class Reader(io.BytesIO):
     def list(self, element):
         return [element() for _ in range(self.number())]
 
-    def varint(self):
+    def varint(self, left=10):
         low = self.number(1)
-        return low if low < 128 else low - 128 + (self.varint() << 7)
+        return low if low < 128 or left == 1 else low - 128 + (self.varint(left - 1) << 7)
 
 
 def resume_sha256(omitted, state, suffix):
@@ -281,7 +281,7 @@ SCALARS = {
     "char": lambda v: chr(v.unsigned(16)),
     "float": lambda v: struct.unpack("<f", v.take(4))[0],
     "double": lambda v: struct.unpack("<d", v.take(8))[0],
-    "String": lambda v: v.text() if v.flag() else v.block().decode("utf-16-be", "surrogatepass"),
+    "String": lambda v: v.string(),
     "byte[]": lambda v: base64.b64encode(v.block()).decode(),
     "BigInteger": lambda v: str(v.integer()),
     "BigDecimal": lambda v: decimal_text(v.signed(), v.integer()),
@@ -318,6 +318,13 @@ class Values(Reader):
 
     def text(self):
         return self.block().decode(errors="replace")
+
+    def string(self):
+        """Even a malformed string must be read as in Java, or one client could spoil an export."""
+        is_utf8, data = self.flag(), self.block()
+        if is_utf8:
+            return re.sub(rb"\xed[\xa0-\xbf][\x80-\xbf]?", b"\xff", data).decode(errors="replace")  # One U+FFFD for a whole surrogate.
+        return data[:len(data) // 2 * 2].decode("utf-16-be", "surrogatepass")
 
     def integer(self):
         return decimal.Decimal(int.from_bytes(self.block(), "big", signed=True))  # str(int) refuses long numbers.

@@ -418,6 +418,7 @@ class CheckersAgreeTest {
                     .orElseThrow();
         }
         assertThat(run("export-journal", folder, dir.resolve("after"))).isZero();
+        assertThat(run("check-journal", folder, dir.resolve("before"))).isEqualTo(2);
 
         assertThat(run("check-journal", folder, dir.resolve("before"), "--decision", decision))
                 .isEqualTo(2);

@@ -9,6 +9,7 @@ import dev.quorate.core.message.Statement;
 import dev.quorate.core.proof.ReceiptContent;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
 import dev.quorate.objects.journal.JournalEntry;
 import dev.quorate.objects.journal.store.CallInputs;
 import dev.quorate.objects.journal.store.StoredEntry;
@@ -69,7 +70,9 @@ final class ReceiptInJournal {
 
     private boolean hasSameCall(StoredEntry entry) {
         Bytes result = stated.result().value();
-        if (entry.isChained()) {
+        if (!stated.call().equals(Digest.sha256(receipt.call()))) {
+            return false;
+        } else if (entry.isChained()) {
             CallInputs inputs = CallInputs.decode(entry.inputs());
             return inputs.index() == stated.origin().index()
                     && inputs.receipt()

@@ -111,8 +111,8 @@ final class Forger {
                 new Statement(stated.origin(), stated.client(), Digest.sha256(call), stated.result())
                         .toResult()
                         .value()));
-        // The last bytes of the position, index, time, service version, client, outcome and result.
-        for (int at : new int[] {7, 11, 19, 23, 28, 61, genuine.statement().length() - 1}) {
+        // The last bytes of the position, index, time, service version, client, call's digest, outcome and result.
+        for (int at : new int[] {7, 11, 19, 23, 28, 60, 61, genuine.statement().length() - 1}) {
             byte[] statement = genuine.statement().toArray();
             statement[at] = (byte) (statement[at] ^ 7);
             all.add(copy.apply(genuine.call(), Bytes.wrap(statement)));
