@@ -11,12 +11,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class DecisionTest {
-    private final TestCluster keys = TestCluster.of(Protocol.PBFT, 4, 2, Limits.defaults());
+    private final TestCluster keys =
+            TestCluster.of(Protocol.PBFT, 4, 2, Limits.defaults()).atLevel(3);
     private final ClusterConfig config = keys.config();
     private final Bytes next =
             SignedChange.of(config, ClusterChange.of(config).next(), List.of()).configuration();
 
-    /** A sample of version 1. */
+    /** A sample of version 1, which level 3 writes. */
     private final String text = """
     quorate-decision 1
     epoch 0

@@ -3,9 +3,13 @@ package dev.quorate.objects;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.CallRules;
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Limits;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.objects.journal.JournalRules;
+import dev.quorate.objects.journal.store.JournalStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -56,13 +60,32 @@ class ObjectFormatsTest {
         return Digest.sha256(Bytes.fromHex(shared).toArray()).toHex().substring(0, 16);
     }
 
-    @Test
-    void timersAndTheJournalKeepTheirBytes() {
-        ObjectService service = ObjectService.of(A.class, Alarms::new)
-                .withJournal(JournalRules.since(0).readableBy(any -> true));
-        LocalClient client = LocalClient.of(service).as(7, "ann");
+    private static LocalClient callAndFire(ObjectService service, int level) {
+        LocalClient client =
+                LocalClient.of(service, new CallRules(level, Limits.defaults())).as(7, "ann");
         ObjectClient.of(A.class, client).set(new TreeSet<>(List.of("aa", "b")));
         client.advance(Duration.ofMillis(1));
+        return client;
+    }
+
+    /** The last link covers both entries, with their salts and inputs. */
+    @Test
+    void theChainKeepsItsBytes() {
+        ObjectService service = ObjectService.of(A.class, Alarms::new).withJournal(JournalRules.since(0));
+        callAndFire(service, 6);
+
+        assertThat(service.state().get(Bytes.fromHex("0502")).orElseThrow().toHex())
+                .isEqualTo(number(0) + number(2) + number(0) + number(NOW) + number(0) + number(0)
+                        + "b054defd037060f10e7da5a572b1d1e2892117dd79ae5c8143ffb09d122f97c2"
+                        + "80062be5fa414f86e0713c0febb60b95");
+        assertThat(JournalStore.used(service.state(), new ClientId(7))).isEqualTo(64L + (OWN + TIMER_OWN).length() / 2);
+    }
+
+    @Test
+    void timersAndTheJournalOfLevelFiveKeepTheirBytes() {
+        ObjectService service = ObjectService.of(A.class, Alarms::new)
+                .withJournal(JournalRules.since(0).readableBy(any -> true));
+        LocalClient client = callAndFire(service, 5);
 
         List<String> entries = new ArrayList<>();
         service.state()

@@ -90,6 +90,7 @@ class NewClustersTest {
                         "Pipes",
                         "ProofOptions",
                         "ReceiptOption",
+                        "RedactJournalCommand",
                         "RejoinContract",
                         "RestoreCommand",
                         "SignCommand",

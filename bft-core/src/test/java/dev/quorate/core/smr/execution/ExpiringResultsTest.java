@@ -177,7 +177,7 @@ class ExpiringResultsTest extends TestParts {
         Result large = Result.ok(Bytes.wrap(new byte[40_000]));
         call(0, 1, PERIOD);
         for (int round = 1; round <= 2; round++) {
-            order(2, round, 3 * round * PERIOD);
+            order(2, round, 3L * round * PERIOD);
             bare.complete(new Event.Executed(parts.execution.scheduled(), List.of(large)));
             call(1, 2 * round - 1, (3 * round + 1) * PERIOD);
             call(1, 2 * round, (3 * round + 2) * PERIOD);
