@@ -34,7 +34,7 @@ import java.util.regex.Pattern;
  * @param versions the feature level and the service version
  * @param revokedClients the ids of former clients. The service may still keep data for them, so no new client gets one. Requires
  *     level 3
- * @param recoveries the recoveries so far, which no reconfiguration may alter. Requires level 6
+ * @param recoveries the record of recoveries. Requires level 6
  */
 public record ClusterConfig(
         Bytes clusterId,

@@ -91,7 +91,7 @@ public final class ReceiptChecker {
                         "the receipt was altered, or signed with other keys: " + count + ". It names epoch " + epoch
                                 + (epoch > reached
                                         ? ": check it with the current cluster.yaml, or with the history"
-                                        : ": ask for a new receipt, or confirm a journalled call with 'check-receipt --journal EXPORT'. The cluster.yaml of that epoch may accept it")
+                                        : ": ask for a new receipt or export, or confirm a journalled call with 'check-receipt --journal EXPORT'. The cluster.yaml of that epoch may accept it")
                                 + ". An outdated cluster.yaml also accepts forgeries by retired keys");
     }
 }

@@ -50,6 +50,7 @@ final class JournalRecorder {
     /** The running call as its client has sent it, if it needs a receipt. */
     private Optional<Bytes> forReceipt = Optional.empty();
 
+    /** Whether a recovery refuses the running call. */
     private boolean isOverruled;
 
     /** Whether the running call has found no space, and counts only if it {@linkplain Releasing releases} something. */

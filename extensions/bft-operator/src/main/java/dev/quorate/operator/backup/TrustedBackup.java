@@ -8,6 +8,7 @@ import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.FingerprintArgument;
 import dev.quorate.operator.cli.Pipes;
 import dev.quorate.operator.cli.Text;
+import dev.quorate.operator.inspect.TrustOptions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -37,7 +38,7 @@ final class TrustedBackup {
     private Fingerprint fingerprint;
 
     @Mixin
-    private dev.quorate.operator.inspect.Trust past;
+    private TrustOptions past;
 
     /** Reads a backup to its end. */
     interface Reading {

@@ -54,7 +54,7 @@ public final class CheckJournalCommand implements Callable<Integer> {
     private AuditPeriod period;
 
     @Mixin
-    private Trust trust;
+    private TrustOptions trust;
 
     @Override
     public Integer call() throws IOException {

@@ -35,7 +35,6 @@ public class CheckReceiptCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-
         ExecutedCall call;
         try {
             Receipt receipt = Receipt.decode(evidence.unwrap(evidence.read("receipt", Receipt.MAX_BYTES), "receipt"));

@@ -75,7 +75,7 @@ final class EarlierExport implements ExportCheck.Listener {
     }
 
     /** The later export is valid. Returns how many entries it confirms, and throws unless the two are one history. */
-    long conclude(ExportCheck later, Bytes clusterId, Trust trust) throws IOException {
+    long conclude(ExportCheck later, Bytes clusterId, TrustOptions trust) throws IOException {
         while (line != null) {
             advance();
         }
@@ -96,7 +96,7 @@ final class EarlierExport implements ExportCheck.Listener {
         return confirmed;
     }
 
-    private String cause(Bytes clusterId, Trust trust) {
+    private String cause(Bytes clusterId, TrustOptions trust) {
         if (!clusterId.toHex().equals(reader.cluster())) {
             return "It is of another cluster, or from before a restore";
         }

@@ -39,7 +39,7 @@ public final class Evidence {
     private Path file;
 
     @Mixin
-    private Trust trust;
+    private TrustOptions trust;
 
     /** Has no members unless {@link #unwrap} has found a gateway's answer. */
     private GatewayAnswer answer = new GatewayAnswer(Map.of());
@@ -50,12 +50,8 @@ public final class Evidence {
         return configuration(cluster);
     }
 
-    Path clusterPath() {
-        return cluster;
-    }
-
     /** Loads the cluster's past on the first call. */
-    public Trust trust() throws IOException {
+    public TrustOptions trust() throws IOException {
         if (trust.history() == null) {
             trust.load(cluster);
         }

@@ -27,7 +27,7 @@ final class ExportCheck implements ExportReader.Checker {
     }
 
     private final Path file;
-    private final Trust trust;
+    private final TrustOptions trust;
     private final AuditPeriod period;
     private ExportReader reader;
     private ExecutedCall lastRead;
@@ -46,7 +46,7 @@ final class ExportCheck implements ExportReader.Checker {
     private boolean hasEntryBeforePeriod;
     private boolean isPeriodOver;
 
-    ExportCheck(Path file, Trust trust, AuditPeriod period) {
+    ExportCheck(Path file, TrustOptions trust, AuditPeriod period) {
         this.file = file;
         this.trust = trust;
         this.period = period;

@@ -29,7 +29,7 @@ sealed interface ExportLine {
         Digest link();
     }
 
-    /** @param isRaw whether the line has the entry's bytes, because they do not follow from its JSON */
+    /** An entry with its content. It is raw if the line has the entry's bytes, because they do not follow from its JSON. */
     record Disclosed(StoredEntry stored, boolean isRaw) implements Entry {
         static Disclosed of(StoredEntry stored) {
             Map<String, Object> json = JsonText.read(JsonText.of(ChainedEntries.show(stored, false)));

@@ -30,7 +30,7 @@ final class ReceiptInJournal {
         this.stated = Statement.decode(this.receipt.statement());
     }
 
-    static JournalEntry confirm(Receipt receipt, Path export, Bytes clusterId, Trust trust)
+    static JournalEntry confirm(Receipt receipt, Path export, Bytes clusterId, TrustOptions trust)
             throws IOException, InvalidProofException {
         ReceiptInJournal search = new ReceiptInJournal(receipt);
         ExportCheck check = new ExportCheck(export, trust, new AuditPeriod());

@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that tell a checker of the cluster's past, and the doubts that it has collected. */
-public final class Trust {
+public final class TrustOptions {
 
     private static final int MAX_DOUBTS = 10;
 
