@@ -1,24 +1,20 @@
 package dev.quorate.benchmark;
 
 import dev.quorate.core.BftClient;
-import dev.quorate.core.CallRules;
-import dev.quorate.core.Limits;
 import dev.quorate.core.Versions;
-import dev.quorate.objects.LocalClient;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Measures what the journal's chain costs: {@code ChainFigures DIRECTORY [SECONDS [ROUNDS]]}. It compares the journalled writes of
- * {@link FirmFigures} at levels 5 and 6, first in a service alone, and then in clusters.
+ * Measures what the journal's chain costs: {@code ChainFigures DIRECTORY [SECONDS [ROUNDS]]}. It compares the CPU time of
+ * the journalled writes of {@link FirmFigures} at levels 5 and 6.
  */
 public final class ChainFigures {
     private ChainFigures() {}
 
     public static void main(String[] args) throws Exception {
-        Turns turns = Turns.of(ChainFigures.class, args);
-        turns.alone().compare("service at 5", local(5), "at 6", local(6));
+        Turns turns = Turns.of(ChainFigures.class, args).byCpuTime();
         Deque<AutoCloseable> open = new ArrayDeque<>();
         try {
             turns.compare("cluster at 5", replicated(turns, 5, open), "at 6", replicated(turns, 6, open));
@@ -27,13 +23,6 @@ public final class ChainFigures {
                 each.close();
             }
         }
-    }
-
-    /** Each turn has a new service, because its journal is on the heap. */
-    private static Turns.Caller local(int level) {
-        CallRules rules = new CallRules(level, Limits.defaults());
-        return (number, end) -> FirmFigures.puts(LocalClient.of(FirmFigures.service(true), rules))
-                .callsUntil(number, end);
     }
 
     private static Turns.Caller replicated(Turns turns, int level, Deque<AutoCloseable> open) throws IOException {

@@ -30,8 +30,30 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Compares two ways to call a service: 64 threads call in one way, then in the other, again and again. */
-record Turns(Path directory, int seconds, int rounds, int callers) {
+record Turns(Path directory, int seconds, int rounds, int callers, Clock clock) {
     static final int CALLERS = 64;
+
+    /** The time to which a rate refers. */
+    enum Clock {
+        WALL("calls/s"),
+        CPU("calls/CPU-s");
+
+        private final String unit;
+
+        Clock(String unit) {
+            this.unit = unit;
+        }
+
+        long nanos() {
+            return this == WALL
+                    ? System.nanoTime()
+                    : ProcessHandle.current()
+                            .info()
+                            .totalCpuDuration()
+                            .orElseThrow()
+                            .toNanos();
+        }
+    }
 
     /** One thread's work. */
     interface Caller {
@@ -49,12 +71,17 @@ record Turns(Path directory, int seconds, int rounds, int callers) {
                 Path.of(args[0]),
                 args.length > 1 ? Integer.parseInt(args[1]) : 20,
                 args.length > 2 ? Integer.parseInt(args[2]) : 5,
-                CALLERS);
+                CALLERS,
+                Clock.WALL);
     }
 
     /** With one thread, a ratio of rates is the inverse ratio of the calls' durations. */
     Turns alone() {
-        return new Turns(directory, seconds, rounds, 1);
+        return new Turns(directory, seconds, rounds, 1, clock);
+    }
+
+    Turns byCpuTime() {
+        return new Turns(directory, seconds, rounds, callers, Clock.CPU);
     }
 
     /** A caller that makes one call after the other. */
@@ -100,16 +127,21 @@ record Turns(Path directory, int seconds, int rounds, int callers) {
     void compare(String baseName, Caller base, String otherName, Caller other) throws Exception {
         List<Double> ratios = new ArrayList<>();
         for (int round = 0; round <= rounds; round++) {
-            double ofBase = rate(base);
-            double ofOther = rate(other);
+            // The JIT compiler favours the second turn, so the order alternates.
+            boolean isBaseFirst = round % 2 == 0;
+            double first = rate(isBaseFirst ? base : other);
+            double second = rate(isBaseFirst ? other : base);
+            double ofBase = isBaseFirst ? first : second;
+            double ofOther = isBaseFirst ? second : first;
             System.out.printf(
                     Locale.ROOT,
-                    "%-8s %s %6.0f calls/s, %s %6.0f calls/s, ratio %.2f%n",
+                    "%-8s %s %6.0f, %s %6.0f %s, ratio %.2f%n",
                     round == 0 ? "warm-up" : "round " + round,
                     baseName,
                     ofBase,
                     otherName,
                     ofOther,
+                    clock.unit,
                     ofOther / ofBase);
             if (round > 0) {
                 ratios.add(ofOther / ofBase);
@@ -129,8 +161,8 @@ record Turns(Path directory, int seconds, int rounds, int callers) {
     private double rate(Caller caller) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(callers);
         try {
-            long start = System.nanoTime();
-            long end = start + TimeUnit.SECONDS.toNanos(seconds);
+            long start = clock.nanos();
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
             List<Callable<Long>> work = IntStream.range(0, callers)
                     .<Callable<Long>>mapToObj(number -> () -> caller.callsUntil(number, end))
                     .toList();
@@ -138,7 +170,7 @@ record Turns(Path directory, int seconds, int rounds, int callers) {
             for (Future<Long> done : threads.invokeAll(work)) {
                 calls += done.get();
             }
-            return calls * 1e9 / (System.nanoTime() - start);
+            return calls * 1e9 / (clock.nanos() - start);
         } finally {
             threads.shutdown();
         }

@@ -121,7 +121,9 @@ final class JournalRecorder {
 
     /** An operation begins, and still has its key. */
     void begin(Operation sent, boolean isRefusedByDecision) {
-        forReceipt = sent.needsReceipt() ? Optional.of(sent.bytes()) : Optional.empty();
+        forReceipt = sent.needsReceipt() && sent.rules().has(Versions.Feature.CHAINED_JOURNAL)
+                ? Optional.of(sent.bytes())
+                : Optional.empty();
         isOverruled = isRefusedByDecision;
     }
 

@@ -1,13 +1,9 @@
 package dev.quorate.operator.inspect;
 
 import dev.quorate.crypto.Bytes;
-import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.JsonText;
-import dev.quorate.operator.cli.Pipes;
-import dev.quorate.operator.cli.Text;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -58,10 +54,7 @@ public final class CheckJournalCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (Files.isDirectory(file) || (!Pipes.isStandard(file) && Files.notExists(file))) {
-            throw CliException.mistake(
-                    Text.quote(file) + " is not a file; name the cluster first, and then the export");
-        }
+        LineSource.requireFile(file);
         period.requireNotEmpty();
         trust.load(cluster);
         Bytes clusterId = Evidence.configuration(cluster).clusterId();

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Compares an earlier export with one that is being verified. Its own signatures do not matter, since one common link confirms a stretch. */
-final class EarlierExport implements ExportCheck.Listener {
+final class EarlierExport implements ExportReader.Listener {
     private final Path file;
     private final ExportReader reader;
 

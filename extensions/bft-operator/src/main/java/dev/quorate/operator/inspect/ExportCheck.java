@@ -1,6 +1,7 @@
 package dev.quorate.operator.inspect;
 
 import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
@@ -21,14 +22,12 @@ final class ExportCheck implements ExportReader.Checker {
     private static final int UNSIGNED = 3;
     private static final int WITHHELD = 5;
 
-    /** Sees each line before it is verified. */
-    interface Listener {
-        void onLine(ExportLine line) throws IOException;
-    }
-
     private final Path file;
     private final TrustOptions trust;
     private final AuditPeriod period;
+    /** A recovery may have dropped the read of a page, and kept all of its entries. */
+    private final ClusterHistory withoutDecisions;
+
     private ExportReader reader;
     private ExecutedCall lastRead;
     private long withReplacedKeys;
@@ -50,16 +49,17 @@ final class ExportCheck implements ExportReader.Checker {
         this.file = file;
         this.trust = trust;
         this.period = period;
+        this.withoutDecisions = trust.history().withoutDecisions();
     }
 
     /** Throws a {@link CliException} unless the file is valid. */
-    void run(Bytes clusterId, Listener listener) throws IOException {
+    void run(Bytes clusterId, ExportReader.Listener listener) throws IOException {
         try (InputStream in = LineSource.open(file)) {
             reader = new ExportReader(new LineSource(file, in), Optional.of(clusterId), this);
-            for (ExportLine line = reader.read(); line != null; line = reader.read()) {
+            reader.forEach(line -> {
                 count(line);
                 listener.onLine(line);
-            }
+            });
         }
         long end = reader.head()
                 .map(head -> head.content().end())
@@ -117,8 +117,7 @@ final class ExportCheck implements ExportReader.Checker {
 
     @Override
     public void onReceipt(Receipt receipt) throws InvalidProofException {
-        // A recovery may have dropped the read, and kept all of its entries.
-        onVerified(trust.history().withoutDecisions().checkState(receipt));
+        onVerified(withoutDecisions.checkState(receipt));
         trust.withdrawing(lastRead.epoch(), lastRead.client(), lastRead.position())
                 .ifPresent(
                         decision -> trust.doubt(decision + " has withdrawn the read of a page. Ask for a new export"));

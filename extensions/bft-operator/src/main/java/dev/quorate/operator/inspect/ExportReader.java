@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.StringTokenizer;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -34,6 +33,11 @@ final class ExportReader {
         default void onStretch(SignedHead head) throws InvalidProofException {}
     }
 
+    /** Sees each line before it is verified. */
+    interface Listener {
+        void onLine(ExportLine line) throws IOException;
+    }
+
     private final LineSource lines;
     private final Checker checker;
     private String cluster;
@@ -42,7 +46,7 @@ final class ExportReader {
     private long first;
     private long next;
 
-    /** That of the last entry; null if it is unknown. */
+    /** The last entry's link; null if it is unknown. */
     private Digest link;
 
     /** The latest page, and how many of its lines have been read; null before the first. */
@@ -86,9 +90,9 @@ final class ExportReader {
         }
     }
 
-    void forEach(Consumer<ExportLine> action) throws IOException {
+    void forEach(Listener listener) throws IOException {
         for (ExportLine line = read(); line != null; line = read()) {
-            action.accept(line);
+            listener.onLine(line);
         }
     }
 

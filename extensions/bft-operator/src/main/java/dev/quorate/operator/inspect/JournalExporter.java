@@ -35,7 +35,7 @@ final class JournalExporter {
     private long next;
     private long missed;
 
-    /** That of the file's last entry, if it is known. */
+    /** The link of the file's last entry, if it is known. */
     private Optional<Digest> link;
 
     JournalExporter(BftClient client, Path path, ExportFile file, Consumer<String> warnings) {

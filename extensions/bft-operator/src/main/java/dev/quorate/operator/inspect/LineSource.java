@@ -29,10 +29,14 @@ final class LineSource {
 
     /** Opens an export that a user has named. */
     static InputStream open(Path file) throws IOException {
+        requireFile(file);
+        return Pipes.open(file);
+    }
+
+    static void requireFile(Path file) {
         if (Files.isDirectory(file) || (!Pipes.isStandard(file) && Files.notExists(file))) {
             throw CliException.mistake(Text.quote(file) + " is not a file; check the order of the arguments");
         }
-        return Pipes.open(file);
     }
 
     /** Empty at the end. */
