@@ -285,10 +285,7 @@ public record ClusterConfig(
             throw new IllegalArgumentException(
                     "a client's right to back up needs level 2: raise the level first. A program that copies a configuration must keep its versions, as toBuilder() does");
         }
-        requireLevel(versions, limits, revokedClients);
-        if (!recoveries.equals(Recoveries.NONE) && !versions.has(Versions.Feature.RECORDED_RECOVERIES)) {
-            throw new IllegalArgumentException("recoveries needs level 6");
-        }
+        requireLevel(versions, limits, revokedClients, recoveries);
         if (usig.isPresent()) {
             requireFit(usig.get(), protocol, replicas.size());
         }
@@ -296,7 +293,8 @@ public record ClusterConfig(
     }
 
     /** Releases that support only the lower levels must be able to read their configurations. */
-    private static void requireLevel(Versions versions, Limits limits, NumberRanges revokedClients) {
+    private static void requireLevel(
+            Versions versions, Limits limits, NumberRanges revokedClients, Recoveries recoveries) {
         for (Limit limit : limits.changed().keySet()) {
             if (!Limits.existsAt(limit, versions)) {
                 throw new IllegalArgumentException(
@@ -305,6 +303,9 @@ public record ClusterConfig(
         }
         if (!revokedClients.isEmpty() && !versions.has(Versions.Feature.REVOKED_CLIENTS)) {
             throw new IllegalArgumentException("revokedClients needs level 3: raise the level first");
+        }
+        if (!recoveries.equals(Recoveries.NONE) && !versions.has(Versions.Feature.RECORDED_RECOVERIES)) {
+            throw new IllegalArgumentException("recoveries needs level 6");
         }
         if (revokedClients.end() > Integer.MAX_VALUE + 1L) {
             throw new IllegalArgumentException("revokedClients has a number that is no client's id");

@@ -147,9 +147,10 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
             expected = expected.with(ended, next.recoveries().checkpoint(ended).orElse(SequenceNumber.ZERO));
         }
         // A log may be replayed with a backup's configuration, whose record has an unverified start. Signers review
-        // that instead.
+        // that instead. A start in the future would prevent every recovery.
         boolean checksStart = isRecovery || !inForce.versions().has(Versions.Feature.RECORDED_RECOVERIES);
         if (!next.recoveries().checkpoints().equals(expected.checkpoints())
+                || next.recoveries().since() > inForce.epoch().number()
                 || (checksStart && next.recoveries().since() != expected.since())) {
             throw new IllegalArgumentException("the change falsifies the record of recoveries");
         }

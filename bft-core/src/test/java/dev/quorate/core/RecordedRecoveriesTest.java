@@ -75,6 +75,15 @@ class RecordedRecoveriesTest {
     }
 
     @Test
+    void theStartCannotMoveToWhereNoRecoveryCouldBeRecorded() {
+        ClusterConfig next = ClusterChange.of(raised).next();
+        Recoveries future = new Recoveries(next.epoch().number() + 1, new TreeMap<>());
+
+        assertThatThrownBy(() -> future.with(next.epoch().number(), AT)).hasMessageContaining("since must be");
+        assertThatThrownBy(() -> reconfigure(raised, with(next, future))).hasMessageContaining("falsifies");
+    }
+
+    @Test
     void aDecisionRecordsItselfEvenIfItsLogRaisesTheLevel() {
         assertThat(recover(old, recovered)).isEqualTo(recovered);
         assertThatThrownBy(() -> recover(old, raised)).hasMessageContaining("falsifies");

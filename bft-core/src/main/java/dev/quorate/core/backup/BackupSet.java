@@ -58,7 +58,8 @@ public final class BackupSet {
         VerifiedFile newest = files.stream()
                 .max(Comparator.comparing(VerifiedFile::config, BY_EPOCH).thenComparing(VerifiedFile::isConfigProven))
                 .orElseThrow(() -> new ConfigException("name at least one backup"));
-        ClusterConfig config = newest.config();
+        ClusterConfig config =
+                trusted.map(own -> withRecoveriesOf(own, newest.config())).orElse(newest.config());
         if (!newest.isConfigProven()) {
             requireOnlyRenewed(newest, trusted.orElseThrow());
         }
@@ -73,6 +74,13 @@ public final class BackupSet {
             }
         }
         return new BackupSet(files, config, tail, base(files, tail, config), Machine.LOCAL);
+    }
+
+    /** Nothing proves where a file's record of recoveries starts, and a store would take a wrong start for an edit. */
+    private static ClusterConfig withRecoveriesOf(ClusterConfig trusted, ClusterConfig claimed) {
+        return trusted.fingerprint().equals(claimed.fingerprint())
+                ? claimed.toBuilder().recoveries(trusted.recoveries()).build()
+                : claimed;
     }
 
     /** These files, to be executed on another machine. */
