@@ -61,6 +61,9 @@ class RollingUpgradeTest {
             upgrade(1);
             awaitReady();
 
+            // The record of recoveries appears in cluster.yaml only if the raise ends a later epoch than the first.
+            operate("limits", "set", folder.path().toString(), "requestsPerSession=128");
+            awaitReady();
             operate("upgrade", "level", folder.path().toString(), "6");
             writers.awaitMore(WRITES_BETWEEN);
             awaitReady();
@@ -76,6 +79,8 @@ class RollingUpgradeTest {
 
             writers.stopAndCheck();
             assertThat(folder.config().versions().level()).isEqualTo(6);
+            assertThat(folder.config().recoveries().since()).isOne();
+            backUpWithThePreviousRelease();
             for (int id = 0; id < n; id++) {
                 assertThat(log("replica-" + id)).content().doesNotContainIgnoringCase("rejoin");
             }
@@ -97,6 +102,15 @@ class RollingUpgradeTest {
         assertThat(init.waitFor()).as(Files.readString(log("init"))).isZero();
         EarlierReleasesTest.moveToReservedPorts(folder);
         assertThat(folder.config().versions().level()).isEqualTo(5);
+    }
+
+    private void backUpWithThePreviousRelease() throws Exception {
+        String file = directory.resolve("previous.backup").toString();
+        Process backup = launch(PREVIOUS, "backup", "backup", folder.path().toString(), file, "--client=0");
+        assertThat(backup.waitFor()).as(Files.readString(log("backup"))).isZero();
+        Cli.Ended verified =
+                Cli.run("verify-backup", file, "--cluster=" + folder.path().resolve("cluster.yaml"), "--strict");
+        assertThat(verified.exitCode()).as("%s", verified).isZero();
     }
 
     /** As docs/operate/upgrading.md says. */
