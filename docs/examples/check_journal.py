@@ -337,7 +337,8 @@ def check(options):
                 if text.strip():
                     export.read(json.loads(text, object_pairs_hook=receipts.unique, parse_float=decimal.Decimal))
             except (struct.error, *MALFORMED) as cause:
-                raise ValueError(f"line {count}: {cause if type(cause) is ValueError else 'it is not a line of a chained export'}") from cause
+                reason = cause if isinstance(cause, receipts.Refusal) else "it was edited or reformatted, or is not a line of a chained export"
+                raise ValueError(f"line {count}: {reason}") from cause
     code, verdict = export.finish()
     warnings = [re.sub("Ask for a new receipt.*", "Ask for a new export", each).replace("the receipt", "a head") for each in export.warnings]
     require(not (options.strict and warnings), "; ".join(warnings))
@@ -366,6 +367,8 @@ if __name__ == "__main__":
     arguments = parser.parse_args()
     try:
         sys.exit(check(arguments))
+    except UnicodeDecodeError:
+        parser.exit(REFUSED, f"refused: {arguments.export} is not in UTF-8. Ask for the file as it was exported\n")
     except (OSError, ValueError) as cause:
         parser.exit(REFUSED, f"refused: {cause}\n")
     except (yaml.YAMLError, *MALFORMED):

@@ -17,9 +17,13 @@ OUTCOMES = {1: "answered", 2: "failed", 3: "too-large", 6: "refused"}
 MALFORMED = (ValueError, LookupError, TypeError, AttributeError, ArithmeticError, RecursionError)
 
 
+class Refusal(ValueError):
+    """Has a message for the user."""
+
+
 def require(holds, otherwise):
     if not holds:
-        raise ValueError(otherwise)
+        raise Refusal(otherwise)
 
 
 def sha256(data):
@@ -584,7 +588,7 @@ class Decision:
         try:
             self.next = Cluster(text[terms.end():])
         except (yaml.YAMLError, *MALFORMED) as cause:
-            raise ValueError(f"{path} is not a decision of this cluster, or is damaged") from cause
+            raise Refusal(f"{path} is not a decision of this cluster, or is damaged") from cause
         self.path, self.is_named, self.epoch, self.up_to = path, is_named, int(terms[1]) % 2**32, int(terms[2])
         self.refused, self.changed = ([(int(client or 0), int(first), int(last or (2**63 if dash else first)))
                                        for client, first, dash, last in re.findall(rb"(?:(\d+)@)?(\d+)(-?)(\d*)", line)]
