@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Prehash;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.UsigContext;
@@ -149,6 +150,6 @@ public record Card(String name, Map<Role, PublicKey> keys, Optional<Address> add
 
     /** Returns the bytes that each key signs. */
     public Bytes bytesToSign() {
-        return CardText.bytesToSign(this);
+        return Bytes.wrap(Prehash.of(CardText.content(this)));
     }
 }

@@ -59,10 +59,11 @@ final class CardText {
         return out.append(END + "\n").toString();
     }
 
-    static Bytes bytesToSign(Card card) {
+    /** The bytes that the signatures cover. */
+    static byte[] content(Card card) {
         StringBuilder out = new StringBuilder(DOMAIN);
         fields(card).forEach((label, value) -> out.append(label + ": " + value + "\n"));
-        return Bytes.wrap(out.toString().getBytes(UTF_8));
+        return out.toString().getBytes(UTF_8);
     }
 
     private static Map<String, String> fields(Card card) {

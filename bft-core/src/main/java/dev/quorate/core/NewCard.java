@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import dev.quorate.core.Card.Role;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.ExternalKey;
 import dev.quorate.crypto.FolderAttempt;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.KeyFiles;
@@ -10,6 +11,7 @@ import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.Scratch;
 import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.crypto.Signer;
 import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigEnrolment;
 import dev.quorate.usig.UsigIdentity;
@@ -37,6 +39,7 @@ import java.util.stream.Stream;
 public final class NewCard {
     private final String name;
     private final Set<Role> roles = EnumSet.noneOf(Role.class);
+    private final Map<Role, ExternalKey> externalKeys = new EnumMap<>(Role.class);
     private String signatureScheme = SignatureScheme.DEFAULT;
     private Optional<Address> address = Optional.empty();
     private Optional<Bytes> outsideAdministrator = Optional.empty();
@@ -86,6 +89,12 @@ public final class NewCard {
      */
     public NewCard administrator(Bytes publicKey) {
         outsideAdministrator = Optional.of(publicKey);
+        return this;
+    }
+
+    /** Uses an external key for one of the card's roles, instead of generating a secret. */
+    public NewCard externalKey(Role role, ExternalKey key) {
+        externalKeys.put(role, key);
         return this;
     }
 
@@ -177,8 +186,14 @@ public final class NewCard {
         Map<Role, PrivateKey> secrets = new EnumMap<>(Role.class);
         Map<Role, PublicKey> keys = new EnumMap<>(Role.class);
         SecureRandom random = new SecureRandom();
+        if (!roles.containsAll(externalKeys.keySet())) {
+            throw new IllegalArgumentException("the external keys are for " + externalKeys.keySet()
+                    + ", but the card needs keys only for " + roles);
+        }
         for (Role role : roles) {
-            secrets.put(role, scheme.generate(random));
+            secrets.put(
+                    role,
+                    externalKeys.containsKey(role) ? externalKeys.get(role).asPrivateKey() : scheme.generate(random));
             keys.put(role, scheme.publicKey(secrets.get(role)));
         }
         if (outsideAdministrator.isPresent()) {
@@ -219,8 +234,10 @@ public final class NewCard {
         for (Map.Entry<Role, PrivateKey> secret : secrets.entrySet()) {
             Path file = party.unnumberedKey(secret.getKey());
             KeyFiles.writeForFolder(file, secret.getValue());
+            Signer signer = scheme.signer(secret.getValue());
+            // Earlier releases accept only a signature of the whole card.
             byte[] signature =
-                    scheme.signer(secret.getValue()).sign(card.bytesToSign().toArray());
+                    signer.sign(signer.isExternal() ? card.bytesToSign().toArray() : CardText.content(card));
             signed = signed.with(secret.getKey(), Bytes.wrap(signature));
         }
         party.write(signed);

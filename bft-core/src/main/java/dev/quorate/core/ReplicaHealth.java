@@ -48,7 +48,9 @@ public enum ReplicaHealth {
      */
     WRONG_CLOCK(14, "its clock differs too much from those of its peers"),
     /** The replica keeps refusing proposals that the others commit, or its votes wait for its USIG's write budget. */
-    ABSTAINING(15, "it does not vote, because of its clock, its service or its USIG");
+    ABSTAINING(15, "it does not vote, because of its clock, its service or its USIG"),
+    /** The signer of the replica's external key has failed or missed its deadline. The replica resumes when the signer does. */
+    NO_SIGNER(16, "its external key cannot sign, and its log says why");
 
     private final int code;
     private final String description;

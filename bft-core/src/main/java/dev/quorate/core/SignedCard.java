@@ -3,7 +3,9 @@ package dev.quorate.core;
 import dev.quorate.core.Card.Role;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.InvalidKeyException;
+import dev.quorate.crypto.Prehash;
 import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.crypto.SignatureVerifier;
 import dev.quorate.crypto.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,9 +54,10 @@ record SignedCard(Card card, Map<Role, Bytes> signatures) {
 
     boolean isSignedBy(Role role) {
         try {
-            return SignatureScheme.named(card.signatureScheme())
-                    .verifier(card.keys().get(role))
-                    .verify(card.bytesToSign().toArray(), signatures.get(role).toArray());
+            SignatureVerifier key = SignatureScheme.named(card.signatureScheme())
+                    .verifier(card.keys().get(role));
+            return Prehash.verify(
+                    key, CardText.content(card), signatures.get(role).toArray());
         } catch (InvalidKeyException e) {
             return false;
         }

@@ -4,8 +4,10 @@ import dev.quorate.core.proof.Excerpt;
 import dev.quorate.core.receipt.Recoveries;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.InvalidKeyException;
+import dev.quorate.crypto.Prehash;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.crypto.SignatureVerifier;
 import dev.quorate.crypto.Signer;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -48,7 +50,7 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
     /** Returns a copy signed only by the given administrators. Throws like {@link #of}. */
     public SignedChange signedBy(ClusterConfig inForce, List<Identity> administrators) {
         NavigableMap<Integer, Bytes> own = new TreeMap<>();
-        byte[] content = signed(inForce, configuration);
+        byte[] content = bytesToSign(inForce).toArray();
         SignatureScheme scheme = SignatureScheme.named(inForce.signatureScheme());
         for (Identity administrator : administrators) {
             try {
@@ -74,12 +76,15 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
      * @throws ConfigException if the signer is not one of the administrators
      */
     public SignedChange withSignatureOf(ClusterConfig inForce, Signer administrator) {
-        return withSignature(inForce, Bytes.wrap(administrator.sign(signed(inForce, configuration))));
+        return withSignature(
+                inForce, Bytes.wrap(administrator.sign(bytesToSign(inForce).toArray())));
     }
 
-    /** Returns the bytes that an administrator must sign, without hashing them first. */
+    /** Returns the bytes that an administrator must sign, without hashing them first. From feature level 6 on, there are at most 1,024. */
     public Bytes bytesToSign(ClusterConfig inForce) {
-        return Bytes.wrap(signed(inForce, configuration));
+        byte[] content = signed(inForce, configuration);
+        return Bytes.wrap(
+                inForce.versions().has(Versions.Feature.PREHASHED_SIGNATURES) ? Prehash.of(content) : content);
     }
 
     /**
@@ -91,16 +96,20 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
         byte[] content = signed(inForce, configuration);
         List<PublicKey> signers = signers(inForce);
         for (int place = 0; place < signers.size(); place++) {
-            if (verifies(signers.get(place), content, signature)) {
+            if (verifies(inForce, signers.get(place), content, signature)) {
                 return with(new SignedChange(configuration, new TreeMap<>(Map.of(place, signature))));
             }
         }
         throw new ConfigException("this is not a signature of this change by a key that may change this cluster");
     }
 
-    private static boolean verifies(PublicKey key, byte[] content, Bytes signature) {
+    private static boolean verifies(ClusterConfig inForce, PublicKey key, byte[] content, Bytes signature) {
         try {
-            return SignatureScheme.named(key.scheme()).verifier(key).verify(content, signature.unsafeArray());
+            SignatureVerifier verifier =
+                    SignatureScheme.named(inForce.signatureScheme()).verifier(key);
+            return inForce.versions().has(Versions.Feature.PREHASHED_SIGNATURES)
+                    ? Prehash.verify(verifier, content, signature.unsafeArray())
+                    : verifier.verify(content, signature.unsafeArray());
         } catch (InvalidKeyException e) {
             return false;
         }
@@ -194,18 +203,10 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
 
     private void verifyEach(ClusterConfig inForce) {
         List<PublicKey> signers = signers(inForce);
-        SignatureScheme scheme = SignatureScheme.named(inForce.signatureScheme());
         byte[] content = signed(inForce, configuration);
         signatures.forEach((place, signature) -> {
-            try {
-                if (place < 0
-                        || place >= signers.size()
-                        || !scheme.verifier(signers.get(place)).verify(content, signature.unsafeArray())) {
-                    throw new IllegalArgumentException(
-                            "a signature of the change is not that of administrator " + place);
-                }
-            } catch (InvalidKeyException e) {
-                throw new IllegalArgumentException("administrator " + place + " has no usable key", e);
+            if (place < 0 || place >= signers.size() || !verifies(inForce, signers.get(place), content, signature)) {
+                throw new IllegalArgumentException("a signature of the change is not that of administrator " + place);
             }
         });
     }

@@ -100,7 +100,9 @@ public record Versions(int level, int service) {
         /** Level 6: the results of an idle session expire. */
         EXPIRING_RESULTS(6),
         /** Level 6: the timers of a revoked client keep its name. */
-        LASTING_NAMES(6);
+        LASTING_NAMES(6),
+        /** Level 6: a signature may cover the tagged digest of a long message, so that an external signer sees at most 1 KiB. */
+        PREHASHED_SIGNATURES(6);
 
         private final int level;
 

@@ -44,6 +44,10 @@ final class Ed25519Bc implements SignatureScheme {
     @Override
     public PublicKey publicKey(PrivateKey key) throws InvalidKeyException {
         requireScheme(key.scheme());
+        Optional<ExternalKey> external = ExternalKey.in(key);
+        if (external.isPresent()) {
+            return new PublicKey(NAME, external.get().publicKey());
+        }
         if (key.encoded().length() != Ed25519.SECRET_KEY_SIZE) {
             throw new InvalidKeyException("an Ed25519 private key has " + Ed25519.SECRET_KEY_SIZE + " bytes, not "
                     + key.encoded().length());
@@ -55,7 +59,8 @@ final class Ed25519Bc implements SignatureScheme {
 
     @Override
     public Signer signer(PrivateKey key) throws InvalidKeyException {
-        return acceleration.of(newSigner(key), key);
+        Optional<ExternalKey> external = ExternalKey.in(key);
+        return external.isPresent() ? ExternalSigner.of(external.get(), this) : acceleration.of(newSigner(key), key);
     }
 
     private Signer newSigner(PrivateKey key) throws InvalidKeyException {
@@ -108,6 +113,9 @@ final class Ed25519Bc implements SignatureScheme {
     @Override
     public Optional<SharedKey> sharedKey(PrivateKey own, PublicKey other) throws InvalidKeyException {
         verifier(other);
+        if (ExternalKey.in(own).isPresent()) {
+            return Optional.empty(); // A custodian only signs.
+        }
         KeyCache<SharedKey> known = shared.computeIfAbsent(own, key -> new KeyCache<>());
         return Optional.of(known.get(other, key -> Ed25519Agreement.sharedKey(own, publicKey(own), key)));
     }

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.Optional;
 import java.util.Set;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.DEROctetString;
@@ -20,7 +21,8 @@ import org.bouncycastle.util.io.pem.PemReader;
 import org.bouncycastle.util.io.pem.PemWriter;
 
 /**
- * Key files in the standard format: PEM around PKCS#8, so that {@code openssl pkey -in FILE -text} shows them.
+ * Key files in the standard format: PEM around PKCS#8, so that {@code openssl pkey -in FILE -text} shows them. A file
+ * may instead name an {@link ExternalKey}.
  *
  * <p>Only Ed25519 keys are read and written; the scheme's name is that of {@link SignatureScheme#DEFAULT}.
  */
@@ -36,21 +38,23 @@ public final class KeyFiles {
 
     /** Durably writes a new file that only its owner may read; throws if it already exists. */
     public static void write(Path file, PrivateKey key) throws IOException {
-        DurableWrite.OWN_SECRET.create(file, toPem(key).getBytes(StandardCharsets.US_ASCII));
+        DurableWrite.OWN_SECRET.create(file, encode(key));
     }
 
     /** Durably writes a new private file for a key that the directory's owner has to read, even if root writes it. */
     public static void writeForFolder(Path file, PrivateKey key) throws IOException {
-        DurableWrite.FOLDER_SECRET.create(file, toPem(key).getBytes(StandardCharsets.US_ASCII));
+        DurableWrite.FOLDER_SECRET.create(file, encode(key));
     }
 
     /** Reads a private key; throws {@link InvalidKeyException} naming the file if it holds none that is usable. */
     public static PrivateKey read(Path file) throws IOException, InvalidKeyException {
         try {
-            return fromPem(TextFiles.read(file, MAX_FILE_BYTES));
+            String text = TextFiles.read(file, MAX_FILE_BYTES);
+            Optional<ExternalKey> external = ExternalKey.parse(text);
+            return external.isPresent() ? external.get().asPrivateKey() : fromPem(text);
         } catch (TextFiles.NotTextException e) {
             throw new InvalidKeyException(e.getMessage());
-        } catch (InvalidKeyException e) {
+        } catch (InvalidKeyException | IllegalArgumentException e) {
             throw new InvalidKeyException(file + ": " + e.getMessage());
         }
     }
@@ -72,6 +76,12 @@ public final class KeyFiles {
                         && !(belongsToRoot && permission == PosixFilePermission.GROUP_READ));
     }
 
+    private static byte[] encode(PrivateKey key) throws IOException {
+        return ExternalKey.in(key).isPresent()
+                ? key.encoded().toArray()
+                : toPem(key).getBytes(StandardCharsets.US_ASCII);
+    }
+
     static String toPem(PrivateKey key) throws IOException {
         StringWriter text = new StringWriter();
         try (PemWriter writer = new PemWriter(text)) {
@@ -83,6 +93,10 @@ public final class KeyFiles {
     static PrivateKey fromPem(String pem) throws InvalidKeyException {
         try (PemReader reader = new PemReader(new StringReader(pem))) {
             PemObject object = reader.readPemObject();
+            if (object != null && object.getType().matches("(ENCRYPTED|OPENSSH) " + PRIVATE_KEY)) {
+                throw new InvalidKeyException(
+                        "an encrypted or OpenSSH key needs an ssh-agent: see docs/operate/external-keys.md");
+            }
             if (object == null || !object.getType().equals(PRIVATE_KEY)) {
                 throw new InvalidKeyException("no PEM block '" + PRIVATE_KEY + "'");
             }

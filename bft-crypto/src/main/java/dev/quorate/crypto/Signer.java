@@ -5,6 +5,11 @@ public interface Signer {
     /** Returns the public key that verifies what this signer signs. */
     PublicKey publicKey();
 
-    /** Returns the signature of {@code message}. Neither may be null. */
+    /** Returns the signature of {@code message}. Neither may be null. An external key may throw a {@link SignerException}. */
     byte[] sign(byte[] message);
+
+    /** Returns whether the key is outside this process, and so should not be given long messages. */
+    default boolean isExternal() {
+        return false;
+    }
 }

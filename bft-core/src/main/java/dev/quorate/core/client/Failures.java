@@ -5,6 +5,7 @@ import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Watch;
+import dev.quorate.crypto.SignerException;
 
 /** What the caller of a client is told when an invocation has no result. */
 public final class Failures {
@@ -83,6 +84,14 @@ public final class Failures {
                 "the clients' thread is blocked, and the cause shows where. The call may have been executed, or "
                         + "may yet be. Run blocking callbacks on another thread, with thenApplyAsync");
         failure.initCause(where);
+        return failure;
+    }
+
+    /** The client has waited a timeout for its signer. */
+    public static InvocationException unsigned(SignerException cause) {
+        InvocationException failure = new InvocationException(
+                Reason.TIMEOUT, cause.getMessage() + ". The call may have been executed, or may yet be");
+        failure.initCause(cause);
         return failure;
     }
 

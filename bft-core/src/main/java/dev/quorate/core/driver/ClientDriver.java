@@ -21,6 +21,8 @@ import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.ExternalSigner;
+import dev.quorate.crypto.SignerException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -42,11 +44,29 @@ public final class ClientDriver {
     private OptionalLong wakeNanos = OptionalLong.empty();
 
     private boolean isClosed;
+    private volatile Optional<ExternalSigner> signer;
+    private volatile boolean awaitsSigner = true;
 
     public ClientDriver(ClientCore core, ClientHost host) {
         this.core = core;
         this.host = host;
         this.changes = new AwaitedChanges(host::deliver);
+        awaitSigner();
+    }
+
+    private void awaitSigner() {
+        signer = core.sealer().externalSigner();
+        signer.ifPresent(external -> external.retryWhile(() -> awaitsSigner));
+    }
+
+    /** Returns why the client's external key cannot sign. The driver blocks meanwhile, so this may be called from any thread. */
+    public Optional<SignerException> signerFailure() {
+        return signer.flatMap(ExternalSigner::failure);
+    }
+
+    /** Makes a method that waits for an external signer throw a {@link SignerException}. May be called from any thread. */
+    public void abandonSigner() {
+        awaitsSigner = false;
     }
 
     /** Returns the client's components for its current epoch. */
@@ -101,6 +121,7 @@ public final class ClientDriver {
     private void enter(ClientHost.Next next) {
         core = new ClientCore(
                 core.id(), next.core().validator(), core.protocol(), next.core().sealer());
+        awaitSigner();
         handle(new ClientEvent.EpochBegan(next.config(), core.sealer()));
         // Otherwise requests would wait for a replica that is down.
         next.config().replicas().forEach(replica -> disconnected(replica.id()));

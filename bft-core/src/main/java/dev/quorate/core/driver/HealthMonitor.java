@@ -14,6 +14,8 @@ import dev.quorate.core.health.HealthJudge.Verdict;
 import dev.quorate.core.message.CrossCheck;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.smr.Voting;
+import dev.quorate.crypto.ExternalSigner;
+import dev.quorate.crypto.SignerException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +37,12 @@ public final class HealthMonitor {
      * which is never out of date. Abstaining is excluded because a faulty peer can cause it, so it must not cost the
      * others their quorum.
      */
-    private static final Set<ReplicaHealth> CANNOT_VOTE =
-            EnumSet.of(ReplicaHealth.REPAIRING, ReplicaHealth.WRONG_CLOCK, ReplicaHealth.BLOCKED, ReplicaHealth.HUNG);
+    private static final Set<ReplicaHealth> CANNOT_VOTE = EnumSet.of(
+            ReplicaHealth.REPAIRING,
+            ReplicaHealth.WRONG_CLOCK,
+            ReplicaHealth.BLOCKED,
+            ReplicaHealth.HUNG,
+            ReplicaHealth.NO_SIGNER);
 
     private static final long DRIFT_WARNING_NANOS = TimeUnit.MINUTES.toNanos(10);
 
@@ -51,6 +57,8 @@ public final class HealthMonitor {
 
     /** Null while the replica recovers, which may take arbitrarily long. */
     private volatile Verdict verdict;
+
+    private volatile Optional<ExternalSigner> signer = Optional.empty();
 
     // Guarded by this.
     private ReplicaHealth logged = ReplicaHealth.STARTING;
@@ -85,6 +93,20 @@ public final class HealthMonitor {
         return judge;
     }
 
+    /** An epoch begins, perhaps with another key. */
+    void enter(ClusterConfig config, Optional<ExternalSigner> external) {
+        judge.enter(config);
+        signer = external;
+    }
+
+    void probeSigner() {
+        signer.ifPresent(ExternalSigner::probeIfIdle);
+    }
+
+    Optional<SignerException> signerFailure() {
+        return signer.flatMap(ExternalSigner::failure);
+    }
+
     /** Computes a new verdict. Must be called on the round thread. */
     void update(ProtocolStatus status, Voting voting, long now) {
         verdict = judge.judge(status, voting, now);
@@ -94,6 +116,9 @@ public final class HealthMonitor {
         Verdict last = verdict;
         if (!isRunning.getAsBoolean()) {
             return ReplicaHealth.STOPPED;
+        }
+        if (signerFailure().isPresent()) {
+            return ReplicaHealth.NO_SIGNER;
         }
         if (last == null) {
             return ReplicaHealth.STARTING;
@@ -210,6 +235,7 @@ public final class HealthMonitor {
         return switch (health) {
             case BLOCKED, HUNG -> blockage();
             case ABSTAINING -> abstention();
+            case NO_SIGNER -> signerFailure().map(SignerException::getMessage).orElse(health.description());
             case WRONG_CLOCK ->
                 verdict.clocks()
                         .fromQuorum()
@@ -242,7 +268,7 @@ public final class HealthMonitor {
         }
         if (last.isStale(now)) {
             return "its thread has not responded for " + TimeUnit.NANOSECONDS.toSeconds(now - last.at())
-                    + " s. Check this machine's disk";
+                    + " s. Check this machine's disk" + (signer.isPresent() ? " and its external signer" : "");
         }
         if (service.busyNanos() <= last.grace()) {
             return "the thread that reads its map for peers and proofs has not responded for "

@@ -5,6 +5,7 @@ import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.runtime.ReplicaObserver;
 import dev.quorate.core.smr.Effect;
+import dev.quorate.crypto.ExternalSigner;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -74,7 +75,9 @@ public final class ReplicaDriver {
      * {@link #begin}.
      */
     public void connect() throws IOException {
-        health.judge().enter(lifecycle.membership().config());
+        Optional<ExternalSigner> signer = lifecycle.current().core().sealer().externalSigner();
+        signer.ifPresent(external -> external.retryWhile(this::isRunning));
+        health.enter(lifecycle.membership().config(), signer);
         service.dropWaiting();
         Rounds next = new Rounds(this);
         next.connect();
@@ -95,7 +98,7 @@ public final class ReplicaDriver {
         applyEffects();
     }
 
-    /** Runs the first half of a round, which handles queued work and due timers. Never blocks. */
+    /** Runs the first half of a round, which handles queued work and due timers. Blocks only to sign with an external key. */
     public void handleWork() {
         if (isRunning()) {
             rounds.handleWork();
@@ -145,7 +148,7 @@ public final class ReplicaDriver {
      * Does all periodic work that is not the protocol's. The host calls this after {@link #connect}, and then once in each {@link
      * #TICK_PERIOD}, on one thread at a time. It does not wait for the rounds, so it can report that they are blocked.
      *
-     * <p>A tick logs changes of health, and runs {@link #crossCheck} to find divergence before the next checkpoint. Every third tick inspects the
+     * <p>A tick tests an idle external signer, logs changes of health, and runs {@link #crossCheck} to find divergence before the next checkpoint. Every third tick inspects the
      * disk, so that even an idle replica notices a missing store or USIG directory. Once more than f peers have been missing for 70 status intervals,
      * a tick calls the network's optional {@code askPeers}, so that a replica that was removed while offline finds out and stops.
      */
@@ -154,6 +157,7 @@ public final class ReplicaDriver {
             return;
         }
         tickBeganNanos = OptionalLong.of(host.nanoTime());
+        health.probeSigner();
         health.logChange(lifecycle.name());
         crossCheck();
         if (ticks++ % TICKS_PER_INSPECTION == 0) {

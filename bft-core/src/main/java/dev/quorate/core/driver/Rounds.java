@@ -9,7 +9,6 @@ import dev.quorate.core.message.Inspect;
 import dev.quorate.core.message.Inspection;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.RequestId;
-import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
@@ -162,6 +161,10 @@ public final class Rounds {
     void receive(Work.Received work) {
         if (assembler.isPresent() && work.source().peer() instanceof Peer.OfReplica from) {
             assembler.get().onReceived(from.id(), work.message(), () -> add(work, true));
+        } else if (work.message().message() instanceof Inspect inspect
+                && driver.health().signerFailure().isPresent()) {
+            answer(inspect, work.source()); // The round thread may be waiting for the signer.
+            work.source().handled(work.message());
         } else {
             add(work, work.source().peer() instanceof Peer.OfReplica);
         }
@@ -260,7 +263,7 @@ public final class Rounds {
         applyEffects();
     }
 
-    /** Runs the first half of a round. Never blocks. */
+    /** Runs the first half of a round. */
     void handleWork() {
         if (isWaiting) {
             return;
@@ -320,9 +323,7 @@ public final class Rounds {
     private void take(Verified<? extends Message> message, Inbox.Channel source) {
         if (message.message() instanceof Inspect inspect) {
             updateStatus();
-            ReplicaCore core = epoch.core();
-            Inspection inspection = new Inspection(core.id(), inspect.nonce(), recentStatus(), inspect.figures());
-            source.answer(core.sealer().seal(inspection).frame());
+            answer(inspect, source);
         } else if (message.message() instanceof CrossCheck check) {
             checks.onReceived(check, protocol.status().stable());
             driver.health().judge().linksReported(check, host.wallClockMillis(), roundNanos);
@@ -336,6 +337,11 @@ public final class Rounds {
             handle(new Event.Received(message));
         }
         source.handled(message);
+    }
+
+    private void answer(Inspect inspect, Inbox.Channel source) {
+        Inspection inspection = new Inspection(epoch.core().id(), inspect.nonce(), recentStatus(), inspect.figures());
+        source.answer(epoch.core().sealer().seal(inspection).frame());
     }
 
     private void takeRestored(Work.Restored restored) {

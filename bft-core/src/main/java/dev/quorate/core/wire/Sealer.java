@@ -3,11 +3,14 @@ package dev.quorate.core.wire;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Epoch;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.Versions;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.ClientMessage;
+import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
+import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.NewView;
 import dev.quorate.core.message.PrePrepare;
@@ -17,6 +20,8 @@ import dev.quorate.core.message.Signed;
 import dev.quorate.core.message.Statement;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import dev.quorate.crypto.ExternalSigner;
+import dev.quorate.crypto.Prehash;
 import dev.quorate.crypto.Signer;
 import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.Usig;
@@ -33,7 +38,7 @@ public final class Sealer {
     private final Optional<OwnCounter> counter;
 
     private final Authenticators authenticators;
-    private final boolean shortNewViews;
+    private final Versions versions;
 
     /**
      * Creates a sealer for the formats of the first level.
@@ -46,19 +51,12 @@ public final class Sealer {
     }
 
     Sealer(Bytes clusterId, long membershipEpoch, int self, Signer signer, Optional<Usig> usig) {
-        this(clusterId, membershipEpoch, self, signer, usig, Authenticators.NONE, false);
+        this(clusterId, membershipEpoch, self, signer, usig, Authenticators.NONE, Versions.FIRST);
     }
 
     /** Creates a sealer for a replica, in the epoch and at the level of {@code config}. Only one thread at a time may seal what carries a UI. */
     public Sealer(ClusterConfig config, int self, Signer signer, Optional<Usig> usig) {
-        this(
-                config.clusterId(),
-                config.epoch().code(),
-                self,
-                signer,
-                usig,
-                Authenticators.NONE,
-                config.versions().has(Versions.Feature.SHORT_NEW_VIEWS));
+        this(config.clusterId(), config.epoch().code(), self, signer, usig, Authenticators.NONE, config.versions());
     }
 
     private Sealer(
@@ -68,8 +66,8 @@ public final class Sealer {
             Signer signer,
             Optional<Usig> usig,
             Authenticators authenticators,
-            boolean shortNewViews) {
-        this.shortNewViews = shortNewViews;
+            Versions versions) {
+        this.versions = versions;
         this.authenticators = authenticators;
         this.counter = usig.map(OwnCounter::new);
 
@@ -88,12 +86,17 @@ public final class Sealer {
                 signer,
                 Optional.empty(),
                 authenticators,
-                false);
+                config.versions());
     }
 
     /** This replica's USIG; empty in PBFT, and while the replica has lost its store. */
     public Optional<OwnCounter> counter() {
         return counter;
+    }
+
+    /** The signer, if this member's key is external. Sealing may then block. */
+    public Optional<ExternalSigner> externalSigner() {
+        return signer instanceof ExternalSigner external ? Optional.of(external) : Optional.empty();
     }
 
     /** The frame that {@link #seal} makes of a message, without its UI. */
@@ -116,10 +119,35 @@ public final class Sealer {
         Bytes body = message instanceof Request ? authenticators.over(alone) : bodyOf(message);
         Envelope unsigned = alone.beside(body);
         return switch (message.type().proof()) {
-            case SIGNATURE -> framed(message, unsigned.with(Bytes.wrap(signer.sign(unsigned.signedBytes()))));
+            case SIGNATURE -> framed(message, signed(unsigned));
             case UI -> certified(message, unsigned, ownCounter().createUi(Digest.sha256(unsigned.signedBytes())));
             case CHANNEL -> framed(message, unsigned);
         };
+    }
+
+    /** Clients of earlier releases know no prehash, so a replica signs the two types that they verify whole, if its key allows. */
+    private Envelope signed(Envelope unsigned) {
+        boolean reachesClients = unsigned.type() == MessageType.HANDOVER || unsigned.type() == MessageType.CHECKPOINT;
+        boolean prehashes =
+                versions.has(Versions.Feature.PREHASHED_SIGNATURES) && (signer.isExternal() || !reachesClients);
+        byte[] content = unsigned.signedBytes();
+        return unsigned.with(Bytes.wrap(signer.sign(prehashes ? Prehash.of(content) : content)));
+    }
+
+    /** Signs a peer's HANDOVER as this replica's own, so that the peer does not decide whether older clients can verify it. */
+    public Verified<Handover> adopt(Verified<Handover> handover) {
+        if (!versions.has(Versions.Feature.PREHASHED_SIGNATURES)
+                || handover.frame().length() <= Prehash.MAX_WHOLE_BYTES) {
+            return handover;
+        }
+        Handover own = new Handover(
+                new ReplicaId(self),
+                handover.message().certificate(),
+                handover.message().configuration());
+        return framed(
+                own,
+                signed(Envelope.quoting(
+                        clusterId, handover.envelope().membershipEpoch(), new Signed<>(own, Bytes.EMPTY))));
     }
 
     /** This replica's signature for a receipt. Only for the digest of a {@link Statement} that the replica has computed or installed. */
@@ -186,7 +214,9 @@ public final class Sealer {
                 self,
                 membershipEpoch,
                 MessageCodec.encodePayload(
-                        shortNewViews && message instanceof NewView whole ? RepeatedSignatures.omit(whole) : message),
+                        message instanceof NewView whole && versions.has(Versions.Feature.SHORT_NEW_VIEWS)
+                                ? RepeatedSignatures.omit(whole)
+                                : message),
                 Bytes.EMPTY,
                 Bytes.EMPTY);
     }

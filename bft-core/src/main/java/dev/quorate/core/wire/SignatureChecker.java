@@ -6,9 +6,11 @@ import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.MessageType.Sender;
 import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.InvalidKeyException;
+import dev.quorate.crypto.Prehash;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.crypto.SignatureVerifier;
 import dev.quorate.usig.UniqueIdentifier;
@@ -148,7 +150,10 @@ final class SignatureChecker {
             return;
         }
         count.increment();
-        if (!keyOf(envelope).verify(content, signature)) {
+        boolean isValid = config.versions().has(Versions.Feature.PREHASHED_SIGNATURES)
+                ? Prehash.verify(keyOf(envelope), content, signature)
+                : keyOf(envelope).verify(content, signature);
+        if (!isValid) {
             throw new RejectedException(RejectionReason.BAD_SIGNATURE, envelope.type() + "'s signature");
         }
         verified.set(place, seen);

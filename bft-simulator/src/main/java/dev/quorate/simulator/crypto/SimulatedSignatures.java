@@ -83,6 +83,12 @@ public sealed class SimulatedSignatures implements SignatureScheme {
             public byte[] sign(byte[] message) {
                 return signature(signingKey, message);
             }
+
+            /** A quarter of all keys, so that runs mix both forms of signatures. */
+            @Override
+            public boolean isExternal() {
+                return key.encoded().at(0) % 4 == 0;
+            }
         };
     }
 

@@ -48,9 +48,11 @@ public final class ChannelSecurity {
     private static final int STORED_SESSIONS = 64;
 
     private final SSLContext tls;
+    private final PrivateKey key;
 
     /** For a side that authenticates as {@code own}. */
     public ChannelSecurity(KeyCertificate own) {
+        key = own.privateKey();
         try {
             tls = SSLContext.getInstance(PROTOCOL, PROVIDER);
             tls.init(new KeyManager[] {new OwnKey(own)}, new TrustManager[] {new AnyMembersKey()}, null);
@@ -61,12 +63,14 @@ public final class ChannelSecurity {
     }
 
     /** Does without Netty's {@code SslContext}, which first probes the platform and reads all its trusted certificates. */
-    private static SslHandler handler(SSLEngine engine, boolean dials, Executor tasks) {
+    private SslHandler handler(SSLEngine engine, boolean dials, Executor tasks) {
         engine.setUseClientMode(dials);
         engine.setNeedClientAuth(!dials);
         engine.setEnabledProtocols(new String[] {PROTOCOL});
         engine.setEnabledCipherSuites(CIPHERS.toArray(String[]::new));
-        return new SslHandler(engine, tasks);
+        return key instanceof SignerKey external
+                ? new ExternalKeyTls(engine, tasks, external.signer())
+                : new SslHandler(engine, tasks);
     }
 
     /** For a channel that this side dials. */

@@ -237,6 +237,7 @@ public final class Dialer {
                 saidUnreachable = false;
                 whenDone(channel.closeFuture(), this::lost);
             } else {
+                refusal = refusal.filter(Reason::isAboutKey); // Any other reason may have ended with the replica.
                 retry(connecting.cause());
             }
         });

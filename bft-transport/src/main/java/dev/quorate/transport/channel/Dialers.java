@@ -1,6 +1,7 @@
 package dev.quorate.transport.channel;
 
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.runtime.ReplicaNames;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -59,6 +60,14 @@ public record Dialers(List<Dialer> all) {
         return byReason.entrySet().stream()
                 .map(entry -> names(entry.getValue()) + ": " + entry.getKey())
                 .reduce((one, other) -> one + "; " + other);
+    }
+
+    /** Why this side has no connection to one replica, if either end refuses the other. */
+    public Optional<String> refusal(ReplicaId replica) {
+        return all.stream()
+                .filter(dialer -> dialer.target().id().equals(replica))
+                .findFirst()
+                .flatMap(Dialer::refusal);
     }
 
     /** Returns how many replicas currently refuse this client's key. */

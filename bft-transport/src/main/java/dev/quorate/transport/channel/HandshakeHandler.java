@@ -1,6 +1,7 @@
 package dev.quorate.transport.channel;
 
 import dev.quorate.core.RejectionReason;
+import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.runtime.ReplicaNames;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
@@ -194,6 +195,10 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             refuse(ctx, RejectionReason.UNKNOWN_SENDER, unknownKey());
         } else if (cause instanceof NotSslRecordException) {
             refuse(ctx, RejectionReason.MALFORMED, "it does not speak TLS");
+        } else if (ExternalKeyTls.peerCannotSign(cause)) {
+            ended = true;
+            outcome.refused(ReplicaHealth.NO_SIGNER.description());
+            Channels.close(ctx.channel());
         } else if (isIncompatible(cause)) {
             refuse(
                     ctx,

@@ -3,9 +3,11 @@ package dev.quorate.transport.channel;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Identity;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.ExternalSigner;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.KeyFiles;
 import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.crypto.Signer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -72,11 +74,17 @@ public record KeyCertificate(PrivateKey privateKey, X509Certificate certificate)
         try {
             SignatureScheme scheme = SignatureScheme.named(signatureScheme);
             byte[] key = scheme.publicKey(identity.key()).encoded().toArray();
+            Signer signer = scheme.signer(identity.key());
+            if (signer instanceof ExternalSigner external) {
+                // No peer checks the certificate's signature, and a replica must be able to start before its signer.
+                return new KeyCertificate(
+                        new SignerKey(external), certificate(key, content -> new byte[scheme.signatureLength()]));
+            }
             byte[] pkcs8 = KeyFiles.toPkcs8(identity.key());
             PrivateKey privateKey =
                     KeyFactory.getInstance("Ed25519", KEYS).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
             Arrays.fill(pkcs8, (byte) 0);
-            return new KeyCertificate(privateKey, certificate(key, scheme.signer(identity.key())::sign));
+            return new KeyCertificate(privateKey, certificate(key, signer::sign));
         } catch (GeneralSecurityException | IOException | InvalidKeyException | IllegalArgumentException e) {
             throw new ConfigException("channels need an Ed25519 key: " + e.getMessage(), e);
         }

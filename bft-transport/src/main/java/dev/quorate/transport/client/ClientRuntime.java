@@ -29,6 +29,8 @@ import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.core.runtime.ClientView;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.ExternalKey;
+import dev.quorate.crypto.ExternalSigner;
 import dev.quorate.transport.channel.ChannelSetup;
 import dev.quorate.transport.channel.Dialer;
 import dev.quorate.transport.channel.Dialers;
@@ -85,6 +87,7 @@ public final class ClientRuntime implements BftClient {
             ClientThreads threads) {
         long sessionId = newSession();
         ClientCore core = ClientCore.create(config, identity, sessionId);
+        core.sealer().externalSigner().ifPresent(ExternalSigner::test);
         Rejections rejections = new Rejections(core.id().toString());
         Traffic traffic = new Traffic();
         this.threads = threads;
@@ -138,6 +141,7 @@ public final class ClientRuntime implements BftClient {
      * A new client with a session of its own.
      *
      * @throws dev.quorate.core.ConfigException if the key is not one of the cluster's clients
+     * @throws dev.quorate.crypto.SignerException if the key is external, and cannot sign
      */
     public static ClientRuntime connect(ClusterConfig config, Identity identity, TransportLimits limits) {
         return connect(config, identity, inForce -> List.of(), limits);
@@ -149,7 +153,7 @@ public final class ClientRuntime implements BftClient {
             Identity identity,
             Function<ClusterConfig, List<Identity>> nextIdentities,
             TransportLimits limits) {
-        ClientThreads threads = ClientThreads.acquire();
+        ClientThreads threads = ClientThreads.acquire(ExternalKey.in(identity.key()));
         try {
             return new ClientRuntime(config, identity, nextIdentities, limits, threads);
         } catch (RuntimeException | Error e) {
@@ -327,6 +331,7 @@ public final class ClientRuntime implements BftClient {
             return;
         }
         calls.end(Failures.of(Reason.CLOSED));
+        session.abandonSigner();
         Promise<Void> done = loop.newPromise();
         calls.execute(() -> {
             CompletableFuture<Void> unused = session.close().thenRun(() -> done.setSuccess(null));

@@ -4,11 +4,14 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Limits;
 import dev.quorate.core.message.Handover;
+import dev.quorate.crypto.ExternalKey;
 import dev.quorate.transport.channel.DialLimit;
 import dev.quorate.transport.thread.EventLoops;
 import dev.quorate.transport.thread.IoThreads;
 import io.netty.channel.EventLoop;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -19,7 +22,8 @@ import java.util.concurrent.TimeUnit;
  * later clients get new ones. Thread-safe.
  *
  * <p>Each client belongs to one event loop, which drives its state machine and its channels: so a client needs no lock,
- * and hundreds of clients do not need hundreds of threads.
+ * and hundreds of clients do not need hundreds of threads. An external key blocks its loop while it signs, so its clients
+ * have their own threads.
  */
 final class ClientThreads {
     private static final int MAX_EVENT_LOOPS = 2;
@@ -27,7 +31,7 @@ final class ClientThreads {
     private static final long STOP_TIMEOUT_MILLIS = 2000;
 
     // Guarded by the class.
-    private static ClientThreads shared;
+    private static final Map<Optional<ExternalKey>, ClientThreads> SHARED = new HashMap<>();
     private int users;
 
     private final EventLoops loops;
@@ -48,7 +52,8 @@ final class ClientThreads {
     }
 
     /** For one more client, which has to {@link #release} them. */
-    static synchronized ClientThreads acquire() {
+    static synchronized ClientThreads acquire(Optional<ExternalKey> key) {
+        ClientThreads shared = SHARED.get(key);
         if (shared == null || !shared.watchdog.areLoopsSound()) {
             ClientThreads made = new ClientThreads();
             try {
@@ -58,6 +63,7 @@ final class ClientThreads {
                 throw e;
             }
             shared = made;
+            SHARED.put(key, made);
         }
         shared.users++;
         return shared;
@@ -69,7 +75,7 @@ final class ClientThreads {
             if (--users > 0) {
                 return;
             }
-            shared = equals(shared) ? null : shared;
+            SHARED.values().remove(this);
         }
         watchdog.stop();
         helper.shutdown();

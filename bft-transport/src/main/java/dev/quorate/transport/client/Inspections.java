@@ -12,10 +12,12 @@ import dev.quorate.transport.channel.Connection;
 import io.netty.channel.EventLoop;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** One client's status queries to individual replicas. Everything happens on one event loop. */
@@ -24,6 +26,7 @@ final class Inspections {
 
     private final EventLoop loop;
     private final Supplier<ClientCore> core;
+    private final Function<ReplicaId, Optional<String>> refusals;
     private final Map<ReplicaId, Connection> connections = new HashMap<>();
     /** Open queries by nonce. A query waits until its replica is connected. */
     private final Map<Long, Open> open = new TreeMap<>();
@@ -32,7 +35,8 @@ final class Inspections {
 
     private record Open(ReplicaId replica, CompletableFuture<ReplicaStatus> answer, Future<?> timeout) {}
 
-    Inspections(EventLoop loop, Supplier<ClientCore> core) {
+    Inspections(EventLoop loop, Supplier<ClientCore> core, Function<ReplicaId, Optional<String>> refusals) {
+        this.refusals = refusals;
         this.loop = loop;
         this.core = core;
     }
@@ -90,7 +94,11 @@ final class Inspections {
         Open question = open.remove(nonce);
         if (question != null) {
             question.timeout().cancel(false);
-            question.answer().completeExceptionally(Failures.of(reason));
+            question.answer()
+                    .completeExceptionally(refusals.apply(question.replica())
+                            .filter(why -> reason == Reason.TIMEOUT)
+                            .map(why -> Failures.notConnected(why, 0))
+                            .orElseGet(() -> Failures.of(reason)));
         }
     }
 }

@@ -34,6 +34,7 @@ import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.SignerException;
 import dev.quorate.transport.channel.Admission;
 import dev.quorate.transport.channel.Connection;
 import dev.quorate.transport.channel.Dialers;
@@ -110,7 +111,7 @@ final class NettySession {
         this.driver = new ClientDriver(core, new Channels());
         this.id = core.id();
         this.rejections = rejections;
-        this.inspections = new Inspections(loop, driver::core);
+        this.inspections = new Inspections(loop, driver::core, replica -> dialers.refusal(replica));
     }
 
     /** Connects to the replicas, until the client is closed. On any thread, once. */
@@ -290,6 +291,16 @@ final class NettySession {
         return Optional.ofNullable(failure);
     }
 
+    /** On any thread. */
+    Optional<SignerException> signerFailure() {
+        return driver.signerFailure();
+    }
+
+    /** Frees an event loop that waits for the signer, so that the client can close. On any thread. */
+    void abandonSigner() {
+        driver.abandonSigner();
+    }
+
     /** Closes the channels at once, and fails all calls. */
     void close(InvocationException why) {
         disconnect();
@@ -385,6 +396,8 @@ final class NettySession {
             step.run();
             unflushed.forEach(Connection::flush);
             unflushed.clear();
+        } catch (SignerException e) {
+            close(Failures.of(Reason.CLOSED));
         } catch (Throwable e) {
             failure = e; // The next lines may find no memory. Then the watchdog closes the client.
             LOG.error("{} closes after an unexpected failure", id, LogText.of(e));
@@ -514,8 +527,10 @@ final class NettySession {
 
     private void fail(long ticket, InvocationException.Reason reason) {
         Optional<String> refused = reason == Reason.TIMEOUT ? dialers.refusals() : Optional.empty();
-        Optional<InvocationException> notConnected =
-                refused.map(why -> Failures.notConnected(why, dialers.keyRefusals()));
+        Optional<InvocationException> notConnected = signerFailure()
+                .filter(any -> reason == Reason.TIMEOUT)
+                .map(Failures::unsigned)
+                .or(() -> refused.map(why -> Failures.notConnected(why, dialers.keyRefusals())));
         watches.take(ticket)
                 .ifPresent(
                         watch -> watch.completeExceptionally(notConnected.orElseGet(() -> Failures.ofWatch(reason))));

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Ends the calls of clients whose event loop cannot, because the timeouts run on that loop, too. After an {@link Error} the clients are
- * closed. While a callback blocks the loop, their calls time out. Thread-safe.
+ * closed. While a callback or an external signer blocks the loop, their calls time out. Thread-safe.
  *
  * <p>Time is counted in ticks, so a pause of the whole process does not look like a blocked loop.
  */
@@ -103,7 +103,9 @@ final class Watchdog {
             client.calls().execute(() -> client.session().close(why));
             client.calls().end(why);
         });
-        InvocationException why = broken.orElseGet(heartbeats.get(client.loop())::blockage);
+        InvocationException why = broken.or(
+                        () -> client.session().signerFailure().map(Failures::unsigned))
+                .orElseGet(heartbeats.get(client.loop())::blockage);
         warnings.log(
                 note -> rescuers.execute(() -> LOG.error("Calls fail{}: {}", note, why.getMessage(), why.getCause())));
         client.calls().failAll(why, rescuers);

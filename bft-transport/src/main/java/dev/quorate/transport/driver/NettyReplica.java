@@ -27,6 +27,7 @@ import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.SignerException;
 import dev.quorate.transport.channel.TransportLimits;
 import dev.quorate.transport.metrics.DiskMetrics;
 import dev.quorate.transport.metrics.LoadMetrics;
@@ -284,6 +285,8 @@ public final class NettyReplica implements ControlledReplica {
             } else if (cause == null) {
                 warnOfReplay();
             }
+        } catch (SignerException e) {
+            warnOfReplay(); // It was stopped while it waited for its signer, and has sent nothing of that round.
         } catch (Throwable e) {
             // A stopped replica is safe; one that goes on after a step that was cut short may not be.
             try {
@@ -352,7 +355,9 @@ public final class NettyReplica implements ControlledReplica {
         if (job == Job.ENTER_EPOCH) {
             endCause.compareAndSet(null, new Cause.CannotEnterEpoch());
         }
-        if (job == Job.CERTIFY && !driver.isRunning()) {
+        if (cause instanceof SignerException && !driver.isRunning()) {
+            driver.end();
+        } else if (job == Job.CERTIFY && !driver.isRunning()) {
             LOG.info(
                     "{} stops without its last UI, which its next start will find: {}",
                     lifecycle.name(),

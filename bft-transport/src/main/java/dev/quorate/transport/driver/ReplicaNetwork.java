@@ -106,7 +106,7 @@ final class ReplicaNetwork implements Network, Acceptor {
         this.usigMayBlock = config.usig().isPresent()
                 && core.sealer().counter().map(OwnCounter::mayBlock).orElse(true);
         this.messagesMayBlock = usigMayBlock || reports.isObserved();
-        loop.enter(messagesMayBlock);
+        loop.enter(messagesMayBlock || core.sealer().externalSigner().isPresent());
         this.reports = reports;
         this.rejections = reports.rejections();
         this.traffic = reports.traffic();

@@ -12,6 +12,7 @@ import dev.quorate.testing.Patience;
 import io.netty.channel.EventLoop;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +29,7 @@ class WatchdogTest {
     private final TestCluster cluster = TestCluster.of(Counter::new).replicas(1).open();
 
     @AutoClose("release")
-    private final ClientThreads threads = ClientThreads.acquire();
+    private final ClientThreads threads = ClientThreads.acquire(Optional.empty());
 
     private final BftClient client = cluster.connect(0);
     private final CompletableFuture<Void> gate = new CompletableFuture<>();

@@ -1,6 +1,5 @@
 package dev.quorate.testing;
 
-import java.io.File;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -10,10 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Assumptions;
 
 /** A software TPM in a process of its own, behind a Unix socket. A test that makes one is skipped if swtpm is not installed. */
 public final class Swtpm implements AutoCloseable {
@@ -87,14 +83,7 @@ public final class Swtpm implements AutoCloseable {
     }
 
     private static String program(String name) {
-        Optional<Path> found = Stream.of(
-                        System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-                .map(directory -> Path.of(directory, name))
-                .filter(Files::isExecutable)
-                .findFirst();
-        Assumptions.assumeTrue(
-                found.isPresent(), name + " is not installed: install the packages swtpm and swtpm-tools");
-        return found.orElseThrow().toString();
+        return Programs.find(name, "the packages swtpm and swtpm-tools");
     }
 
     public Path socket() {

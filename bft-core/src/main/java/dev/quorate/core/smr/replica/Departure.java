@@ -59,8 +59,8 @@ public final class Departure {
                 && !parts.checkpoints.hasDiverged()
                 && new CertificateRules(config).proves(proof)) {
             parts.checkpoints.learn(proof);
-        } else {
-            prepare(handover);
+        } else if (end == null) {
+            prepare(parts.sealer.adopt(handover));
         }
     }
 

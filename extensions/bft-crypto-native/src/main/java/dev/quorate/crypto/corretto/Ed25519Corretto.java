@@ -2,6 +2,8 @@ package dev.quorate.crypto.corretto;
 
 import com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.ExternalKey;
+import dev.quorate.crypto.ExternalSigner;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.PublicKey;
@@ -72,6 +74,10 @@ public final class Ed25519Corretto implements SignatureScheme {
 
     @Override
     public Signer signer(PrivateKey key) throws InvalidKeyException {
+        Optional<ExternalKey> external = ExternalKey.in(key);
+        if (external.isPresent()) {
+            return ExternalSigner.of(external.get(), this);
+        }
         PublicKey publicKey = publicKey(key);
         java.security.PrivateKey secret = decode(
                 factory -> factory.generatePrivate(new PKCS8EncodedKeySpec(concat(PRIVATE_PREFIX, key.encoded()))));

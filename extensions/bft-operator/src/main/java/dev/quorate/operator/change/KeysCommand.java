@@ -2,7 +2,12 @@ package dev.quorate.operator.change;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.Versions;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.ExternalKey;
+import dev.quorate.crypto.KeyFiles;
 import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.ExternalKeyReference;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.cli.UsigChoice;
 import dev.quorate.operator.usig.DeviceCertificate;
@@ -16,6 +21,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -38,7 +44,7 @@ public final class KeysCommand implements Runnable {
     @Command(
             name = "new",
             description = {
-                "Generate a private key, and print its public key.",
+                "Generate a private key or name an external one, and print its public key.",
                 "For a new member, FILE is replica-N.key, client-N.key or admin-N.key. To rotate a key, append .next to that name."
             })
     static final class New implements Callable<Integer> {
@@ -48,20 +54,40 @@ public final class KeysCommand implements Runnable {
         @Parameters(paramLabel = "FILE", description = "The file to write, which must not exist.")
         private Path file;
 
+        @Option(
+                names = "--external",
+                paramLabel = "KEY",
+                description = "Write a reference to this key instead of a secret. " + ExternalKeyReference.DESCRIPTION)
+        private String external;
+
         @Override
         public Integer call() throws IOException {
             if (Files.isRegularFile(file)) {
                 makeRoom();
             }
-            spec.commandLine()
-                    .getOut()
-                    .println(ClusterFolder.newKey(file).encoded().toHex());
+            Bytes publicKey = external == null ? ClusterFolder.newKey(file).encoded() : writeReference();
+            spec.commandLine().getOut().println(publicKey.toHex());
             return 0;
+        }
+
+        private Bytes writeReference() throws IOException {
+            if (Files.exists(folder().configFile())
+                    && !folder().config().versions().has(Versions.Feature.PREHASHED_SIGNATURES)) {
+                throw CliException.mistake(
+                        "external keys need level 6: raise the level first, or update " + folder().configFile());
+            }
+            ExternalKey key = ExternalKeyReference.find(external);
+            KeyFiles.writeForFolder(file, key.asPrivateKey());
+            return key.publicKey();
+        }
+
+        private ClusterFolder folder() {
+            return new ClusterFolder(file.toAbsolutePath().getParent());
         }
 
         /** A client that was idle during its rotation still has the key in effect under the name of the next one. */
         private void makeRoom() throws IOException {
-            ClusterFolder folder = new ClusterFolder(file.toAbsolutePath().getParent());
+            ClusterFolder folder = folder();
             if (Files.exists(folder.configFile())) {
                 folder.keep(folder.config());
             }

@@ -6,10 +6,14 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.SignedChange;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.ExternalKey;
+import dev.quorate.crypto.InvalidKeyException;
+import dev.quorate.crypto.KeyFiles;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.HexBytes;
 import dev.quorate.operator.cli.Program;
+import dev.quorate.operator.cli.Text;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -144,7 +149,7 @@ final class RotateCommand implements Callable<Integer> {
     }
 
     /** All that were named. Whatever is wrong with one is found before the first step. */
-    private List<Member> members(PendingChange pending) {
+    private List<Member> members(PendingChange pending) throws IOException {
         List<Member> members = new ArrayList<>();
         if (names.equals(List.of("all"))) {
             pending.inForce().replicas().forEach(replica -> members.add(new Member(true, replica.number())));
@@ -163,6 +168,9 @@ final class RotateCommand implements Callable<Integer> {
             if (key == null) {
                 requireHere(pending, member);
             }
+            if (!options.isForced()) {
+                checkExternalKeys(member.file(pending.folder()));
+            }
         }
         return members;
     }
@@ -178,6 +186,27 @@ final class RotateCommand implements Callable<Integer> {
         if (member.isReplica() && !pending.runsHere(member.number()) && !options.isForced()) {
             throw CliException.mistake("replica " + member.number() + " has no store here: " + advice
                     + "; if it uses this directory anyway, use --force");
+        }
+    }
+
+    /** A new external key must sign, and no key moves back to the disk by accident. */
+    private void checkExternalKeys(Path file) throws IOException {
+        Path next = ClusterFolder.next(file);
+        Optional<ExternalKey> external = externalKeyIn(next);
+        if (external.isPresent()) {
+            external.get().test();
+        } else if (key == null && !Files.exists(next) && externalKeyIn(file).isPresent()) {
+            throw CliException.mistake(
+                    "%s names an external key. First run '%s keys new %s', with --external unless the new key belongs on the disk"
+                            .formatted(file, Program.of(spec).startedAs(), Text.quote(next)));
+        }
+    }
+
+    private static Optional<ExternalKey> externalKeyIn(Path file) throws IOException {
+        try {
+            return Files.isReadable(file) ? ExternalKey.in(KeyFiles.read(file)) : Optional.empty();
+        } catch (InvalidKeyException e) {
+            return Optional.empty(); // Rotation is how a damaged key is replaced.
         }
     }
 
@@ -209,9 +238,11 @@ final class RotateCommand implements Callable<Integer> {
         if (key != null || !Files.exists(file)) {
             return pending.newKey(file, key);
         }
-        spec.commandLine()
-                .getOut()
-                .println(file + " was generated earlier; if somebody may have copied it, rotate again");
+        if (externalKeyIn(file).isEmpty()) {
+            spec.commandLine()
+                    .getOut()
+                    .println(file + " was generated earlier; if somebody may have copied it, rotate again");
+        }
         return ClusterFolder.publicKey(file, pending.inForce().signatureScheme());
     }
 

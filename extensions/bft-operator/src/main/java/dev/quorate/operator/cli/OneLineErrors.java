@@ -3,6 +3,7 @@ package dev.quorate.operator.cli;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.InvocationException;
 import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.SignerException;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -37,7 +38,11 @@ public final class OneLineErrors implements IParameterExceptionHandler, IExecuti
      */
     public static CommandLine in(CommandLine program, Class<?>... expected) {
         OneLineErrors errors = new OneLineErrors(Stream.concat(
-                        Stream.of(CliException.class, ConfigException.class, InvocationException.class),
+                        Stream.of(
+                                CliException.class,
+                                ConfigException.class,
+                                InvocationException.class,
+                                SignerException.class),
                         Stream.of(expected))
                 .toList());
         IExecutionStrategy commands = program.getExecutionStrategy();

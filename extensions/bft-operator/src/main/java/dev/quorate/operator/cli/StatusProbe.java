@@ -3,11 +3,14 @@ package dev.quorate.operator.cli;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterHealth;
+import dev.quorate.core.ConfigException;
+import dev.quorate.core.InvocationException;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -96,6 +99,19 @@ public final class StatusProbe {
             }
             Thread.sleep(PAUSE_MILLIS);
         }
+    }
+
+    /** Asks the silent replicas once more, and returns why their connections are refused, where that is known. */
+    public static Map<ReplicaId, String> refusals(BftClient client, Set<ReplicaId> answered) {
+        Map<ReplicaId, String> reasons = new TreeMap<>();
+        client.inspect().forEach((replica, answer) -> {
+            if (!answered.contains(replica)
+                    && answer.handle((status, failure) -> failure).join() instanceof InvocationException silence
+                    && silence.getCause() instanceof ConfigException refusal) {
+                reasons.put(replica, refusal.getMessage());
+            }
+        });
+        return reasons;
     }
 
     /** Keeps each answer when it arrives, even after its round. The futures returned complete then, and never fail. */

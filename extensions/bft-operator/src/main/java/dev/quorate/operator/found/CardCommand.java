@@ -11,6 +11,7 @@ import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.operator.change.OutsideSigner;
 import dev.quorate.operator.cli.AddressArgument;
 import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.ExternalKeyReference;
 import dev.quorate.operator.cli.HexBytes;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.ProtocolOption;
@@ -26,6 +27,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,6 +80,13 @@ public final class CardCommand implements Callable<Integer> {
             defaultValue = "replica,client,admin",
             description = "The keys to generate (default: ${DEFAULT-VALUE}).")
     private List<Role> roles;
+
+    @Option(
+            names = "--external",
+            paramLabel = "ROLE=KEY",
+            converter = RoleName.class,
+            description = "Use an external key for a role. " + ExternalKeyReference.DESCRIPTION)
+    private Map<Role, String> externalKeys = new EnumMap<>(Role.class);
 
     @Mixin
     private ProtocolOption protocol;
@@ -169,6 +178,7 @@ public final class CardCommand implements Callable<Integer> {
         } else if (roles.contains(Role.ADMIN)) {
             card.administrator();
         }
+        externalKeys.forEach((role, reference) -> card.externalKey(role, ExternalKeyReference.find(reference)));
         addUsig(card);
         return card;
     }

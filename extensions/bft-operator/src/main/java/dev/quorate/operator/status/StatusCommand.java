@@ -19,6 +19,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -80,14 +81,19 @@ public final class StatusCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         ClusterConfig config;
         SortedMap<ReplicaId, ReplicaStatus> answers;
+        Map<ReplicaId, String> refusals;
         try (BftClient bft = key.connectToProbe(spec)) {
             answers = ask(bft);
+            refusals = StatusProbe.refusals(bft, answers.keySet());
             config = bft.cluster(); // Perhaps it was changed since the file was written.
         }
         PrintWriter out = spec.commandLine().getOut();
         out.println(StatusTable.heading(config));
         StatusTable.lines(config, answers).forEach(out::println);
         for (ReplicaInfo replica : config.replicas()) {
+            if (refusals.containsKey(replica.id())) {
+                out.println("no connection to replica " + replica.number() + ": " + refusals.get(replica.id()));
+            }
             Path halt = new ClusterFolder(key.path()).haltFile(replica.number());
             if (!answers.containsKey(replica.id()) && Files.isReadable(halt)) {
                 out.println("replica " + replica.number() + " has stopped: "

@@ -1,0 +1,10 @@
+package dev.quorate.crypto;
+
+/** Thrown when an {@linkplain ExternalKey external key}'s signer fails, misses its deadline, or returns an invalid signature. */
+public final class SignerException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    SignerException(String reference, String problem, Throwable cause) {
+        super("the external key " + reference + " cannot sign: " + problem, cause);
+    }
+}

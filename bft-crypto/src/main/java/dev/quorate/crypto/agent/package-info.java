@@ -1,0 +1,6 @@
+/**
+ * External keys in an ssh-agent.
+ *
+ * <p>API level: internal.
+ */
+package dev.quorate.crypto.agent;

@@ -1,0 +1,81 @@
+package dev.quorate.transport.channel;
+
+import dev.quorate.crypto.ExternalSigner;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.ssl.SslHandler;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+
+/**
+ * TLS for a member with an external key. The engine is locked while a handshake waits for the signer, so a channel that ends before
+ * its handshake leaves the engine alone. Otherwise any stranger could make an event loop wait by hanging up.
+ */
+final class ExternalKeyTls extends SslHandler {
+    /** The fatal alert certificate_unobtainable (RFC 6066), in the clear. A replica that cannot sign has no other way to say so. */
+    private static final byte[] CANNOT_SIGN = {21, 3, 3, 0, 2, 2, 111};
+
+    private final AtomicBoolean isAbandoned;
+    private final boolean refuses;
+
+    private ExternalKeyTls(SSLEngine engine, Executor tasks, AtomicBoolean isAbandoned, boolean refuses) {
+        super(
+                engine,
+                step -> tasks.execute(() -> {
+                    if (!isAbandoned.get()) {
+                        step.run();
+                    }
+                }));
+        this.isAbandoned = isAbandoned;
+        this.refuses = refuses;
+    }
+
+    ExternalKeyTls(SSLEngine engine, Executor tasks, ExternalSigner signer) {
+        this(
+                engine,
+                tasks,
+                new AtomicBoolean(),
+                !engine.getUseClientMode() && signer.failure().isPresent());
+    }
+
+    /** Whether a handshake has failed with that alert, which is unauthenticated. Java has no exception type for it. */
+    static boolean peerCannotSign(Throwable failure) {
+        return failure instanceof SSLException
+                && String.valueOf(failure.getMessage()).contains("certificate_unobtainable");
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) throws SSLException {
+        if (refuses) {
+            in.skipBytes(in.readableBytes());
+            Channels.ignore(ctx.writeAndFlush(Unpooled.copiedBuffer(CANNOT_SIGN)));
+            Channels.ignore(ctx.close());
+        } else {
+            super.decode(ctx, in, out);
+        }
+    }
+
+    @Override
+    public void close(ChannelHandlerContext ctx, ChannelPromise promise) throws Exception {
+        if (handshakeFuture().isDone()) {
+            super.close(ctx, promise);
+        } else {
+            Channels.ignore(ctx.close(promise));
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) throws Exception {
+        if (handshakeFuture().isDone()) {
+            super.channelInactive(ctx);
+        } else {
+            isAbandoned.set(true);
+            ctx.fireChannelInactive();
+        }
+    }
+}
