@@ -208,7 +208,7 @@ public interface CertificateContract extends HasWorkbench {
         assertThat(verifier.verify(issued.message(), issued.ui()))
                 .withFailMessage(
                         "The altered key %s verifies a UI. Parsers such as the JDK's ignore some bytes:"
-                                + " encode the parsed key again, and refuse it unless the bytes are equal",
+                                + " rebuild the key from its numbers, as with an ECPublicKeySpec, and compare its encoding",
                         Bytes.wrap(key).toHex())
                 .isFalse();
     }

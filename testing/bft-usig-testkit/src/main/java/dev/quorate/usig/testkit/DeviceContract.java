@@ -154,6 +154,16 @@ public interface DeviceContract extends HasWorkbench {
         trial.assertWorks();
     }
 
+    /** The failed call may have moved the counter, so another one could leave a gap. */
+    @Test
+    default void aFailedUsigStaysFailedWhenItsDeviceIsBack() throws Exception {
+        Trial trial = new Trial(bench());
+        bench().removeDevice(trial.context());
+        assertExplained(trial.create(), "createUi without the device");
+        bench().start(trial.context());
+        assertIssuesNoMore(trial.usig());
+    }
+
     /** Silently starting over would give the old counters to new messages, or change the identity unannounced. */
     @Test
     default void aClearedDeviceIsReportedAndNeverStartsOver() throws Exception {

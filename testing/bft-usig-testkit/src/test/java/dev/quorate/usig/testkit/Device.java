@@ -6,6 +6,8 @@ import dev.quorate.usig.Usig;
 import dev.quorate.usig.UsigStateException;
 import dev.quorate.usig.UsigStateException.Reason;
 import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Puts a software USIG behind a connection that can fail. Each call takes two steps: the command and its answer. */
@@ -17,6 +19,7 @@ final class Device {
 
     volatile boolean cleared;
     volatile boolean lostPower;
+    final Set<Usig> failed = ConcurrentHashMap.newKeySet();
 
     private final AtomicLong stepsLeft = new AtomicLong(Long.MAX_VALUE);
 
@@ -44,10 +47,18 @@ final class Device {
     }
 
     UniqueIdentifier createUi(Usig usig, Digest message) throws IOException {
-        step();
-        UniqueIdentifier ui = usig.createUi(message);
-        step();
-        return ui;
+        if (failed.contains(usig)) {
+            throw new IOException("an earlier call has failed");
+        }
+        try {
+            step();
+            UniqueIdentifier ui = usig.createUi(message);
+            step();
+            return ui;
+        } catch (IOException e) {
+            failed.add(usig);
+            throw e;
+        }
     }
 
     private void step() throws IOException {

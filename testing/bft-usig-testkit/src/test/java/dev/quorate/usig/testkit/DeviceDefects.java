@@ -34,6 +34,7 @@ final class DeviceDefects {
                 entry("theExpectedTimeIsStableAndNotNegative", changesItsExpectedTime()),
                 entry("aDurableOrSlowUsigSaysThatItMayBlock", claimsNotToBlock()),
                 entry("aMissingDeviceIsReportedAndGoesOnWhenItIsBack", takesMissingForDamaged()),
+                entry("aFailedUsigStaysFailedWhenItsDeviceIsBack", reconnects()),
                 entry("aClearedDeviceIsReportedAndNeverStartsOver", startsOverWhenCleared()));
     }
 
@@ -186,6 +187,16 @@ final class DeviceDefects {
                 } catch (IOException e) {
                     throw new UsigStateException(Reason.CORRUPT, "the counter cannot be read");
                 }
+            }
+        };
+    }
+
+    private static Defect reconnects() {
+        return new Defect() {
+            @Override
+            UniqueIdentifier createUi(Usig sound, Digest message) throws IOException {
+                BrokenUsigProvider.device.failed.clear();
+                return sound.createUi(message);
             }
         };
     }
