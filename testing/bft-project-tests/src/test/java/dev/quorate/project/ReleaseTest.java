@@ -103,6 +103,9 @@ class ReleaseTest {
             return;
         }
         assertThat(pom).contains("<parent>");
+        String sbom = base + "-cyclonedx.json";
+        run("gpg", "--verify", sbom + ".asc", sbom);
+        assertThat(Path.of(sbom)).content().contains("pkg:maven/org.bouncycastle/bcprov-jdk18on@");
         assertThat(published)
                 .as("what %s needs", name)
                 .containsAll(Sources.groups("<artifactId>(bft-[a-z-]+)</artifactId>(?!\\s*<scope>test)", pom));
