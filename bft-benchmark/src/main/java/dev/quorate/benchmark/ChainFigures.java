@@ -26,7 +26,8 @@ public final class ChainFigures {
     }
 
     private static Turns.Caller replicated(Turns turns, int level, Deque<AutoCloseable> open) throws IOException {
-        BftClient client = turns.start(() -> FirmFigures.service(true), new Versions(level, 0), 1, open)
+        BftClient client = turns.start(
+                        () -> FirmFigures.service(true), folder -> folder.setVersions(new Versions(level, 0)), 1, open)
                 .connect(0);
         open.push(client);
         return FirmFigures.puts(client);

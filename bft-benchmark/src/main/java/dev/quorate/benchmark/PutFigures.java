@@ -50,9 +50,7 @@ public final class PutFigures {
             Values object = ObjectClient.of(Values.class, client);
             turns.compare(
                     "store",
-                    Turns.repeating(
-                            caller -> store.put(KvOperation.Fill.key(anyKey()), Bytes.wrap(new byte[VALUE_BYTES]))
-                                    .join()),
+                    puts(store),
                     "object",
                     Turns.repeating(caller -> object.put(anyKey(), new byte[VALUE_BYTES])));
         } finally {
@@ -60,6 +58,11 @@ public final class PutFigures {
                 each.close();
             }
         }
+    }
+
+    static Turns.Caller puts(KvClient store) {
+        return Turns.repeating(caller -> store.put(KvOperation.Fill.key(anyKey()), Bytes.wrap(new byte[VALUE_BYTES]))
+                .join());
     }
 
     static long anyKey() {

@@ -61,6 +61,11 @@ record Turns(Path directory, int seconds, int rounds, int callers, Clock clock) 
         long callsUntil(int number, long endNanos) throws Exception;
     }
 
+    /** Edits a cluster's directory before its first start. */
+    interface Preparation {
+        void applyTo(ClusterFolder folder) throws IOException;
+    }
+
     /** Reads {@code DIRECTORY [SECONDS [ROUNDS]]}, or ends the process. */
     static Turns of(Class<?> program, String[] args) {
         if (args.length < 1 || args.length > 3) {
@@ -98,16 +103,17 @@ record Turns(Path directory, int seconds, int rounds, int callers, Clock clock) 
     /** Starts four replicas with PBFT, probes and metrics in this process, and adds them to {@code open}. */
     ClusterFolder start(Supplier<ReplicatedService> service, int clients, Deque<AutoCloseable> open)
             throws IOException {
-        return start(service, Versions.newest(service.get()), clients, open);
+        return start(service, folder -> folder.setVersions(Versions.newest(service.get())), clients, open);
     }
 
-    ClusterFolder start(Supplier<ReplicatedService> service, Versions versions, int clients, Deque<AutoCloseable> open)
+    ClusterFolder start(
+            Supplier<ReplicatedService> service, Preparation preparation, int clients, Deque<AutoCloseable> open)
             throws IOException {
         Scratch scratch = Scratch.in(Files.createDirectories(directory), "figures-cluster", "");
         open.push(scratch);
         ClusterFolder folder =
                 ClusterFolder.create(scratch.path(), ClusterFolder.Choices.of(Protocol.PBFT), addresses(4), clients);
-        folder.setVersions(versions);
+        preparation.applyTo(folder);
         for (int id = 0; id < 4; id++) {
             ReplicaEndpoint endpoint =
                     ReplicaEndpoint.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

@@ -18,7 +18,14 @@ class FiguresTest {
     private Path directory;
 
     @ParameterizedTest
-    @ValueSource(classes = {GatewayFigures.class, PutFigures.class, FirmFigures.class, ChainFigures.class})
+    @ValueSource(
+            classes = {
+                GatewayFigures.class,
+                PutFigures.class,
+                FirmFigures.class,
+                ChainFigures.class,
+                SignerFigures.class
+            })
     void aComparisonEndsWithItsMedian(Class<?> program) throws Exception {
         Process run = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

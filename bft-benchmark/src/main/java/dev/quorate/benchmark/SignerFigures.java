@@ -1,0 +1,108 @@
+package dev.quorate.benchmark;
+
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.Versions;
+import dev.quorate.crypto.ExternalKey;
+import dev.quorate.crypto.InvalidKeyException;
+import dev.quorate.crypto.KeyFiles;
+import dev.quorate.crypto.Scratch;
+import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.sample.kv.KeyValueStore;
+import dev.quorate.sample.kv.KvClient;
+import dev.quorate.sample.kv.KvLimits;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.stream.StreamSupport;
+
+/**
+ * Compares external keys with key files, for the sample store's writes in {@link PutFigures}: {@code SignerFigures DIRECTORY [SECONDS
+ * [ROUNDS]]}. Each replica and the client have their own signer: first an {@code ssh-agent} from the path, then a {@link DelayedCustodian}.
+ */
+public final class SignerFigures {
+    private SignerFigures() {}
+
+    private interface KeySource {
+        /** Returns the reference of a key that replaces this file's. */
+        String newKey(Path file) throws IOException;
+    }
+
+    public static void main(String[] args) throws Exception {
+        Turns turns = Turns.of(SignerFigures.class, args);
+        Deque<AutoCloseable> open = new ArrayDeque<>();
+        try {
+            Turns.Caller files = start(turns, folder -> {}, open);
+            Turns.Caller agents = start(turns, folder -> replaceKeys(folder, file -> startAgent(open)), open);
+            Turns.Caller delayed = start(turns, folder -> replaceKeys(folder, file -> "delayed:" + file), open);
+            for (Turns load : List.of(turns, turns.alone())) {
+                System.out.println(load.callers() + " in flight");
+                load.compare("files", files, "10 ms", delayed);
+                load.compare("files", files, "agent", agents);
+            }
+        } finally {
+            for (AutoCloseable each : open) {
+                each.close();
+            }
+        }
+    }
+
+    private static Turns.Caller start(Turns turns, Turns.Preparation keys, Deque<AutoCloseable> open)
+            throws IOException {
+        ClusterFolder cluster = turns.start(
+                () -> KeyValueStore.onMap(KvLimits.DEFAULT_STORE_BYTES),
+                folder -> {
+                    folder.setVersions(Versions.newest());
+                    keys.applyTo(folder);
+                },
+                1,
+                open);
+        KvClient store = new KvClient(cluster.connect(0));
+        open.push(store);
+        return PutFigures.puts(store);
+    }
+
+    private static void replaceKeys(ClusterFolder folder, KeySource source) throws IOException {
+        String yaml = Files.readString(folder.configFile());
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder.path(), "*.key")) {
+            for (Path file : StreamSupport.stream(files.spliterator(), false).toList()) {
+                ExternalKey key = ExternalKey.find(source.newKey(file));
+                yaml = yaml.replace(
+                        ClusterFolder.publicKey(file, SignatureScheme.DEFAULT)
+                                .encoded()
+                                .toHex(),
+                        key.publicKey().toHex());
+                Files.delete(file);
+                KeyFiles.write(file, key.asPrivateKey());
+            }
+        } catch (InvalidKeyException e) {
+            throw new IOException(e);
+        }
+        Files.writeString(folder.configFile(), yaml);
+    }
+
+    /** The agent ends with its shell, which ends with its input. */
+    private static String startAgent(Deque<AutoCloseable> open) throws IOException {
+        Scratch scratch = Scratch.in(Path.of(System.getProperty("java.io.tmpdir")), "agent", "");
+        open.push(scratch);
+        Path socket = scratch.path().resolve("socket").toAbsolutePath();
+        Process shell = new ProcessBuilder(
+                        "ssh-agent",
+                        "-a",
+                        socket.toString(),
+                        "sh",
+                        "-c",
+                        "ssh-keygen -q -t ed25519 -N '' -f key && ssh-add -q key && echo && cat")
+                .directory(scratch.path().toFile())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        open.push(shell.getOutputStream());
+        if (shell.getInputStream().read() < 0) {
+            throw new IOException("ssh-agent has not started");
+        }
+        return "ssh-agent:" + socket;
+    }
+}
