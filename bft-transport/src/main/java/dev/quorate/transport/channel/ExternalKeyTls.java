@@ -1,5 +1,6 @@
 package dev.quorate.transport.channel;
 
+import dev.quorate.core.RejectionReason;
 import dev.quorate.crypto.ExternalSigner;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -19,6 +20,9 @@ import javax.net.ssl.SSLException;
 final class ExternalKeyTls extends SslHandler {
     /** The fatal alert certificate_unobtainable (RFC 6066), in the clear. A replica that cannot sign has no other way to say so. */
     private static final byte[] CANNOT_SIGN = {21, 3, 3, 0, 2, 2, 111};
+
+    /** Netty buffers whatever arrives while a handshake waits. Members send far less before it ends, and the largest TLS record fits. */
+    private static final int MAX_EARLY_BYTES = 32 << 10;
 
     private final AtomicBoolean isAbandoned;
     private final boolean refuses;
@@ -55,6 +59,10 @@ final class ExternalKeyTls extends SslHandler {
             in.skipBytes(in.readableBytes());
             Channels.ignore(ctx.writeAndFlush(Unpooled.copiedBuffer(CANNOT_SIGN)));
             Channels.ignore(ctx.close());
+        } else if (in.readableBytes() > MAX_EARLY_BYTES && !handshakeFuture().isDone()) {
+            in.skipBytes(in.readableBytes());
+            ctx.fireUserEventTriggered(
+                    new Refusal(RejectionReason.QUOTA_EXCEEDED, "it sent too much during the handshake"));
         } else {
             super.decode(ctx, in, out);
         }
