@@ -99,6 +99,11 @@ public final class Sealer {
         return signer instanceof ExternalSigner external ? Optional.of(external) : Optional.empty();
     }
 
+    /** Whether signatures are scarce. Unlike {@link #externalSigner}, this includes simulated signers. */
+    public boolean hasExternalKey() {
+        return signer.isExternal();
+    }
+
     /** The frame that {@link #seal} makes of a message, without its UI. */
     public Bytes draft(ReplicaMessage message) {
         return MessageCodec.encode(alone(message).beside(bodyOf(message)));

@@ -38,7 +38,7 @@ public final class Replies {
     private final ReplicaId self;
     private final ClusterConfig config;
     private final int wholeBytes;
-    private final Sealer sealer;
+    private final ReceiptSignatures signatures;
     private final Uploads uploads;
     private final boolean backupsSuffice;
     private final long timeoutTicks;
@@ -66,7 +66,7 @@ public final class Replies {
                 && config.n() >= 2 * config.f() + 2;
         this.timeoutTicks = 1 + limits.ticks(Limit.CLIENT_TIMEOUT);
         this.wholeBytes = limits.get(Limit.WHOLE_REPLY_BYTES);
-        this.sealer = sealer;
+        this.signatures = new ReceiptSignatures(sealer, limits);
         this.uploads = uploads;
     }
 
@@ -131,7 +131,7 @@ public final class Replies {
 
     private void reply(RequestId request, Result result, Answer answer, View view) {
         boolean isForReceipt = result.outcome() == Result.Outcome.STATED;
-        Bytes signature = isForReceipt ? sealer.signStatement(answer.digest()) : Bytes.EMPTY;
+        Bytes signature = isForReceipt ? signatures.of(request.client(), answer.digest()) : Bytes.EMPTY;
         send(request, answer, sent -> new Reply(self, view, request, sent, signature));
     }
 
