@@ -2,6 +2,7 @@ package dev.quorate.core.wire;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Epoch;
+import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.wire.proto.Wire;
@@ -18,15 +19,22 @@ import java.util.Optional;
  * @param signed exactly what the signature covers: see quorate.proto
  */
 public record EpochEndVote(Bytes signed, Bytes signature) {
+    private static final Bounds ANY_CLUSTER = new Bounds(ClusterConfig.MAX_REPLICAS, 1, 0, 0, false);
+
     /** The next configuration, and the votes for it. */
     public record Ballot(Bytes configuration, List<EpochEndVote> votes) {}
+
+    static boolean isIn(Envelope envelope) throws RejectedException {
+        return envelope.type() == MessageType.CHECKPOINT
+                && MessageCodec.decodePayload(envelope, ANY_CLUSTER) instanceof Checkpoint vote
+                && vote.next().isPresent();
+    }
 
     /** Takes apart a HANDOVER that this replica has verified. */
     public static Ballot allIn(Bytes frame) {
         try {
             Envelope envelope = MessageCodec.decodeEnvelope(frame);
-            Handover handover = (Handover)
-                    MessageCodec.decodePayload(envelope, new Bounds(ClusterConfig.MAX_REPLICAS, 1, 0, 0, false));
+            Handover handover = (Handover) MessageCodec.decodePayload(envelope, ANY_CLUSTER);
             return new Ballot(
                     handover.configuration(),
                     handover.certificate().checkpoints().stream()

@@ -150,13 +150,18 @@ final class SignatureChecker {
             return;
         }
         count.increment();
-        boolean isValid = config.versions().has(Versions.Feature.PREHASHED_SIGNATURES)
+        boolean isValid = (content.length > Prehash.MAX_WHOLE_BYTES && mayBePrehashed(envelope))
                 ? Prehash.verify(keyOf(envelope), content, signature)
                 : keyOf(envelope).verify(content, signature);
         if (!isValid) {
             throw new RejectedException(RejectionReason.BAD_SIGNATURE, envelope.type() + "'s signature");
         }
         verified.set(place, seen);
+    }
+
+    /** Receipts quote an epoch's last CHECKPOINTs, and their checkers know no prehash. Only a faulty replica's can be long. */
+    private boolean mayBePrehashed(Envelope envelope) throws RejectedException {
+        return config.versions().has(Versions.Feature.PREHASHED_SIGNATURES) && !EpochEndVote.isIn(envelope);
     }
 
     private SignatureVerifier keyOf(Envelope envelope) {

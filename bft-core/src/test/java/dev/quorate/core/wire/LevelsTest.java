@@ -44,6 +44,7 @@ import dev.quorate.core.timer.MapTimers;
 import dev.quorate.core.timer.Timer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import dev.quorate.crypto.Prehash;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -103,6 +104,7 @@ class LevelsTest {
                         signersLines(),
                         scatteredResults(),
                         spans(),
+                        prehashes(),
                         retention(),
                         hints())
                 .forEach(present::addAll);
@@ -200,6 +202,12 @@ class LevelsTest {
     private static List<String> spans() {
         Request request = new Request(WireFixture.REQUEST_ID, Bytes.fromHex("01"), Request.Kind.RECEIPT, 300);
         return List.of("request with a span: " + seal(request).frame().toHex());
+    }
+
+    private static List<String> prehashes() {
+        Request request = new Request(WireFixture.REQUEST_ID, Bytes.wrap(new byte[1024]));
+        return List.of("signature of more than " + Prehash.MAX_WHOLE_BYTES + " bytes: "
+                + seal(request).envelope().signature().toHex());
     }
 
     /** These travel inside older messages, whose receivers need not understand them. */
