@@ -44,10 +44,10 @@ final class Custody {
     }
 
     Bytes publicKey() {
-        return call(() -> custodian.publicKey(location), () -> true).orElseThrow();
+        return call(() -> custodian.publicKey(location), () -> true).orElseThrow(this::abandoned);
     }
 
-    /** Returns a verified signature, or empty as soon as it is no longer wanted. */
+    /** Returns a verified signature, or empty as soon as it is no longer wanted or the caller is interrupted. */
     Optional<byte[]> sign(SignatureVerifier key, byte[] message, BooleanSupplier isWanted) {
         return call(
                 () -> {
@@ -83,7 +83,7 @@ final class Custody {
                     e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw failure("the caller was interrupted", e);
+            return Optional.empty();
         } finally {
             answer.cancel(true);
         }
@@ -104,6 +104,10 @@ final class Custody {
             }
         } while (isWanted.getAsBoolean());
         return Optional.empty();
+    }
+
+    SignerException abandoned() {
+        return failure("the caller has stopped waiting", null);
     }
 
     SignerException failure(String problem, Throwable cause) {

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
@@ -13,6 +14,9 @@ import java.util.function.BooleanSupplier;
 
 /** Signs with an {@link ExternalKey}, and blocks meanwhile. Thread-safe. For internal use only. */
 public final class ExternalSigner implements Signer {
+    /** How many handshakes may wait for one key, each on a thread. More fail at once. */
+    public static final int MAX_HANDSHAKES = 16;
+
     private static final byte[] PROBE = "quorate-probe\0".getBytes(StandardCharsets.US_ASCII);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -24,6 +28,7 @@ public final class ExternalSigner implements Signer {
     private static final class Shared {
         private final Custody custody;
         private final Lock handshakes = new ReentrantLock(true);
+        private final Semaphore handshakeSlots = new Semaphore(MAX_HANDSHAKES);
         private final AtomicBoolean isProbing = new AtomicBoolean();
         private volatile Optional<SignerException> failure = Optional.empty();
         private volatile long usedNanos = System.nanoTime() - IDLE_NANOS;
@@ -93,16 +98,26 @@ public final class ExternalSigner implements Signer {
      * a vote waits behind at most one, and votes keep half of the signer's time.
      */
     public byte[] signHandshake(byte[] transcript) {
+        if (!shared.handshakeSlots.tryAcquire()) {
+            throw shared.custody.failure("too many handshakes are waiting", null);
+        }
         shared.handshakes.lock();
         try {
-            pauseUntil(shared.nextHandshakeNanos);
-            long began = System.nanoTime();
-            byte[] signature = attempt(transcript, () -> true);
-            long ended = System.nanoTime();
-            shared.nextHandshakeNanos = ended + (ended - began);
-            return signature;
+            return attemptAfterPause(transcript);
         } finally {
             shared.handshakes.unlock();
+            shared.handshakeSlots.release();
+        }
+    }
+
+    private byte[] attemptAfterPause(byte[] transcript) {
+        pauseUntil(shared.nextHandshakeNanos);
+        long began = System.nanoTime();
+        try {
+            return attempt(transcript, () -> true);
+        } finally {
+            long ended = System.nanoTime();
+            shared.nextHandshakeNanos = ended + (ended - began);
         }
     }
 
@@ -147,6 +162,6 @@ public final class ExternalSigner implements Signer {
             throw e;
         }
         signature.ifPresent(valid -> shared.failure = Optional.empty());
-        return signature.orElseThrow(() -> shared.custody.failure("its member has stopped waiting", null));
+        return signature.orElseThrow(shared.custody::abandoned);
     }
 }

@@ -7,15 +7,19 @@ import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.crypto.ExternalSigner;
 import dev.quorate.crypto.KeyFiles;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -81,6 +85,34 @@ class StuckSignerTest {
         key.handshakes().open();
         assertThat(add(cluster.connect(0), 0)).isEqualTo(sum);
         assertThat(key.handshakes().mostInside).hasValue(1);
+    }
+
+    @Test
+    void aMemberResumesItsSessionPastStrangers() throws Exception {
+        start(Protocol.PBFT);
+        key.handshakes().shut();
+        List<Socket> strangers = new ArrayList<>();
+        for (int i = 0; i < 2 * ExternalSigner.MAX_HANDSHAKES; i++) {
+            strangers.add(stranger());
+        }
+        Patience.eventually().until(() -> hasAnyAnswer(strangers));
+
+        cluster.isolate(0);
+        cluster.reconnect(0);
+
+        assertThat(add(client, 1)).isEqualTo(2);
+        for (Socket stranger : strangers) {
+            stranger.close();
+        }
+    }
+
+    private static boolean hasAnyAnswer(List<Socket> sockets) throws IOException {
+        for (Socket socket : sockets) {
+            if (socket.getInputStream().available() > 0) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Test

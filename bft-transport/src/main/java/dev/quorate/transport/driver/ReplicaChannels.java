@@ -5,6 +5,8 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Identity;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.crypto.ExternalKey;
+import dev.quorate.crypto.ExternalSigner;
 import dev.quorate.transport.channel.ChannelSecurity;
 import dev.quorate.transport.channel.ChannelSetup;
 import dev.quorate.transport.channel.Connection;
@@ -70,6 +72,12 @@ final class ReplicaChannels {
         if (!own.equals(identity)) {
             security = new ChannelSecurity(KeyCertificate.of(own, config.signatureScheme()));
             identity = own;
+            if (ExternalKey.in(own.key()).isPresent()) {
+                // Members that resume their sessions need no signature, and must not queue behind strangers.
+                int threads = Runtime.getRuntime().availableProcessors() + ExternalSigner.MAX_HANDSHAKES;
+                tlsTasks.setMaximumPoolSize(Math.max(threads, tlsTasks.getMaximumPoolSize()));
+                tlsTasks.setCorePoolSize(threads);
+            }
         }
         return security;
     }
@@ -218,7 +226,7 @@ final class ReplicaChannels {
     /** Ends everything, and waits a bounded time for that; returns whether it has ended. Idempotent. */
     boolean close() {
         disconnect();
-        tlsTasks.shutdown();
+        var unused = tlsTasks.shutdownNow(); // Ends the handshakes that wait for an external signer.
         return loops.shutdownGracefully(0, STOP_TIMEOUT_MILLIS / 2, TimeUnit.MILLISECONDS)
                 .awaitUninterruptibly(STOP_TIMEOUT_MILLIS);
     }
