@@ -12,12 +12,14 @@ import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.Scratch;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.crypto.Signer;
+import dev.quorate.crypto.SignerException;
 import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigEnrolment;
 import dev.quorate.usig.UsigIdentity;
 import dev.quorate.usig.UsigProvider;
 import dev.quorate.usig.UsigStateException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
@@ -92,7 +94,10 @@ public final class NewCard {
         return this;
     }
 
-    /** Uses an external key for one of the card's roles, instead of generating a secret. */
+    /**
+     * Uses an external key for one of the card's roles, instead of generating a secret. A replica's key must never have been used,
+     * because a replica from a new card believes that it has never voted.
+     */
     public NewCard externalKey(Role role, ExternalKey key) {
         externalKeys.put(role, key);
         return this;
@@ -173,6 +178,7 @@ public final class NewCard {
      *
      * @param folder an empty or nonexistent directory
      * @throws ConfigException if the directory is not empty, or the options are invalid
+     * @throws SignerException if an external key cannot sign
      */
     public Party create(Path folder) throws IOException {
         try {
@@ -228,20 +234,40 @@ public final class NewCard {
                         roles.stream().map(party::unnumberedKey), Stream.of(party.ownCard(), party.unnumberedUsig()));
     }
 
-    private static Party write(Party party, Card card, SignatureScheme scheme, Map<Role, PrivateKey> secrets)
+    private Party write(Party party, Card card, SignatureScheme scheme, Map<Role, PrivateKey> secrets)
             throws IOException, InvalidKeyException {
+        SignedCard signed;
+        try {
+            signed = sign(card, scheme, secrets);
+        } catch (SignerException e) {
+            // The next attempt needs an empty directory.
+            if (newUsigProvider.isPresent()) {
+                UsigContext context = new UsigContext(
+                        party.unnumberedUsig(), card.usig().orElseThrow().settings());
+                discardUsigAfter(e, UsigProvider.named(newUsigProvider.get()), context);
+            } else {
+                Files.deleteIfExists(party.unnumberedUsig());
+            }
+            throw e;
+        }
+        for (Map.Entry<Role, PrivateKey> secret : secrets.entrySet()) {
+            KeyFiles.writeForFolder(party.unnumberedKey(secret.getKey()), secret.getValue());
+        }
+        party.write(signed);
+        return party;
+    }
+
+    private static SignedCard sign(Card card, SignatureScheme scheme, Map<Role, PrivateKey> secrets)
+            throws InvalidKeyException {
         SignedCard signed = new SignedCard(card, Map.of());
         for (Map.Entry<Role, PrivateKey> secret : secrets.entrySet()) {
-            Path file = party.unnumberedKey(secret.getKey());
-            KeyFiles.writeForFolder(file, secret.getValue());
             Signer signer = scheme.signer(secret.getValue());
             // Earlier releases accept only a signature of the whole card.
             byte[] signature =
                     signer.sign(signer.isExternal() ? card.bytesToSign().toArray() : CardText.content(card));
             signed = signed.with(secret.getKey(), Bytes.wrap(signature));
         }
-        party.write(signed);
-        return party;
+        return signed;
     }
 
     private Card withUsig(Card card, Party party) throws IOException {

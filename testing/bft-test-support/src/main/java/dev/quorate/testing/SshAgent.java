@@ -3,27 +3,53 @@ package dev.quorate.testing;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** A real ssh-agent in a process of its own. A test that starts one is skipped if OpenSSH is not installed. */
 public final class SshAgent implements AutoCloseable {
     private final Path folder;
     private final List<Path> keys = new ArrayList<>();
+    private final Optional<SoftHsm> token;
     private Process process;
 
-    private SshAgent(Path folder) {
+    private SshAgent(Path folder, Optional<SoftHsm> token) {
         this.folder = folder.toAbsolutePath();
+        this.token = token;
     }
 
     /** Starts an agent whose socket and key files are in {@code folder}. The socket's path may have about 100 bytes. */
     public static SshAgent start(Path folder) throws IOException {
-        SshAgent agent = new SshAgent(Files.createDirectories(folder));
-        agent.restart();
-        return agent;
+        return start(folder, Optional.empty());
+    }
+
+    /** Starts an agent with the keys that the token has now. Their labels are the comments. */
+    public static SshAgent start(Path folder, SoftHsm token) throws IOException {
+        return start(folder, Optional.of(token));
+    }
+
+    private static SshAgent start(Path folder, Optional<SoftHsm> token) throws IOException {
+        SshAgent agent = new SshAgent(Files.createDirectories(folder), token);
+        try {
+            agent.restart();
+            return agent;
+        } catch (IOException | RuntimeException e) {
+            agent.close();
+            throw e;
+        }
+    }
+
+    /** Writes a script to {@code folder}, and returns the variables with which OpenSSH gets every passphrase or PIN from it. */
+    public static Map<String, String> answerPrompts(Path folder, String answer) throws IOException {
+        Path script =
+                Files.writeString(folder.toAbsolutePath().resolve("askpass"), "#!/bin/sh\necho '" + answer + "'\n");
+        Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
+        return Map.of("SSH_ASKPASS", script.toString(), "SSH_ASKPASS_REQUIRE", "force");
     }
 
     public Path socket() {
@@ -40,6 +66,10 @@ public final class SshAgent implements AutoCloseable {
         run("ssh-keygen", "-q", "-t", type, "-N", "", "-C", comment, "-f", file.toString());
         run("ssh-add", file.toString());
         keys.add(file);
+        return reference(comment);
+    }
+
+    public String reference(String comment) {
         return "ssh-agent:" + socket() + "#" + comment;
     }
 
@@ -52,13 +82,18 @@ public final class SshAgent implements AutoCloseable {
     public void restart() throws IOException {
         close();
         Files.deleteIfExists(socket());
-        process = command("ssh-agent", "-D", "-a", socket().toString())
-                .redirectOutput(folder.resolve("log").toFile())
-                .start();
+        ProcessBuilder agent = command("ssh-agent", "-D", "-a", socket().toString());
+        if (token.isPresent()) {
+            agent.command().add("-P" + token.get().module().toRealPath());
+        }
+        process = agent.redirectOutput(folder.resolve("log").toFile()).start();
         Patience.eventually().ignoreExceptions().until(() -> {
             SocketChannel.open(UnixDomainSocketAddress.of(socket())).close();
             return true;
         });
+        if (token.isPresent()) {
+            run("ssh-add", "-s", token.get().module().toString());
+        }
         for (Path key : keys) {
             run("ssh-add", key.toString());
         }
@@ -66,18 +101,14 @@ public final class SshAgent implements AutoCloseable {
 
     /** Runs a program that can reach this agent, and returns its output. */
     public String run(String program, String... arguments) throws IOException {
-        Process child = command(program, arguments).start();
-        String output = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (child.onExit().join().exitValue() != 0) {
-            throw new IOException(program + " failed: " + output);
-        }
-        return output;
+        return Programs.run(command(program, arguments));
     }
 
     private ProcessBuilder command(String program, String... arguments) {
         ProcessBuilder command = new ProcessBuilder(Programs.find(program, "openssh-client")).redirectErrorStream(true);
         command.command().addAll(List.of(arguments));
         command.environment().put("SSH_AUTH_SOCK", socket().toString());
+        token.map(SoftHsm::environment).ifPresent(command.environment()::putAll);
         return command;
     }
 

@@ -18,6 +18,8 @@ import java.util.stream.Stream;
 
 /** Types the commands of a guide, with real values in the place of its placeholders. */
 final class GuideTerminal implements AutoCloseable {
+    static final String RECEIPT_SCRIPT = "../docs/examples/check_receipt.py";
+
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w*)\n(.*?)^```$");
     private static final Pattern FINGERPRINT = Pattern.compile("(\\p{XDigit}{4}-){9}\\p{XDigit}{4}");
 
@@ -26,10 +28,14 @@ final class GuideTerminal implements AutoCloseable {
 
     /** The lines of a guide's blocks that name no language. */
     static List<String> commands(String guide) throws IOException {
+        return blocks(guide, "").stream().flatMap(String::lines).toList();
+    }
+
+    static List<String> blocks(String guide, String language) throws IOException {
         return BLOCK.matcher(Files.readString(Path.of("../docs/operate", guide)))
                 .results()
-                .filter(block -> block.group(1).isEmpty())
-                .flatMap(block -> block.group(2).lines())
+                .filter(block -> block.group(1).equals(language))
+                .map(block -> block.group(2))
                 .toList();
     }
 

@@ -4,6 +4,7 @@ import dev.quorate.core.Administrators;
 import dev.quorate.core.Card;
 import dev.quorate.core.Card.Role;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.ExternalKey;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.HexBytes;
@@ -125,7 +126,7 @@ public final class AdminsCommand implements Callable<Integer> {
         int needed = threshold == null ? 1 : threshold;
         CliException.requireRange("--threshold", needed, 1, count);
         Reconfiguration.run(spec, options, pending -> {
-            requireIntent(pending.inForce().administrators());
+            requireIntent(pending);
             int before = pending.inForce().administrators().threshold();
             if (threshold == null && before > needed) {
                 spec.commandLine()
@@ -137,7 +138,8 @@ public final class AdminsCommand implements Callable<Integer> {
     }
 
     /** Without options, other commands only show something. This one would hand the cluster to a single key. */
-    private void requireIntent(Administrators current) {
+    private void requireIntent(PendingChange pending) throws IOException {
+        Administrators current = pending.inForce().administrators();
         if (admins != null || !madeElsewhere.isEmpty() || current.keys().isEmpty()) {
             return;
         }
@@ -145,6 +147,12 @@ public final class AdminsCommand implements Callable<Integer> {
             throw CliException.mistake("nothing has been changed: this would replace all "
                     + current.keys().size() + " administrators with one new key. To do that, add --admins 1."
                     + " To change only the threshold, add --keep. To see them, run: " + fingerprintCommand());
+        }
+        if (pending.folder().signers(pending.inForce()).stream()
+                .anyMatch(signer -> ExternalKey.in(signer.key()).isPresent())) {
+            throw CliException.mistake(
+                    "nothing has been changed: this would replace an external key with a key on the disk."
+                            + " To do that, add --admins 1. Otherwise, pass the output of 'keys new --external' as --key");
         }
         if (!options.isDryRun() && isDeclined()) {
             throw CliException.failure(

@@ -7,10 +7,9 @@ import dev.quorate.core.InvocationException;
 import dev.quorate.core.SignedChange;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.ExternalKey;
-import dev.quorate.crypto.InvalidKeyException;
-import dev.quorate.crypto.KeyFiles;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.ExternalKeyReference;
 import dev.quorate.operator.cli.HexBytes;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Text;
@@ -192,21 +191,15 @@ final class RotateCommand implements Callable<Integer> {
     /** A new external key must sign, and no key moves back to the disk by accident. */
     private void checkExternalKeys(Path file) throws IOException {
         Path next = ClusterFolder.next(file);
-        Optional<ExternalKey> external = externalKeyIn(next);
+        Optional<ExternalKey> external = ExternalKeyReference.in(next);
         if (external.isPresent()) {
             external.get().test();
-        } else if (key == null && !Files.exists(next) && externalKeyIn(file).isPresent()) {
+        } else if (key == null
+                && !Files.exists(next)
+                && ExternalKeyReference.in(file).isPresent()) {
             throw CliException.mistake(
                     "%s names an external key. First run '%s keys new %s', with --external unless the new key belongs on the disk"
                             .formatted(file, Program.of(spec).startedAs(), Text.quote(next)));
-        }
-    }
-
-    private static Optional<ExternalKey> externalKeyIn(Path file) throws IOException {
-        try {
-            return Files.isReadable(file) ? ExternalKey.in(KeyFiles.read(file)) : Optional.empty();
-        } catch (InvalidKeyException e) {
-            return Optional.empty(); // Rotation is how a damaged key is replaced.
         }
     }
 
@@ -238,7 +231,7 @@ final class RotateCommand implements Callable<Integer> {
         if (key != null || !Files.exists(file)) {
             return pending.newKey(file, key);
         }
-        if (externalKeyIn(file).isEmpty()) {
+        if (ExternalKeyReference.in(file).isEmpty()) {
             spec.commandLine()
                     .getOut()
                     .println(file + " was generated earlier; if somebody may have copied it, rotate again");

@@ -1,0 +1,59 @@
+package dev.quorate.sample.kv.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.Address;
+import dev.quorate.core.Card;
+import dev.quorate.core.NewCard;
+import dev.quorate.crypto.ExternalKey;
+import dev.quorate.crypto.SignerException;
+import dev.quorate.junit.Ports;
+import dev.quorate.testing.SshAgent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What can go wrong for a new party with an external key. */
+class ExternalCardTest {
+    @TempDir
+    private Path home;
+
+    @Test
+    void aCardCanBeMadeAgainAfterItsSignerFailed() throws Exception {
+        NewCard card = NewCard.named("ann")
+                .replica(Address.parse(Ports.address()))
+                .usig("ed25519", Map.of())
+                .client();
+        try (SshAgent agent = SshAgent.start(home)) {
+            card.externalKey(Card.Role.CLIENT, ExternalKey.find(agent.newKey("client")));
+            agent.run("ssh-add", "-D");
+            assertThatThrownBy(() -> card.create(home.resolve("ann"))).isInstanceOf(SignerException.class);
+            assertThat(home.resolve("ann")).isEmptyDirectory();
+
+            agent.restart();
+            assertThat(card.create(home.resolve("ann")).cardFile()).exists();
+        }
+    }
+
+    @Test
+    void aPartyDoesNotJoinBelowLevel6AndKeepsItsCard() throws IOException {
+        try (SshAgent agent = SshAgent.start(home);
+                GuideTerminal terminal = new GuideTerminal()) {
+            terminal.define("DIR", home.resolve("ann"));
+            assertThat(terminal.type(0, "kv card DIR ann 10.0.0.1:17000 --external replica=" + agent.newKey("replica")))
+                    .contains("only if its replica key is new");
+            terminal.type(0, "kv found DIR DIR/ann.card --level 5");
+            assertThat(Cli.run(terminal.arguments("kv join DIR --fingerprint FINGERPRINT"))
+                            .err())
+                    .contains("needs level 6");
+
+            Files.delete(home.resolve("ann/cluster.yaml"));
+            terminal.type(0, "kv found DIR DIR/ann.card");
+            terminal.type(0, "kv join DIR --fingerprint FINGERPRINT");
+        }
+    }
+}
