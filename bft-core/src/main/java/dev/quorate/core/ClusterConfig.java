@@ -513,6 +513,11 @@ public record ClusterConfig(
         return Fingerprints.of(this);
     }
 
+    /** Returns whether both have the same fingerprint, and the same record of recoveries, whose start it omits. For internal use only. */
+    public boolean agreesWith(ClusterConfig other) {
+        return fingerprint().equals(other.fingerprint()) && recoveries.equals(other.recoveries);
+    }
+
     /** Returns a new random cluster id. */
     public static Bytes newClusterId(SecureRandom random) {
         byte[] id = new byte[CLUSTER_ID_BYTES];

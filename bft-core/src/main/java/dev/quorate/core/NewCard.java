@@ -95,8 +95,7 @@ public final class NewCard {
     }
 
     /**
-     * Uses an external key for one of the card's roles, instead of generating a secret. A replica's key must never have been used,
-     * because a replica from a new card believes that it has never voted.
+     * Uses an external key for one of the card's roles, instead of generating a secret. For a replica, see {@link Party#needsBootstrap}.
      */
     public NewCard externalKey(Role role, ExternalKey key) {
         externalKeys.put(role, key);

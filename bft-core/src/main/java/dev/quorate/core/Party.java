@@ -4,6 +4,9 @@ import dev.quorate.core.Card.Role;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.DurableWrite;
+import dev.quorate.crypto.ExternalKey;
+import dev.quorate.crypto.InvalidKeyException;
+import dev.quorate.crypto.KeyFiles;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.TextFiles;
@@ -99,15 +102,43 @@ public record Party(Path path) {
         }
         requireFingerprint(config, agreed);
         if (isWaiting()) {
+            requireLevelForKeys(config);
             install(folder, numbers(config));
             DurableWrite.FOLDER_SECRET.replace(receipt(), String.join("\n", receipt) + "\n");
         }
         return folder;
     }
 
+    /**
+     * Returns whether the party has yet to join, and its replica's first start needs {@link Replica.Builder#bootstrap}. An external key
+     * outlives a disk, so a new card does not show that the key has never voted.
+     */
+    public boolean needsBootstrap() throws IOException {
+        return isExternal(unnumberedKey(Role.REPLICA));
+    }
+
+    private static boolean isExternal(Path key) throws IOException {
+        try {
+            return PrivateFiles.exists(key)
+                    && ExternalKey.in(KeyFiles.read(key)).isPresent();
+        } catch (InvalidKeyException e) {
+            throw new ConfigException(e.getMessage(), e);
+        }
+    }
+
+    private void requireLevelForKeys(ClusterConfig config) throws IOException {
+        for (Role role : Role.values()) {
+            if (!config.versions().has(Versions.Feature.PREHASHED_SIGNATURES) && isExternal(unnumberedKey(role))) {
+                throw new ConfigException(unnumberedKey(role)
+                        + " names an external key, which needs level 6: ask for a cluster.yaml of that level");
+            }
+        }
+    }
+
     private static boolean hasRun(ClusterFolder folder) throws IOException {
         for (int number : folder.numbersOfKeys(Role.REPLICA)) {
-            if (PrivateFiles.exists(folder.firstStart(number))) {
+            if (PrivateFiles.exists(folder.firstStart(number))
+                    || (!PrivateFiles.exists(folder.storeDirectory(number)) && isExternal(folder.replicaKey(number)))) {
                 return false;
             }
         }
@@ -196,7 +227,9 @@ public record Party(Path path) {
             }
         }
         if (numbers.containsKey(Role.REPLICA) && PrivateFiles.exists(unnumberedKey(Role.REPLICA))) {
-            folder.neverStarted(numbers.get(Role.REPLICA));
+            if (!needsBootstrap()) {
+                folder.neverStarted(numbers.get(Role.REPLICA));
+            }
             move(unnumberedUsig(), folder.usigDirectory(numbers.get(Role.REPLICA)));
         }
         for (Map.Entry<Role, Integer> number : numbers.entrySet()) {

@@ -70,6 +70,7 @@ final class RestoredFolder {
                     "none of the new replicas belongs to " + card.name() + ": name all cards. A party without"
                             + " a replica restores nothing: it gets cluster.yaml from the others, and checks its fingerprint");
         }
+        oldKeys.keySet().removeAll(card.keys().values()); // The card may name an old external key.
         return party.numbers(members).get(Card.Role.REPLICA);
     }
 

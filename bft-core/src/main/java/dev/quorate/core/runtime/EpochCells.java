@@ -94,9 +94,7 @@ final class EpochCells {
 
     /** Rejects an edited configuration. Addresses may differ, so that a whole cluster can move to another network. */
     private static void requireUnedited(ClusterConfig given, ClusterConfig stored) {
-        if (given.epoch().code() == stored.epoch().code()
-                && !(given.fingerprint().equals(stored.fingerprint())
-                        && given.recoveries().equals(stored.recoveries()))) {
+        if (given.epoch().code() == stored.epoch().code() && !given.agreesWith(stored)) {
             throw new ConfigException(
                     "the configuration differs from the one that the cluster agreed on for "
                             + stored.epoch() + ", and only addresses may be edited" + differences(stored, given)

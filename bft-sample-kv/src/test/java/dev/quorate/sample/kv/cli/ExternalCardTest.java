@@ -44,8 +44,7 @@ class ExternalCardTest {
         try (SshAgent agent = SshAgent.start(home);
                 GuideTerminal terminal = new GuideTerminal()) {
             terminal.define("DIR", home.resolve("ann"));
-            assertThat(terminal.type(0, "kv card DIR ann 10.0.0.1:17000 --external replica=" + agent.newKey("replica")))
-                    .contains("only if its replica key is new");
+            terminal.type(0, "kv card DIR ann 10.0.0.1:17000 --external replica=" + agent.newKey("replica"));
             terminal.type(0, "kv found DIR DIR/ann.card --level 5");
             assertThat(Cli.run(terminal.arguments("kv join DIR --fingerprint FINGERPRINT"))
                             .err())
@@ -54,6 +53,23 @@ class ExternalCardTest {
             Files.delete(home.resolve("ann/cluster.yaml"));
             terminal.type(0, "kv found DIR DIR/ann.card");
             terminal.type(0, "kv join DIR --fingerprint FINGERPRINT");
+        }
+    }
+
+    @Test
+    void aCardDoesNotDeclareThatAnExternalKeyHasNeverVoted() throws IOException {
+        try (SshAgent agent = SshAgent.start(home);
+                GuideTerminal terminal = new GuideTerminal()) {
+            terminal.define("DIR", home.resolve("ann"));
+            terminal.type(0, "kv card DIR ann " + Ports.address() + " --external replica=" + agent.newKey("replica"));
+            terminal.type(0, "kv found DIR DIR/ann.card");
+
+            assertThat(Cli.run(terminal.arguments("kv replica DIR --fingerprint FINGERPRINT"))
+                            .err())
+                    .contains("add --bootstrap");
+            assertThat(terminal.type(0, "kv join DIR --fingerprint FINGERPRINT"))
+                    .contains("--bootstrap");
+            assertThat(home.resolve("ann/replica-0.new")).doesNotExist();
         }
     }
 }

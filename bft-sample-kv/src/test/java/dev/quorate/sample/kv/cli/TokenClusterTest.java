@@ -22,8 +22,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -50,6 +52,8 @@ class TokenClusterTest {
     private final HttpClient http = HttpClient.newHttpClient();
     private final List<Firm> firms = new ArrayList<>();
     private final Map<Firm, Process> replicas = new HashMap<>();
+
+    private final Set<String> started = new HashSet<>();
 
     private record Firm(String name, SshAgent agent, int probePort) {}
 
@@ -116,7 +120,7 @@ class TokenClusterTest {
                                     .formatted(folder, firm.name(), Ports.address(), protocol.configName())
                             + " --external replica=" + firm.agent().reference(cluster + "-replica")
                             + " --external client=" + firm.agent().reference(cluster + "-client")
-                            + " --external admin=" + firm.agent().reference(cluster + "-admin"));
+                            + " --external admin=" + firm.agent().reference("OLD-admin"));
             cards.add(folder + "/" + firm.name() + ".card");
         }
         return cards.toString();
@@ -125,7 +129,7 @@ class TokenClusterTest {
     private void start(String cluster, Firm firm) throws IOException {
         String command = "kv replica %s/%s --fingerprint FINGERPRINT --http %s"
                 .formatted(cluster, firm.name(), firm.probePort());
-        replicas.put(firm, terminal.start(command));
+        replicas.put(firm, terminal.start(started.add(command) ? command + " --bootstrap" : command));
     }
 
     private void killPrimary(Writers writers) throws Exception {

@@ -130,10 +130,7 @@ public final class CardCommand implements Callable<Integer> {
         } else {
             askForSignature(out, party.card());
         }
-        if (externalKeys.containsKey(Role.REPLICA)) {
-            out.println(
-                    "Use this card only if its replica key is new. A replica that has lost its disk must not get a card, or it could vote twice.");
-        }
+
         party.card()
                 .usig()
                 .flatMap(usig -> UsigChoice.warning(usig.identity().provider()))

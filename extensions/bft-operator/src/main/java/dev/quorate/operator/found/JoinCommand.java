@@ -6,10 +6,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Fingerprint;
 import dev.quorate.core.Party;
-import dev.quorate.core.Versions;
-import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClusterSummary;
-import dev.quorate.operator.cli.ExternalKeyReference;
 import dev.quorate.operator.cli.FingerprintArgument;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.usig.Enrolments;
@@ -43,7 +40,14 @@ public final class JoinCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        boolean needsBootstrap = new Party(path).needsBootstrap();
         join(spec, path, fingerprint);
+        if (needsBootstrap) {
+            spec.commandLine()
+                    .getOut()
+                    .println(
+                            "The replica's key is external, so start it once with --bootstrap, unless that key has run in this cluster before.");
+        }
         return 0;
     }
 
@@ -51,9 +55,7 @@ public final class JoinCommand implements Callable<Integer> {
     public static void join(CommandSpec command, Path path, Fingerprint agreed) throws IOException {
         ClusterConfig config = Program.of(command).config(path);
         boolean isFirstTime = new Party(path).isWaiting();
-        if (isFirstTime && !config.versions().has(Versions.Feature.PREHASHED_SIGNATURES)) {
-            requireNoExternalKey(path);
-        }
+
         ClusterFolder folder = new Party(path).join(agreed);
         Fingerprint now = Fingerprint.of(config, path);
         PrintWriter out = command.commandLine().getOut();
@@ -70,16 +72,6 @@ public final class JoinCommand implements Callable<Integer> {
         for (Role role : Role.values()) {
             folder.numbersOfKeys(role)
                     .forEach(number -> out.println("This directory has the key of " + role + " " + number + "."));
-        }
-    }
-
-    private static void requireNoExternalKey(Path path) throws IOException {
-        for (Role role : Role.values()) {
-            Path file = path.resolve(role + ".key");
-            if (ExternalKeyReference.in(file).isPresent()) {
-                throw CliException.mistake(
-                        file + " names an external key, which needs level 6: ask for a cluster.yaml of that level");
-            }
         }
     }
 }

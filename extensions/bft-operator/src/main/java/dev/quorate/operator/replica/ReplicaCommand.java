@@ -5,6 +5,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Fingerprint;
+import dev.quorate.core.Party;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.storage.Durability;
@@ -115,6 +116,10 @@ public class ReplicaCommand implements Callable<Integer>, Program.RunsReplica {
         Optional<ReplicaEndpoint> endpoint = Optional.ofNullable(http).map(ReplicaCommand::listen);
         try {
             if (fingerprint != null) {
+                if (!bootstrap && new Party(choice.path()).needsBootstrap()) {
+                    throw CliException.mistake(
+                            "the replica's key is external. If it has never run in this cluster, add --bootstrap for this start. After a lost disk, run 'join' first instead");
+                }
                 JoinCommand.join(spec, choice.path(), fingerprint);
             }
             if (!recovery.isEmpty()) {
