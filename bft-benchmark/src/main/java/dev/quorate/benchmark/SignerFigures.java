@@ -2,6 +2,7 @@ package dev.quorate.benchmark;
 
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Versions;
+import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.ExternalKey;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.KeyFiles;
@@ -81,7 +82,7 @@ public final class SignerFigures {
         } catch (InvalidKeyException e) {
             throw new IOException(e);
         }
-        Files.writeString(folder.configFile(), yaml);
+        DurableWrite.FOLDER_FILE.replace(folder.configFile(), yaml);
     }
 
     /** The agent ends with its shell, which ends with its input. */

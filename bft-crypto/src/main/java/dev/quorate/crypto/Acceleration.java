@@ -41,6 +41,11 @@ final class Acceleration {
             }
 
             @Override
+            public boolean isExternal() {
+                return usual.isExternal();
+            }
+
+            @Override
             public byte[] sign(byte[] message) {
                 return faster.get().orElse(usual).sign(message);
             }

@@ -64,6 +64,9 @@ import org.slf4j.LoggerFactory;
 final class NettySession {
     private static final Logger LOG = LoggerFactory.getLogger(NettySession.class);
 
+    /** An external signature is expensive, so a busy client waits this long for more calls to share it. */
+    private static final long LINGER_MILLIS = 1;
+
     private final EventLoop loop;
     private final Executor afterCalls;
     private final ClientDriver driver;
@@ -152,7 +155,11 @@ final class NettySession {
 
     private void gather(ClientEvent.Invoke invoke) {
         gathered.add(invoke);
-        if (gathered.size() == 1) {
+        if (gathered.size() == 1
+                && invocations.size() > 1
+                && driver.core().sealer().hasExternalKey()) {
+            Future<?> unused = loop.schedule(this::startGathered, LINGER_MILLIS, TimeUnit.MILLISECONDS);
+        } else if (gathered.size() == 1) {
             loop.execute(this::startGathered);
         }
     }

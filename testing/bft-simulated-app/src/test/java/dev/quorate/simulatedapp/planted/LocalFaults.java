@@ -38,7 +38,7 @@ final class LocalFaults {
             new PlantedFault(
                     Invariant.NO_FORGERY,
                     "signatures are not verified",
-                    new Edit("wire/SignatureChecker", "if ([[!keyOf(envelope).verify(content, signature)]])", "false"),
+                    new Edit("wire/SignatureChecker", "if ([[!isValid]])", "false"),
                     pbft(FAULTY_CLIENTS, FAULTY_REPLICAS)),
             new PlantedFault(
                     Invariant.SOUND_BATCHES,
