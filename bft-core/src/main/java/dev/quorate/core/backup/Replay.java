@@ -33,6 +33,7 @@ import dev.quorate.crypto.Digest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -244,6 +245,11 @@ final class Replay {
         return at.isAfter(SequenceNumber.ZERO)
                 && parts.window().isCheckpoint(at)
                 && !parts.epochEnd().needsMoreThan(at);
+    }
+
+    /** After {@link #run}: the agreed time. */
+    Instant time() {
+        return Instant.ofEpochMilli(head.timeMillis());
     }
 
     /** After {@link #run}: the state with which this epoch ends at a later checkpoint, as if only null batches had led there. */

@@ -204,7 +204,12 @@ public final class MapTimers implements TimerSource {
 
     @Override
     public void remove(Operation timer) throws Exception {
-        Timer removed = offered.or(this::earliest).orElseThrow();
+        Timer removed = offered.or(this::earliest)
+                .filter(next -> next.key().equals(timer.bytes()))
+                // A replay names the timer itself.
+                .or(() -> deadline(service.state(), timer.bytes())
+                        .map(due -> new Timer(timer.bytes(), due, timer.client())))
+                .orElseThrow();
         offered = Optional.empty();
         firing = Optional.of(new Firing(timer, ownerOf(removed)));
         // A service that has swallowed the end of its writes may have left only this one of the two entries.

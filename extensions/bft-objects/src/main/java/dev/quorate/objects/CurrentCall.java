@@ -8,6 +8,8 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Codecs;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Random;
 import java.util.random.RandomGenerator;
 
 /** The current call, for the objects of one service. */
@@ -15,6 +17,9 @@ final class CurrentCall implements Agreed {
     private Operation operation;
     private boolean isOrdered;
     private RandomGenerator random;
+
+    /** Present during a replay, because the journal keeps the batch's seed secret. */
+    private OptionalLong recordedSeed = OptionalLong.empty();
     /** The version to which the service is migrating; 0 outside a migration. */
     private int migratingTo;
 
@@ -22,6 +27,10 @@ final class CurrentCall implements Agreed {
     void begin(Operation operation, boolean isOrdered) {
         this.operation = operation;
         this.isOrdered = isOrdered;
+    }
+
+    void useSeed(OptionalLong recorded) {
+        recordedSeed = recorded;
     }
 
     void beginMigration(int version) {
@@ -42,7 +51,8 @@ final class CurrentCall implements Agreed {
     @Override
     public RandomGenerator random() {
         if (random == null) {
-            random = ordered().random();
+            Operation call = ordered();
+            random = recordedSeed.isPresent() ? new Random(recordedSeed.getAsLong()) : call.random();
         }
         return random;
     }

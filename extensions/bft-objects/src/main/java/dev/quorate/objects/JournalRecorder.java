@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +61,9 @@ final class JournalRecorder {
     private Instant pausedUntil = Instant.MIN;
 
     private final Set<ClientId> warnedOfPause = new TreeSet<>();
+
+    /** Gets the entries in place of the journal during a replay, whose calls have already found space. */
+    private Optional<Consumer<EntryBytes>> diversion = Optional.empty();
 
     JournalRecorder(Methods methods, Tables tables) {
         this.tables = tables;
@@ -119,6 +123,10 @@ final class JournalRecorder {
 
     // --- recording
 
+    void divert(Optional<Consumer<EntryBytes>> replay) {
+        diversion = replay;
+    }
+
     /** An operation begins, and still has its key. */
     void begin(Operation sent, boolean isRefusedByDecision) {
         forReceipt = sent.needsReceipt() && sent.rules().has(Versions.Feature.CHAINED_JOURNAL)
@@ -138,7 +146,7 @@ final class JournalRecorder {
             return execution.execute(operation);
         }
         JournalRules inForce = rules.of(operation).orElseThrow();
-        if (!findsRoom(operation, map, inForce)) {
+        if (diversion.isEmpty() && !findsRoom(operation, map, inForce)) {
             admitWithoutRoom(operation, inForce);
         }
         subject = recorded.get();
@@ -247,10 +255,13 @@ final class JournalRecorder {
     void onRead(Layout<?, ?> timers, Object key) {
         if (subject != null) {
             subject = new Subject(
-                    timers.name(),
-                    ObjectFormat.head(timers.name() + "(" + timers.keyType().shape() + ")"),
-                    Bytes.wrap(timers.keyType().encode(key)));
+                    timers.name(), headOf(timers), Bytes.wrap(timers.keyType().encode(key)));
         }
+    }
+
+    /** A timer is recorded as a call with its key as the argument. */
+    static Bytes headOf(Layout<?, ?> timers) {
+        return ObjectFormat.head(timers.name() + "(" + timers.keyType().shape() + ")");
     }
 
     /**
@@ -330,6 +341,10 @@ final class JournalRecorder {
                 };
 
         EntryBytes entry = EntryBytes.of(operation, ended, outcome, kept);
+        if (diversion.isPresent()) {
+            diversion.get().accept(entry);
+            return;
+        }
         JournalStore.Circumstances circumstances = new JournalStore.Circumstances(
                 isOverruled,
                 forReceipt.map(sent -> CallInputs.receiptDigest(sent, outcome == Kind.RETURNED ? value : kept)));

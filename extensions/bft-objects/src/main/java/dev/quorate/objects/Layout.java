@@ -143,6 +143,11 @@ final class Layout<K, V> {
         return inMap(keys.encode(key));
     }
 
+    /** The key of the map for a key that is encoded as a value, as in the journal. */
+    Bytes keyFromValue(Bytes encoded) {
+        return inMap(keys.encode(keyType.decode(encoded.toArray())));
+    }
+
     private Bytes inMap(byte[] bytes) {
         if (prefix.length + bytes.length > StateMap.MAX_KEY_BYTES) {
             throw new UnfitException("a key has " + bytes.length + " bytes, but at most "

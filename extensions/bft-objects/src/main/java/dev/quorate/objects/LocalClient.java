@@ -21,6 +21,7 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateProof;
 import dev.quorate.core.Versions;
+import dev.quorate.core.backup.OpenedBackup;
 import dev.quorate.core.map.FailedAssertionException;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.core.service.DueTimers;
@@ -29,13 +30,15 @@ import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.core.wrapper.ServiceWrapper;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Schedulers;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -46,7 +49,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A client for unit tests. It calls one service in this process, with no cluster and no store. Calls are encoded, checked and
  * rolled back as in a cluster, and idempotency keys, watches and timers work. The service runs in its newest version, at the
- * newest feature level. Proofs and receipts need a {@code TestCluster}. Thread-safe.
+ * newest feature level, unless it is {@linkplain #open opened from a backup}. Proofs and receipts need a {@code TestCluster}. Thread-safe.
  *
  * <pre>{@code
  * LocalClient client = LocalClient.of(ObjectService.of(Accounts.class, Ledger::new));
@@ -56,32 +59,13 @@ import org.slf4j.LoggerFactory;
 public final class LocalClient implements BftClient {
     private static final ScheduledExecutorService TIMER = Schedulers.named("quorate-local-timer");
 
-    private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
-
-    private final Host host;
+    private final LocalHost host;
     private final ClientId self;
 
-    /** What all clients of one service share. Its monitor stands for the service's thread. */
-    private static final class Host {
-        private final ReplicatedService service;
-        private final CallRules rules;
-        private final Optional<TimerSource> timers;
-        private final Map<ClientId, String> names = new TreeMap<>();
-        private SequenceNumber position = SequenceNumber.ZERO;
-        private Instant now = START;
-        private CompletableFuture<Void> nextCall = new CompletableFuture<>();
+    private final boolean ownsBackup;
 
-        private Host(ReplicatedService service, CallRules rules) {
-            this.rules = rules;
-            this.service = service;
-            this.timers = service.timerSource().filter(any -> rules.has(Versions.Feature.TIMERS));
-            if (ForwardingService.unwrap(service) instanceof MapService own) {
-                own.serviceMap().markUnwrapped();
-            }
-        }
-    }
-
-    private LocalClient(Host host, ClientId self) {
+    private LocalClient(LocalHost host, ClientId self, boolean ownsBackup) {
+        this.ownsBackup = ownsBackup;
         this.host = host;
         this.self = self;
     }
@@ -100,12 +84,63 @@ public final class LocalClient implements BftClient {
      * budget, and results may be up to 64 MiB.
      */
     public static LocalClient of(ReplicatedService service, CallRules rules) {
-        return new LocalClient(new Host(service, rules), new ClientId(0));
+        return new LocalClient(new LocalHost(service, rules, Optional.empty()), new ClientId(0), false);
+    }
+
+    /**
+     * Creates client 0 of a service with a backup's state, time, versions, limits and client names. The file is only read, and its
+     * configuration is trusted. Close this client to delete its copy of the state in {@code java.io.tmpdir}.
+     *
+     * @param service in its initial state
+     * @throws IOException if the file is damaged, or the service cannot read its state
+     */
+    public static LocalClient open(Path backup, ReplicatedService service) throws IOException {
+        OpenedBackup opened = OpenedBackup.open(backup, service, new ProgressLog());
+        return new LocalClient(
+                new LocalHost(service, CallRules.of(opened.config()), Optional.of(opened)), new ClientId(0), true);
+    }
+
+    /**
+     * Prepares to apply an export's entries to the backup, from the first that it lacks. Requires {@code bft-operator}.
+     *
+     * @throws IOException if the export is edited, truncated or of another cluster
+     * @throws IllegalStateException unless this is the first replay on an {@linkplain #open opened} backup of a service with a journal
+     */
+    public JournalReplay replay(Path export) throws IOException {
+        synchronized (host) {
+            if (host.backup.isEmpty() || host.hasReplay) {
+                throw new IllegalStateException("open a backup for each replay, with LocalClient.open");
+            }
+            JournalReplay replay =
+                    new JournalReplay(host, host.backup.get().config().clusterId(), export);
+            host.hasReplay = true;
+            return replay;
+        }
+    }
+
+    /**
+     * Rehearses the migrations of an {@linkplain #open opened} backup up to this service version.
+     *
+     * @throws IllegalStateException if one fails, with the service's exception as its cause. The state is then undefined
+     */
+    public void migrateTo(int serviceVersion) {
+        synchronized (host) {
+            host.hasLeftJournal = true;
+            host.migrateTo(serviceVersion);
+        }
+        wakeWatches();
+    }
+
+    /** Changes a limit for later calls, as a reconfiguration does. The journal does not record limits, so a replay may need this. */
+    public void setLimit(Limit limit, int value) {
+        synchronized (host) {
+            host.rules = new CallRules(host.rules.level(), host.rules.limits().with(limit, value));
+        }
     }
 
     /** Returns another client of the same service. */
     public LocalClient as(int client) {
-        return new LocalClient(host, new ClientId(client));
+        return new LocalClient(host, new ClientId(client), false);
     }
 
     /** Returns another client of the same service, which has this {@linkplain Agreed#clientName name} from now on. */
@@ -137,9 +172,11 @@ public final class LocalClient implements BftClient {
 
     /** Each timer gets a position of its own. */
     private void fireDueTimers() {
+        host.hasLeftJournal = true;
+        host.afterOperation();
         for (Optional<Operation> due = nextDue(); due.isPresent(); due = nextDue()) {
             TimerSource timers = host.timers.orElseThrow();
-            Operation timer = asServiceSees(due.get());
+            Operation timer = host.asServiceSees(due.get());
             host.position = timer.sequenceNumber();
             try {
                 timers.remove(timer);
@@ -154,6 +191,7 @@ public final class LocalClient implements BftClient {
                                 "The service failed in " + timers.nameOf(timer.bytes()),
                                 e instanceof FailedAssertionException failed ? failed.error() : e);
             }
+            host.afterOperation();
         }
     }
 
@@ -212,14 +250,7 @@ public final class LocalClient implements BftClient {
     }
 
     private Operation operation(Bytes bytes, Bytes prediction) {
-        return asServiceSees(new Operation(self, host.position, bytes, agreed(host.position, prediction), 0));
-    }
-
-    private Operation asServiceSees(Operation operation) {
-        return operation
-                .withRules(host.rules)
-                .withServiceVersion(host.service.newestServiceVersion())
-                .withClientName(Optional.ofNullable(host.names.get(operation.client())));
+        return host.asServiceSees(new Operation(self, host.position, bytes, agreed(host.position, prediction), 0));
     }
 
     static <T> CompletableFuture<T> answer(Callable<T> question) {
@@ -238,10 +269,15 @@ public final class LocalClient implements BftClient {
         }
     }
 
-    /** Acts like {@link #invoke}, as in a cluster without fast reads. */
+    /** Acts like {@link #invoke}, as in a cluster without fast reads. On a backup, it fires no timer and takes no position. */
     @Override
     public CompletableFuture<byte[]> read(byte[] operation) {
-        return invoke(operation);
+        if (host.backup.isEmpty()) {
+            return invoke(operation);
+        }
+        synchronized (host) {
+            return answer(() -> host.service.execute(agree(Bytes.copyOf(operation))));
+        }
     }
 
     @Override
@@ -317,5 +353,15 @@ public final class LocalClient implements BftClient {
     }
 
     @Override
-    public void close() {}
+    public void close() {
+        synchronized (host) {
+            try {
+                if (ownsBackup) {
+                    host.backup.orElseThrow().close();
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
 }

@@ -361,6 +361,10 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
         simulated = calls;
     }
 
+    final ObjectTimers timers() {
+        return timers;
+    }
+
     final HostedObjects objects() {
         return objects;
     }

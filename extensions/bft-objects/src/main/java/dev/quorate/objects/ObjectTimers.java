@@ -60,6 +60,12 @@ final class ObjectTimers implements TimerSource {
         return wasSet;
     }
 
+    boolean isDue(Operation timer) {
+        return schedule.deadline(service.state(), timer.bytes())
+                .filter(deadline -> !deadline.isAfter(timer.time()))
+                .isPresent();
+    }
+
     @Override
     public Optional<Timer> earliest() {
         return schedule.earliest();

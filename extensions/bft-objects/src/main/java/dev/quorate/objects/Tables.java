@@ -74,6 +74,10 @@ final class Tables {
         return find(key, Optional.of(key));
     }
 
+    Optional<Table<?, ?>> named(String name) {
+        return Optional.ofNullable(all.get(name));
+    }
+
     Optional<String> nameOf(Bytes key) {
         return find(key).map(Table::toString);
     }

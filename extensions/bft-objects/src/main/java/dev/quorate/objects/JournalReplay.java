@@ -1,0 +1,231 @@
+package dev.quorate.objects;
+
+import dev.quorate.core.AgreedValues;
+import dev.quorate.core.Operation;
+import dev.quorate.core.map.FailedAssertionException;
+import dev.quorate.core.service.LogText;
+import dev.quorate.core.storage.StoreException;
+import dev.quorate.core.wrapper.ForwardingService;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import dev.quorate.crypto.Plugins;
+import dev.quorate.objects.journal.JournalEntry;
+import dev.quorate.objects.journal.store.CallInputs;
+import dev.quorate.objects.journal.store.EntryBytes;
+import dev.quorate.objects.journal.store.ExportFormat;
+import dev.quorate.objects.journal.store.JournalHead;
+import dev.quorate.objects.journal.store.JournalStore;
+import dev.quorate.objects.journal.store.StoredEntry;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Applies an export's calls and timers to a backup's state, on the caller's thread, and compares each result with the journal's.
+ * Between steps, read the state through the {@link LocalClient}. After a {@link ReplayException}, the replay takes no further step.
+ * Not thread-safe.
+ *
+ * <pre>{@code
+ * try (LocalClient client = LocalClient.open(backup, service); JournalReplay replay = client.replay(export)) {
+ *     replay.runTo(4711);
+ *     long before = ObjectClient.of(Accounts.class, client).balance("ann");
+ *     replay.step();
+ * }
+ * }</pre>
+ */
+public final class JournalReplay implements Closeable {
+    private static final List<String> RESULT_MEMBERS =
+            List.of("outcome", "result", "resultBytes", "exception", "reason");
+
+    private final LocalHost host;
+    private final ObjectService service;
+    private final ProgressLog progress = new ProgressLog();
+    private final ExportFormat.Cursor export;
+    private long next;
+    private Digest link;
+
+    /** Null until the replay has stopped. */
+    private ReplayException stop;
+
+    JournalReplay(LocalHost host, Bytes clusterId, Path file) throws IOException {
+        if (!(ForwardingService.unwrap(host.service) instanceof ObjectService objects)
+                || objects.objects().recorder().rules().in(host.version).isEmpty()) {
+            throw new IllegalStateException(
+                    "a replay needs an ObjectService that had a journal in the backup's service version, "
+                            + host.version + ": see withJournal");
+        }
+        JournalHead head = new JournalStore(objects.state()).head();
+        this.host = host;
+        this.service = objects;
+        this.next = head.end();
+        this.link = head.link();
+        this.export = Plugins.of(ExportFormat.class)
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalStateException("add bft-operator to the test's dependencies, which reads exports"))
+                .open(file, clusterId, progress);
+    }
+
+    /** Returns the number of the entry that {@link #step} applies next. */
+    public long next() {
+        return next;
+    }
+
+    /** Returns whether the export has further entries. */
+    public boolean hasNext() {
+        return next < export.end();
+    }
+
+    /** Applies the entries before this one. Throws an {@link IllegalArgumentException} if the state already includes it. */
+    public void runTo(long number) {
+        if (number < next) {
+            throw new IllegalArgumentException("the state already includes the entries before " + next
+                    + ": open a backup from before entry " + number);
+        }
+        while (next < number) {
+            step();
+        }
+    }
+
+    /** Applies all remaining entries. */
+    public void runToEnd() {
+        if (export.end() < next) {
+            throw stopped("the export is older than the backup. Run export-journal again", null);
+        }
+        runTo(export.end());
+    }
+
+    /**
+     * Applies one entry, after any migration that preceded it, and returns it.
+     *
+     * @throws ReplayException if the entry cannot be applied, or its result differs. In the second case, the call has run
+     */
+    public JournalEntry step() {
+        synchronized (host) {
+            StoredEntry entry = read();
+            progress.accept("replaying entry " + next + " of " + export.end());
+            try {
+                apply(entry.content(), CallInputs.decode(entry.inputs()));
+            } catch (ReplayException e) {
+                throw e;
+            } catch (Exception | Error e) {
+                throw stopped(e.toString(), e);
+            }
+            link = entry.link();
+            next++;
+            return entry.content();
+        }
+    }
+
+    private StoredEntry read() {
+        if (stop != null) {
+            throw stop;
+        } else if (host.hasLeftJournal) {
+            throw stopped(
+                    "the test has changed the state or the time. Between steps, call only @ReadOnly methods", null);
+        } else if (!hasNext()) {
+            throw stopped("the export ends before it. Run export-journal again", null);
+        }
+        try {
+            StoredEntry entry = export.read(next);
+            if (!entry.previous().equals(link)) {
+                throw stopped(
+                        "the export does not continue the backup's journal. Use files from the same side of a recovery",
+                        null);
+            }
+            return entry;
+        } catch (IOException e) {
+            throw stopped(e.getMessage(), e);
+        }
+    }
+
+    /** A call that was overruled, or whose arguments were never read, has run no method. */
+    private void apply(JournalEntry entry, CallInputs inputs) throws Exception {
+        host.follow(entry);
+        Operation operation = host.asServiceSees(new Operation(
+                entry.client(),
+                entry.position(),
+                entry.isTimer() ? timerKey(entry) : entry.operation(),
+                new AgreedValues(entry.time(), Bytes.EMPTY, inputs.prediction()),
+                inputs.index()));
+        if (entry.isTimer()) {
+            if (!service.timers().isDue(operation)) {
+                throw stopped(describe(entry) + " fired, but this code has no such timer due", null);
+            }
+            service.timers().remove(operation);
+        }
+        if (!inputs.isOverruled() && !operation.bytes().isEmpty()) {
+            execute(entry, operation, inputs.randomSeed());
+        }
+        host.afterOperation();
+    }
+
+    private Bytes timerKey(JournalEntry timer) {
+        if (timer.operation().isEmpty()) {
+            return timer.unread();
+        }
+        Layout<?, ?> field = service.objects()
+                .tables()
+                .named(timer.method())
+                .orElseThrow(() -> stopped("this code has no timers named " + timer.method(), null))
+                .layout();
+        return field.keyFromValue(timer.operation()
+                .last(timer.operation().length() - JournalRecorder.headOf(field).length()));
+    }
+
+    private void execute(JournalEntry recorded, Operation operation, long seed) throws StoreException {
+        List<EntryBytes> made = new ArrayList<>();
+        Throwable thrown = null;
+        service.objects().recorder().divert(Optional.of(made::add));
+        service.objects().agreed().useSeed(OptionalLong.of(seed));
+        try {
+            service.execute(operation);
+        } catch (Exception e) {
+            thrown = e instanceof FailedAssertionException failed ? failed.error() : e;
+        } finally {
+            service.objects().recorder().divert(Optional.empty());
+            service.objects().agreed().useSeed(OptionalLong.empty());
+        }
+        service.serviceMap().store().check();
+        if (made.isEmpty()) {
+            throw stopped(describe(recorded) + " is @ReadOnly in this code", thrown);
+        }
+        Map<String, Object> before = resultOf(recorded);
+        Map<String, Object> now = resultOf(made.get(0).decode(next).content());
+        if (!before.equals(now)) {
+            throw stopped(describe(recorded) + " gave " + shown(before) + ", but now gives " + shown(now), thrown);
+        }
+    }
+
+    private ReplayException stopped(String problem, Throwable cause) {
+        stop = new ReplayException(next, problem, cause);
+        return stop;
+    }
+
+    /** Decoded, because a reply's bytes also depend on the types that its client had. */
+    private static Map<String, Object> resultOf(JournalEntry entry) {
+        Map<String, Object> members = DecodedCall.of(entry).toMap();
+        members.keySet().retainAll(RESULT_MEMBERS);
+        return members;
+    }
+
+    private static String describe(JournalEntry entry) {
+        return shown(entry.method() + DecodedCall.of(entry).arguments().orElse(List.of())) + " by " + entry.client()
+                + " at " + entry.time();
+    }
+
+    private static String shown(Object value) {
+        return LogText.of(value.toString());
+    }
+
+    /** Closes the export. The client stays open. */
+    @Override
+    public void close() throws IOException {
+        export.close();
+    }
+}

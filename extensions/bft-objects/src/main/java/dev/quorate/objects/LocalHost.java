@@ -1,0 +1,106 @@
+package dev.quorate.objects;
+
+import dev.quorate.core.CallRules;
+import dev.quorate.core.ClientId;
+import dev.quorate.core.MapService;
+import dev.quorate.core.Operation;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Versions;
+import dev.quorate.core.backup.OpenedBackup;
+import dev.quorate.core.map.ServiceMap;
+import dev.quorate.core.storage.StoreException;
+import dev.quorate.core.timer.TimerSource;
+import dev.quorate.core.wrapper.ForwardingService;
+import dev.quorate.objects.journal.JournalEntry;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/** The service that {@link LocalClient}s share, with the values that replicas would agree on. Its monitor stands for the service's thread. */
+final class LocalHost {
+    private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
+
+    final ReplicatedService service;
+    final Optional<TimerSource> timers;
+    final Optional<OpenedBackup> backup;
+    final Map<ClientId, String> names = new TreeMap<>();
+    CallRules rules;
+    int version;
+    SequenceNumber position;
+    Instant now;
+    CompletableFuture<Void> nextCall = new CompletableFuture<>();
+    boolean hasReplay;
+
+    /** Whether the test has written, moved the time or migrated, so that no journal continues this state. */
+    boolean hasLeftJournal;
+
+    LocalHost(ReplicatedService service, CallRules rules, Optional<OpenedBackup> backup) {
+        this.service = service;
+        this.rules = rules;
+        this.backup = backup;
+        timers = service.timerSource().filter(any -> rules.has(Versions.Feature.TIMERS));
+        version = backup.map(file -> file.config().versions().service()).orElseGet(service::newestServiceVersion);
+        position = backup.map(OpenedBackup::position).orElse(SequenceNumber.ZERO);
+        now = backup.map(OpenedBackup::time).orElse(START);
+        backup.stream()
+                .flatMap(file -> file.config().clients().stream())
+                .forEach(client -> client.name().ifPresent(name -> names.put(client.id(), name)));
+        map().ifPresent(ServiceMap::markUnwrapped);
+    }
+
+    private Optional<ServiceMap> map() {
+        return ForwardingService.unwrap(service) instanceof MapService own
+                ? Optional.of(own.serviceMap())
+                : Optional.empty();
+    }
+
+    Operation asServiceSees(Operation operation) {
+        return operation
+                .withRules(rules)
+                .withServiceVersion(version)
+                .withClientName(Optional.ofNullable(names.get(operation.client())));
+    }
+
+    /** Takes on the circumstances of a chained entry. */
+    void follow(JournalEntry entry) {
+        migrateTo(entry.serviceVersion());
+        while (!rules.has(Versions.Feature.CHAINED_JOURNAL)) {
+            rules = new CallRules(rules.level() + 1, rules.limits());
+        }
+        position = entry.position();
+        now = entry.time();
+        names.compute(entry.client(), (client, earlier) -> entry.clientName().orElse(null));
+    }
+
+    void migrateTo(int wanted) {
+        if (wanted < version || wanted > service.newestServiceVersion()) {
+            throw new IllegalArgumentException(
+                    "use code for service version " + wanted + ", and a backup that is no newer. The state has version "
+                            + version + ", and this code runs up to " + service.newestServiceVersion());
+        }
+        for (; version < wanted; version++) {
+            try {
+                service.migrateToVersion(version + 1);
+            } catch (Exception e) {
+                throw new IllegalStateException(
+                        "the migration to service version " + (version + 1) + " failed: " + e, e);
+            }
+            afterOperation();
+        }
+    }
+
+    /** Moves the changes to a backup's map from the heap to the disk when they grow large. */
+    void afterOperation() {
+        try {
+            if (backup.isPresent() && map().isPresent()) {
+                map().get().afterOperation(position);
+            }
+        } catch (StoreException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
