@@ -5,18 +5,16 @@ import dev.quorate.crypto.Digest;
 import java.util.Optional;
 
 /**
- * A result as one replica sends it: whole, or by its digest where another replica sends the whole.
+ * A result as one replica sends it: in full, or as a digest if another replica sends it in full.
  *
- * @param whole the result itself; empty if only its digest is here
- * @param digest of the result: equal for equal results, whichever way they were sent
+ * @param whole the full result; empty if only the digest is sent
+ * @param digest the result's digest, which is the same in both forms
  */
 public record Answer(Optional<Result> whole, Digest digest) {
-    /** The result itself. */
     public static Answer whole(Result result) {
         return new Answer(Optional.of(result), digestOf(result));
     }
 
-    /** The digest only. */
     public static Answer byDigest(Result result) {
         return new Answer(Optional.empty(), digestOf(result));
     }
@@ -30,7 +28,7 @@ public record Answer(Optional<Result> whole, Digest digest) {
         return Digest.sha256(outcome, result.value().unsafeArray());
     }
 
-    /** What goes over the wire of the result: nothing if it goes by its digest. */
+    /** The result bytes that are sent; empty if only the digest is sent. */
     public Bytes value() {
         return whole.map(Result::value).orElse(Bytes.EMPTY);
     }

@@ -8,24 +8,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * BACKUP-PART: the answer to a {@link FetchBackup}. The client verifies the content, so it need not believe the sender.
+ * BACKUP-PART: the answer to a {@link FetchBackup}. The client verifies the content, so it need not trust the sender.
  *
  * @param isBusy whether the replica holds a checkpoint for another session instead
- * @param content the frame of a STABLE, or a part of the state; empty if the replica cannot give it now. If it is busy, the
- *     id of that session's client (4 bytes)
- * @param handovers beside a STABLE, the frames that lead to this epoch, the oldest first
+ * @param content the frame of a STABLE, or a part of the state; empty if the replica cannot supply it now. If it is
+ *     busy, the id of that session's client (4 bytes)
+ * @param handovers with a STABLE, the HANDOVER frames that lead to this epoch, oldest first
  */
 public record BackupPart(ReplicaId replica, RequestId fetch, boolean isBusy, Bytes content, List<Bytes> handovers)
         implements ReplicaMessage {
 
-    /** Replicas keep half as many. */
+    /** Twice the number of HANDOVERs that a replica keeps. */
     public static final int MAX_HANDOVERS = 64;
 
     public BackupPart {
         handovers = List.copyOf(handovers);
     }
 
-    /** A part of the state, or nothing. */
+    /** Creates an answer with a part of the state, or with empty content. */
     public BackupPart(ReplicaId replica, RequestId fetch, Bytes content) {
         this(replica, fetch, false, content, List.of());
     }

@@ -6,17 +6,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is ordered at one sequence number. A batch with nothing in it is a <em>null batch</em>. From level 4 on, a <em>pulse</em> has proposed values and
- * no requests: it lets timers fire.
+ * The unit of ordering, which occupies one sequence number. An empty batch is a <em>null batch</em>. From level 4 on, a
+ * <em>pulse</em> has proposed values and no requests: it lets timers fire.
  *
- * @param ofReplica what replicas, and not clients, have to order: a verified message of a type that the protocol lists. Where there is one, there
- *     are no requests and no proposed values
+ * @param ofReplica a replica's verified message, of a type that the protocol orders. If it is present, the batch has no
+ *     requests and no proposed values
  * @param requests in the order in which they execute
- * @param values what the primary proposes beside them; {@link ProposedValues#NONE} in a null batch
+ * @param values the primary's time, seed and prediction; {@link ProposedValues#NONE} in a null batch
  * @param encoded the exact bytes that went over the wire, each request with its signature
  * @param digest of {@code encoded}
- * @param authentic whether this replica has verified that the clients made the requests, and the batch holds nothing that the
- *     protocol does not order. Otherwise the replica does not vote for the batch, but executes it if a quorum did
+ * @param authentic whether this replica has verified that the clients made the requests, and the batch holds nothing
+ *     that the protocol does not order. Otherwise the replica does not vote for the batch, but executes it if a quorum
+ *     did
  */
 public record Batch(
         Optional<ReplicaMessage> ofReplica,
@@ -44,7 +45,7 @@ public record Batch(
         return equals(MARKER);
     }
 
-    /** What a replica that rejoins has ordered, if this is that. */
+    /** The REJOIN in this batch, if any. */
     public Optional<Rejoin> rejoin() {
         return ofReplica.filter(Rejoin.class::isInstance).map(Rejoin.class::cast);
     }

@@ -9,9 +9,9 @@ import java.util.Optional;
 /**
  * CHECKPOINT: a replica's state after executing up to a sequence number (Castro and Liskov 1999, section 4.3).
  *
- * @param root stands for the whole state: the service's and the replica's bookkeeping
- * @param streams in MinBFT, for each replica in the order of the ids, from where on its messages still matter; need not
- *     be the same in the CHECKPOINTs of different replicas. Empty in PBFT, and where the epoch ends
+ * @param root the digest of the whole state: the service's data and the replica's bookkeeping
+ * @param streams in MinBFT, the first message of each stream that still matters, in order of replica id; may differ
+ *     between signers. Empty in PBFT, and where the epoch ends
  * @param next the digest of the next configuration, if the epoch ends here
  */
 public record Checkpoint(
@@ -25,7 +25,7 @@ public record Checkpoint(
         streams = List.copyOf(streams);
     }
 
-    /** One at which the epoch does not end. */
+    /** A CHECKPOINT that does not end the epoch. */
     public Checkpoint(ReplicaId replica, SequenceNumber sequenceNumber, Digest root, List<StreamPosition> streams) {
         this(replica, sequenceNumber, root, streams, Optional.empty());
     }
@@ -35,12 +35,12 @@ public record Checkpoint(
         this(replica, sequenceNumber, root, List.of());
     }
 
-    /** This CHECKPOINT at the end of the epoch: where the streams stand is of no interest any more. */
+    /** A copy of this CHECKPOINT that ends the epoch. It omits the stream positions, which no longer matter. */
     public Checkpoint endingWith(Digest configuration) {
         return new Checkpoint(replica, sequenceNumber, root, List.of(), Optional.of(configuration));
     }
 
-    /** Whether both vouch for the same state, and for the same end of the epoch if it is one. */
+    /** Whether both CHECKPOINTs vouch for the same state and the same next configuration, if any. */
     public boolean vouchesForSame(Checkpoint that) {
         return root.equals(that.root) && next.equals(that.next);
     }

@@ -7,15 +7,17 @@ import dev.quorate.core.Versions;
 import java.time.Duration;
 
 /**
- * COMPLAINT: a client's calls are slow. It needs no proof, because it counts only when the primary has had its tenure. Clients send
- * it at every level: a release that does not know it drops it.
+ * COMPLAINT: a client's calls are slow. It needs no proof, because it counts only when the primary has had its tenure.
+ * Clients send it at every level: a release that does not know it drops it.
  *
- * <p>From level 4 on, it may be only a <i>comparison</i>: the calls keep their allowance, but another primary might be faster.
+ * <p>From level 4 on, it may be only a <i>comparison</i>: the calls stay within their allowance, but another primary
+ * might be faster.
  *
  * @param lateMillis by how much the slowest recent call has exceeded the time that the client allows
- * @param bytes the {@linkplain Request#weight weight} of what the session has in flight
+ * @param bytes the {@linkplain Request#weight weight} of the session's requests in flight
  * @param callMillis in a comparison, how long a call usually takes; otherwise 0
- * @param earlierMillis in a comparison, how long a call took under the best of the last {@code f} primaries; 0 if that is unknown
+ * @param earlierMillis in a comparison, how long a call took under the best of the last {@code f} primaries; 0 if that
+ *     is unknown
  */
 public record Complaint(ClientId client, long lateMillis, long bytes, long callMillis, long earlierMillis)
         implements ClientMessage {
@@ -24,7 +26,9 @@ public record Complaint(ClientId client, long lateMillis, long bytes, long callM
         this(client, lateMillis, bytes, 0, 0);
     }
 
-    /** How long a primary's figure and a trial count in a cluster; zero if it compares no primaries. */
+    /**
+     * How long a primary's measured call time and a trial remain valid; zero if the cluster does not compare primaries.
+     */
     public static Duration trialPeriod(ClusterConfig config) {
         return config.versions().has(Versions.Feature.COMPARED_PRIMARIES) && config.f() > 0
                 ? Duration.ofSeconds(config.limits().get(Limit.PRIMARY_TRIAL_SECONDS))

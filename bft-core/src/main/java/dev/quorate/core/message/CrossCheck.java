@@ -7,17 +7,18 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * CROSS-CHECK: checksums of what a replica's service declares and has done, from level 3 on. The drivers exchange it to find
- * mistakes. No protocol sees it, and a lie in it costs only the Byzantine replica's votes.
+ * CROSS-CHECK: checksums of the declarations and execution of a replica's service, from level 3 on. The drivers
+ * exchange it to find mistakes. No protocol sees it, and a lie in it costs only the Byzantine replica's votes.
  *
- * @param declarations for each, the checksum of its name and then that of its text
+ * @param declarations for each declaration, the checksum of its name and then that of its text
  * @param first the position of the first of {@code batches}
  * @param batches one checksum for each position
  * @param differing the first position at which the sender has seen the receiver differ; 0 if there is none
  * @param calls one checksum for each of the first calls at that position
  * @param writes one checksum for each of the first writes at that position
- * @param unheard from level 4 on, the ids of the peers that the sender does not work with, and its own if it cannot vote
- * @param clock from level 5 on
+ * @param unheard from level 4 on, the ids of the peers that the sender does not work with, and its own if it cannot
+ *     vote
+ * @param clock the sender's wall clock, from level 5 on
  */
 public record CrossCheck(
         ReplicaId replica,
@@ -30,10 +31,10 @@ public record CrossCheck(
         List<Integer> unheard,
         Clock clock)
         implements ReplicaMessage {
-    /** The length of the longest list. */
+    /** The maximum length of each list of checksums. */
     public static final int MAX_NUMBERS = 1024;
 
-    /** So many fit into the smallest frame, which nothing overtakes. */
+    /** This many declarations fit into the smallest frame, so no other message overtakes them. */
     public static final int MAX_DECLARATIONS = 256;
 
     /**
@@ -42,14 +43,14 @@ public record CrossCheck(
      */
     public static final String MEMBER = "quorate: a member of the set";
 
-    /** Four lists, whose numbers take up to five bytes, and a byte for each replica. */
+    /** The size bound: four lists of numbers of up to five bytes each, plus one byte per replica. */
     public static final int MAX_BYTES = 4 * 5 * MAX_NUMBERS + ClusterConfig.MAX_REPLICAS;
 
     /**
      * The sender's wall clock.
      *
-     * @param millis since 1970; 0 if the sender does not tell
-     * @param behindMillis how far the sender has found it to be behind the receiver's clock, at least
+     * @param millis since 1970; 0 if the sender does not report its time
+     * @param behindMillis the sender's lower bound on how far its clock is behind the receiver's
      */
     public record Clock(long millis, long behindMillis) {
         public static final Clock NONE = new Clock(0, 0);

@@ -8,20 +8,20 @@ import java.util.List;
 /**
  * FETCH-BACKUP: a client asks one replica for a part of the checkpoint that the replicas hold for its session.
  *
- * @param id its number tells the answers apart, and is never used for another part
+ * @param id matches the answer to this request; its number is never reused for another part
  * @param sequenceNumber the checkpoint: the result of the client's ordered request
  * @param part as in {@link FetchState}, if no nodes are named
  */
 public record FetchBackup(RequestId id, Kind kind, SequenceNumber sequenceNumber, int part, List<NodeId> nodes)
         implements ClientMessage, NodeRequest {
 
-    /** What is asked for, with the codes on the wire. */
+    /** The kinds of request, with their wire codes. */
     public enum Kind {
         /** The checkpoint's certificate, and the handovers that lead to its epoch. */
         HEAD(0),
         /** A part of the state. */
         STATE(1),
-        /** Nothing: the replica need not hold the checkpoint any longer. Its empty answer confirms that. */
+        /** Releases the checkpoint. The replica confirms with an empty answer. */
         END(2);
 
         private final int code;

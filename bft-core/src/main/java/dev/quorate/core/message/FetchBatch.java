@@ -4,7 +4,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.crypto.Digest;
 
-/** FETCH-BATCH: a replica knows a batch by its digest only, and asks for the rest. */
+/** FETCH-BATCH: a replica requests a batch of which it knows only the digest. */
 public record FetchBatch(ReplicaId replica, SequenceNumber sequenceNumber, Digest digest) implements ReplicaMessage {
     @Override
     public MessageType type() {

@@ -6,18 +6,24 @@ import java.util.OptionalLong;
 
 /** FETCH-COMMITTED: a replica asks what is committed after a position; {@link Committed} answers. */
 public record FetchCommitted(ReplicaId replica, SequenceNumber after) implements ReplicaMessage {
-    /** No cluster gets this far, so every release answers a question beyond it at once, with no digests. */
+    /**
+     * The first position that encodes a probe. No cluster gets this far, so every release answers at once, with no
+     * digests.
+     */
     static final long PROBES = 1L << 61;
 
-    /** No probe has so high a name. */
+    /** The first position that encodes an announcement, above those of all probes. */
     private static final long ANNOUNCEMENTS = PROBES + (1L << 59);
 
-    /** The primary's next proposal holds a request of this weight. Earlier releases take this for a probe. */
+    /**
+     * Announces that the primary's next proposal holds a request of this weight. Earlier releases take this for a
+     * probe.
+     */
     public static FetchCommitted announcing(ReplicaId primary, long bytes) {
         return new FetchCommitted(primary, new SequenceNumber(ANNOUNCEMENTS + bytes));
     }
 
-    /** A question that only measures a round trip. */
+    /** A request that only measures a round trip. */
     public static FetchCommitted probe(ReplicaId replica, long name) {
         return new FetchCommitted(replica, new SequenceNumber(PROBES + name));
     }

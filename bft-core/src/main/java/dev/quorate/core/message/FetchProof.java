@@ -10,13 +10,16 @@ import java.util.Optional;
 /**
  * FETCH-PROOF: a client asks one replica for a {@link StateProof} at its stable checkpoint.
  *
- * @param id that of the client's request for a checkpoint
- * @param notBefore the oldest checkpoint that will do: the result of that request
+ * @param id the id of the client's request for a checkpoint
+ * @param notBefore the oldest acceptable checkpoint: the result of that request
  * @param sinceEpoch the number of the oldest configuration whose HANDOVERs are wanted
  */
 public record FetchProof(RequestId id, ProofQuery query, SequenceNumber notBefore, long sinceEpoch)
         implements ClientMessage {
-    /** Asks for the changes of keys that receipts bring, and not for a proof. No request for a checkpoint has this number. */
+    /**
+     * Requests the key changes that accompany receipts, instead of a proof. It uses a request number that no checkpoint
+     * request can have.
+     */
     public static FetchProof ofKeyChanges(ClientId client, long session) {
         return new FetchProof(
                 new RequestId(client, session, RequestId.QUESTION),

@@ -5,7 +5,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.crypto.Bytes;
 
 /**
- * HANDOVER: how an epoch ended. Valid in that epoch, and believed whoever shows it.
+ * HANDOVER: proof of how an epoch ended. It is verified under that epoch's configuration, so anyone may forward it.
  *
  * @param replica a member of the epoch that ended
  * @param certificate proves the last state, and names the digest of the next configuration
@@ -23,7 +23,7 @@ public record Handover(ReplicaId replica, StableCertificate certificate, Bytes c
         return "HANDOVER at " + certificate.sequenceNumber();
     }
 
-    /** Whether the epoch has ended because a migration has failed: every other renewal has a replica that rejoins. */
+    /** Whether a failed migration ended the epoch. That is the only kind of renewal without a rejoining replica. */
     public boolean isOfFailedMigration() {
         return Renewal.decode(configuration)
                 .filter(renewal -> renewal.nonces().isEmpty())

@@ -13,7 +13,7 @@ import dev.quorate.crypto.Digest;
  * @param bytes the length of its frame
  */
 public record HeldAnswer(MessageType type, RequestId call, Digest digest, int bytes) {
-    /** More than a frame has around its result. */
+    /** An upper bound on the bytes that a frame adds to its result. */
     private static final int OVERHEAD_BYTES = 2 << 10;
 
     public HeldAnswer {

@@ -4,7 +4,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 
 /**
- * INSPECTION: one replica's own word on where it stands. A faulty one may say anything.
+ * INSPECTION: a replica's report of its own status. A faulty replica may report anything.
  *
  * @param figures whether the message carries the whole status. Otherwise it ends with {@link ReplicaStatus#faulty}
  */

@@ -1,6 +1,6 @@
 package dev.quorate.core.message;
 
-/** Anything that replicas and clients say to each other. */
+/** A protocol message sent by a replica or a client. */
 public sealed interface Message permits ClientMessage, ReplicaMessage {
     MessageType type();
 }

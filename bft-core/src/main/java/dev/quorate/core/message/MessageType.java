@@ -2,7 +2,7 @@ package dev.quorate.core.message;
 
 import java.util.Optional;
 
-/** The types of messages: their codes on the wire, who sends them, and what shows that these said it. */
+/** The message types, each with its wire code, kind of sender and means of authentication. */
 public enum MessageType {
     REQUEST(1, Sender.CLIENT, Proof.SIGNATURE),
     REPLY(2, Sender.REPLICA, Proof.CHANNEL),
@@ -57,9 +57,9 @@ public enum MessageType {
         REPLICA
     }
 
-    /** What shows that a message is its sender's. */
+    /** How a message's sender is authenticated. */
     public enum Proof {
-        /** The channel over which it came: nobody else can be convinced. */
+        /** The authenticated channel on which the message arrived, which proves nothing to a third party. */
         CHANNEL,
         /** A signature. */
         SIGNATURE,
@@ -91,7 +91,7 @@ public enum MessageType {
         return proof;
     }
 
-    /** Whether a third party may believe it, whoever passes it on. */
+    /** Whether a third party can verify the message, so that it may be forwarded. */
     public boolean isTransferable() {
         return proof != Proof.CHANNEL;
     }
@@ -101,12 +101,12 @@ public enum MessageType {
         return this == REPLY || this == READ_REPLY || this == PROOF_REPLY || this == WATCH_REPLY;
     }
 
-    /** Whether a client may get it. */
+    /** Whether a client may receive this type of message. */
     public boolean isForClients() {
         return isAnswer() || this == ANSWER_PART || this == BACKUP_PART || this == INSPECTION || this == HANDOVER;
     }
 
-    /** Whether a replica may get it. */
+    /** Whether a replica may receive this type of message. */
     public boolean isForReplicas() {
         return this == HANDOVER || !isForClients();
     }

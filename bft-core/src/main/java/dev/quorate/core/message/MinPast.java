@@ -4,11 +4,11 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.crypto.Bytes;
 
 /**
- * PAST of MinBFT: a message that a replica sent with its USIG in an earlier epoch. It only fills the gap in the sender's
- * stream. Carries the original UI.
+ * PAST of MinBFT: a message that a replica sent with its USIG in an earlier epoch. It only fills the gap in the
+ * sender's stream. Carries the original UI.
  *
- * @param replica the one that said it, by its present id
- * @param said exactly what the UI was given for
+ * @param replica the original sender, by its id in the current epoch
+ * @param said the exact bytes that the UI certifies
  */
 public record MinPast(ReplicaId replica, Bytes said) implements ReplicaMessage {
     @Override

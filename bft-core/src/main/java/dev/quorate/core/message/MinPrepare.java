@@ -7,11 +7,11 @@ import dev.quorate.crypto.Digest;
 import java.util.Optional;
 
 /**
- * PREPARE of MinBFT: the primary proposes a batch for a sequence number (Veronese et al. 2013, section 4.2). Carries the
- * primary's UI.
+ * PREPARE of MinBFT: the primary proposes a batch for a sequence number (Veronese et al. 2013, section 4.2). Carries
+ * the primary's UI.
  *
  * @param newView 0; the UIs of earlier releases also cover the counter of a NEW-VIEW here
- * @param batch beside the header, where it is not a header alone; always with this digest
+ * @param batch the batch, which must match {@code digest}; empty if this is only the header
  */
 public record MinPrepare(
         ReplicaId replica, View view, SequenceNumber sequenceNumber, Digest digest, long newView, Optional<Batch> batch)
@@ -22,12 +22,12 @@ public record MinPrepare(
         }
     }
 
-    /** This PREPARE without what travels beside it. */
+    /** This PREPARE without its batch. */
     public MinPrepare header() {
         return new MinPrepare(replica, view, sequenceNumber, digest, newView, Optional.empty());
     }
 
-    /** This PREPARE with its batch beside it. */
+    /** This PREPARE with its batch attached. */
     public MinPrepare with(Batch its) {
         return new MinPrepare(replica, view, sequenceNumber, digest, newView, Optional.of(its));
     }

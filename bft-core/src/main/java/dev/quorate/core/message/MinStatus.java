@@ -6,10 +6,10 @@ import dev.quorate.core.View;
 import java.util.List;
 
 /**
- * STATUS of MinBFT: where a replica is, so that its peers know what they lack.
+ * STATUS of MinBFT: a replica's progress, from which its peers learn which messages they lack.
  *
- * @param waiting whether it has left its last view for {@code view}, and is not in that one yet
- * @param handled the last counter that it has of each replica's stream without a gap, in the order of the ids
+ * @param waiting whether the replica has moved to {@code view} but not yet entered it
+ * @param handled for each stream, in order of replica id, the counter up to which the replica has every message
  */
 public record MinStatus(
         ReplicaId replica,

@@ -4,8 +4,8 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.View;
 
 /**
- * VIEW-CHANGE of MinBFT: the replica has left all views below {@code view}. What it said before has lower counters, and
- * its USIG keeps it from hiding any of that. Carries its UI.
+ * VIEW-CHANGE of MinBFT: the replica has left all views below {@code view}. Its earlier messages have lower counters,
+ * so it cannot hide any of them. Carries its UI.
  */
 public record MinViewChange(ReplicaId replica, View view) implements ReplicaMessage {
     @Override

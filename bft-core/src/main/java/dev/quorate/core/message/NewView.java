@@ -5,8 +5,8 @@ import dev.quorate.core.View;
 import java.util.List;
 
 /**
- * NEW-VIEW: the primary of {@code view} begins it (Castro and Liskov 1999, section 4.4). Whoever receives it computes
- * the outcome of the VIEW-CHANGEs anew and compares.
+ * NEW-VIEW: the primary of {@code view} begins it (Castro and Liskov 1999, section 4.4). Each receiver recomputes the
+ * outcome from the VIEW-CHANGEs and compares it with the proposals.
  *
  * @param viewChanges of a certificate quorum, in the order of their replicas' ids
  * @param proposals {@code O}: the header of a PRE-PREPARE of the new view for each position above the highest stable

@@ -9,8 +9,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Which execution of a call a {@link Statement} is about. Its encoding, big-endian and with sizes in parentheses: position (8), index (4),
- * agreed time in ms (8), service version (4), length (1) and UTF-8 of the client's name.
+ * Identifies the execution of a call that a {@link Statement} describes. Its encoding, big-endian and with sizes in
+ * parentheses: position (8), index (4), agreed time in ms (8), service version (4), length (1) and UTF-8 of the
+ * client's name.
  */
 public record Origin(
         SequenceNumber position, int index, Instant time, int serviceVersion, Optional<String> clientName) {

@@ -9,8 +9,8 @@ import java.util.Optional;
 /**
  * PRE-PREPARE: the primary proposes a batch for a sequence number (Castro and Liskov 1999, section 4.2).
  *
- * @param digest of the batch; this and the rest of the header is what the primary signs
- * @param batch beside the header, where it is not a header alone; always with this digest
+ * @param digest the batch's digest, which the primary signs with the rest of the header
+ * @param batch the batch, which must match {@code digest}; empty if this is only the header
  */
 public record PrePrepare(
         ReplicaId replica, View view, SequenceNumber sequenceNumber, Digest digest, Optional<Batch> batch)
@@ -21,12 +21,12 @@ public record PrePrepare(
         }
     }
 
-    /** This proposal without its batch: what others quote. */
+    /** This proposal without its batch, as other messages quote it. */
     public PrePrepare header() {
         return new PrePrepare(replica, view, sequenceNumber, digest, Optional.empty());
     }
 
-    /** This proposal with its batch beside it. */
+    /** This proposal with its batch attached. */
     public PrePrepare with(Batch its) {
         return new PrePrepare(replica, view, sequenceNumber, digest, Optional.of(its));
     }

@@ -3,16 +3,16 @@ package dev.quorate.core.message;
 import dev.quorate.crypto.Bytes;
 
 /**
- * What a primary proposes beside the requests of a batch, because replicas could not agree on it by themselves (Castro
+ * The values that a primary proposes with a batch, because replicas could not compute them deterministically (Castro
  * and Liskov 1999, section 4.6, "non-determinism").
  *
- * @param timeMillis its wall-clock time, in milliseconds since 1970; at least 0
+ * @param timeMillis the primary's wall-clock time, in milliseconds since 1970; at least 0
  * @param seed {@value #SEED_BYTES} bytes that nobody else could foresee; empty in a null batch
- * @param prediction what its service predicted; empty if that predicts nothing
+ * @param prediction the prediction of the primary's service; empty if it makes none
  */
 public record ProposedValues(long timeMillis, Bytes seed, Bytes prediction) {
     public static final int SEED_BYTES = 32;
 
-    /** Those of a null batch. */
+    /** The values of a null batch. */
     public static final ProposedValues NONE = new ProposedValues(0, Bytes.EMPTY, Bytes.EMPTY);
 }

@@ -4,10 +4,10 @@ import dev.quorate.core.ClientId;
 import dev.quorate.crypto.Bytes;
 
 /**
- * READ: a client asks for a read without having it ordered (Castro and Liskov 1999, section 5.1). Not signed: nobody
- * passes it on.
+ * READ: a client asks for a read without having it ordered (Castro and Liskov 1999, section 5.1). It is unsigned
+ * because it is never forwarded.
  *
- * @param id reads have numbers of their own, apart from those of requests
+ * @param id the read's id; reads are numbered separately from requests
  */
 public record Read(RequestId id, Bytes operation) implements ClientMessage {
     @Override

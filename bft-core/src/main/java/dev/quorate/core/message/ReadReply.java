@@ -4,10 +4,10 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 
 /**
- * READ-REPLY: what a replica reads in the last state that it executed.
+ * READ-REPLY: the result of a read on the replica's latest executed state.
  *
- * @param stamp the position at which what was read last changed, as far as the service says so; or else the last one that
- *     the replica executed. Equal results alone would not be enough: a value may come back
+ * @param stamp the position at which the data last changed, if the service reports it; otherwise the last executed
+ *     position. Matching results alone are not enough, because a value may change and then change back
  */
 public record ReadReply(ReplicaId replica, RequestId read, SequenceNumber stamp, Answer answer)
         implements ReplicaMessage {

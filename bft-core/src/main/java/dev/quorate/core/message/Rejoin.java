@@ -4,12 +4,13 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.crypto.Bytes;
 
 /**
- * REJOIN: a replica that has forgotten what it said wants to take part again. It is ordered like a request, and ends the epoch.
- * Signed with the replica's key.
+ * REJOIN: a replica that has lost the record of its votes asks to take part again. It is ordered like a request, and
+ * ends the epoch. Signed with the replica's key.
  *
  * @param incarnation in MinBFT the epoch of its new USIG; 1 in PBFT
- * @param replaces 0, except in what earlier releases have stored; without meaning
- * @param nonce drawn after the restart, {@value #NONCE_BYTES} bytes: tells this one from those of earlier lives
+ * @param replaces unused; 0 except in records stored by earlier releases
+ * @param nonce drawn after the restart, {@value #NONCE_BYTES} bytes: distinguishes this REJOIN from the replica's
+ *     earlier ones
  * @param usig the identity of its new USIG, as {@link dev.quorate.usig.UsigIdentity#encode} writes it; empty in PBFT
  */
 public record Rejoin(ReplicaId replica, long incarnation, long replaces, Bytes nonce, Bytes usig)

@@ -2,7 +2,7 @@ package dev.quorate.core.message;
 
 import dev.quorate.core.ReplicaId;
 
-/** What a replica says. */
+/** A message sent by a replica. */
 public sealed interface ReplicaMessage extends Message
         permits PrePrepare,
                 Prepare,
@@ -42,6 +42,6 @@ public sealed interface ReplicaMessage extends Message
                 CrossCheck,
                 Stripe,
                 Inspection {
-    /** The replica that says it: {@code i} in the papers. */
+    /** The sender: {@code i} in the papers. */
     ReplicaId replica();
 }

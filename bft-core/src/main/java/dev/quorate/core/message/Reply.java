@@ -7,7 +7,7 @@ import dev.quorate.core.View;
 import dev.quorate.crypto.Bytes;
 
 /**
- * REPLY: a replica's answer to a client, which believes it when enough replicas say the same.
+ * REPLY: a replica's answer to a client, which accepts it once enough replicas have sent matching answers.
  *
  * @param signature for a receipt, if the result is a {@link Statement}; otherwise empty
  */
@@ -32,7 +32,10 @@ public record Reply(ReplicaId replica, View view, RequestId request, Answer answ
         return new ReplicaId(Math.floorMod(request.session() + request.number() + shift, config.n()));
     }
 
-    /** Multiplicative hashing (Knuth, volume 3, section 6.4), applied twice so that equal steps do not stay equal. */
+    /**
+     * Multiplicative hashing (Knuth, volume 3, section 6.4), applied twice so that evenly spaced inputs do not give
+     * evenly spaced outputs.
+     */
     private static long scatter(long value) {
         long goldenRatio = 0x9E3779B97F4A7C15L;
         long product = value * goldenRatio;

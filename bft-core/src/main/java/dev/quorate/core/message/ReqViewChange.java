@@ -5,7 +5,8 @@ import dev.quorate.core.View;
 
 /**
  * REQ-VIEW-CHANGE: a replica suspects the primary and wants {@code view} (Veronese et al. 2013, section 5.3). It stays
- * where it is until {@code f+1} replicas want to leave: one that is cut off, or lies, moves nobody and leaves nothing.
+ * in its view until {@code f+1} replicas want to leave, so a single partitioned or faulty replica neither forces a view
+ * change nor drops out of the view.
  */
 public record ReqViewChange(ReplicaId replica, View view) implements ReplicaMessage {
     @Override

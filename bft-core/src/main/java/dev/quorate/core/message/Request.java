@@ -10,15 +10,21 @@ import dev.quorate.crypto.Bytes;
  */
 public record Request(RequestId id, Bytes operation, Kind kind, int span) implements ClientMessage {
 
-    /** Who executes a request, with the codes on the wire. */
+    /**
+     * The kinds of request, with their wire codes. Those that are not for the service are executed by the replicas
+     * themselves.
+     */
     public enum Kind {
-        /** The service. */
+        /** A service call. */
         OPERATION(0),
-        /** The replicas themselves: the operation is a {@link dev.quorate.core.SignedChange}. */
+        /** A reconfiguration, whose operation is a {@link dev.quorate.core.SignedChange}. */
         CHANGE(1),
-        /** The replicas themselves: they name a checkpoint that covers all earlier operations, and get there. For a backup, they also hold it. */
+        /**
+         * Asks the replicas to name a checkpoint that covers all earlier operations, and to advance to it. For a
+         * backup, they also hold that checkpoint.
+         */
         CHECKPOINT(2),
-        /** The replicas themselves, from level 4 on: this is the last request of its session, whose place becomes free. */
+        /** The last request of a session, which frees the session's slot. Requires level 4. */
         CLOSE(3),
         /** A service call whose result, a {@link Statement}, the replicas sign. Requires level 4. */
         RECEIPT(4);
@@ -61,7 +67,7 @@ public record Request(RequestId id, Bytes operation, Kind kind, int span) implem
         this(id, operation, Kind.OPERATION);
     }
 
-    /** The bytes that a request counts in timeouts: those of its operation, and some for its signature and its reply. */
+    /** The request's size for computing timeouts: its operation, plus an allowance for its signature and reply. */
     public long weight() {
         return operation.length() + 256L;
     }

@@ -3,16 +3,16 @@ package dev.quorate.core.message;
 import dev.quorate.core.ClientId;
 
 /**
- * What identifies a request: never its bytes, never its signature.
+ * The identity of a request, which is independent of its bytes and signature.
  *
- * <p>A client's session ids usually come from a clock, and a clock may be set back. A new session must be above all that were
- * evicted, or replicas could not tell its requests from old ones that somebody repeats. So a client asks first which id it may
- * use, by a request with the number {@link #QUESTION}, which is answered and never ordered. The answer differs from the
- * session's name, by which replicas find the client's connection, by a multiple of {@link #SESSION_STEP}.
+ * <p>A client's session ids usually come from a clock, and a clock may be set back. A new session's id must exceed
+ * those of all evicted sessions, or replicas could not tell its requests from replays. So a client asks first which id
+ * it may use, by a request with the number {@link #QUESTION}, which is answered and never ordered. The answer differs
+ * from the session's name, by which replicas find the client's connection, by a multiple of {@link #SESSION_STEP}.
  *
- * @param client who asks
- * @param session the client's session ids increase; at least 1
- * @param number within a session 1, 2, 3, …
+ * @param client the requesting client
+ * @param session the session id, which increases with each of the client's sessions; at least 1
+ * @param number the request's number within its session: 1, 2, 3, …
  */
 public record RequestId(ClientId client, long session, long number) {
     /** The number of a request that asks which id its session may use. */
@@ -31,7 +31,7 @@ public record RequestId(ClientId client, long session, long number) {
         return number == QUESTION;
     }
 
-    /** What all ids have in common that a session may be given. */
+    /** The session's name: the remainder shared by all ids that the session may be assigned. */
     public static long sessionName(long session) {
         return session % SESSION_STEP;
     }

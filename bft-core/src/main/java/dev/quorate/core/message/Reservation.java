@@ -5,13 +5,14 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * A session asks for its turn to send bulk (docs/internals/links.md). This travels as the operation of a {@linkplain RequestId#QUESTION question},
- * whose answer the replica holds back until that turn. Releases that do not know it answer at once.
+ * A session asks for its turn to send bulk data (docs/internals/links.md). This travels as the operation of a
+ * {@linkplain RequestId#QUESTION question}, whose answer the replica holds back until that turn. Releases that do not
+ * know it answer at once.
  *
  * @param request the first new request, or the last one that the session would repeat
  */
 public record Reservation(RequestId request, int bytes, boolean isRepetition) {
-    /** Of its encoding: session, number and bytes, big-endian, and one byte for the flag. */
+    /** The encoded length: session, number and bytes, big-endian, and one byte for the flag. */
     public static final int LENGTH = 2 * Long.BYTES + Integer.BYTES + 1;
 
     /** A reservation for new requests. */

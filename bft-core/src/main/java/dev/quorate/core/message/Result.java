@@ -5,13 +5,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * How a request ended: the same at every correct replica.
+ * The result of a request, which is the same at every correct replica.
  *
- * @param outcome what kind of end
- * @param value what the service returned, its reason to refuse the operation, or a statement; empty for every other outcome
+ * @param outcome how the request ended
+ * @param value the service's return value, its reason for a refusal, or a statement; empty for every other outcome
  */
 public record Result(Outcome outcome, Bytes value) {
-    /** The kinds of ends that a request may have, with their codes on the wire. */
+    /** The possible outcomes of a request, with their wire codes. */
     public enum Outcome {
         OK(1),
         /** The service threw an exception. */

@@ -5,8 +5,8 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.crypto.Digest;
 
 /**
- * RESULTS: what this replica's service answered at a position. It is only stored, never sent. After a restart, the service has
- * to answer the same.
+ * RESULTS: a digest of the service's results at a position. It is only stored, never sent. After a restart, the service
+ * must reproduce them.
  *
  * @param digest of the results so far: those of a large batch are stored in several steps
  */

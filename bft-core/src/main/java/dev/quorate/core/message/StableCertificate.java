@@ -10,16 +10,17 @@ import java.util.List;
 /**
  * Proof that a checkpoint is stable: CHECKPOINTs of a certificate quorum for the same state.
  *
- * @param checkpoints in the order of their replicas' ids. What stands for the state with which an epoch begins needs no
- *     proof there: see {@link #ofBegin}
+ * @param checkpoints in the order of their replicas' ids. An epoch's initial state needs no proof within that epoch:
+ *     see {@link #ofBegin}
  */
 public record StableCertificate(List<Signed<Checkpoint>> checkpoints) {
-    /** What stands for the state before the first batch. */
+    /** The placeholder certificate for the state before the first batch. */
     public static final StableCertificate INITIAL = new StableCertificate(List.of());
 
     /**
-     * What stands for the state with which an epoch begins: in the first one {@link #INITIAL}, later one CHECKPOINT without
-     * a signature. Everybody who knows the configuration knows it, so it proves nothing, and nothing else is like it.
+     * The placeholder certificate for an epoch's initial state: {@link #INITIAL} in the first epoch, and one unsigned
+     * CHECKPOINT in later ones. It follows from the configuration, so it proves nothing, and no other certificate has
+     * this form.
      */
     public static StableCertificate ofBegin(Epoch epoch) {
         return epoch.isFirst()

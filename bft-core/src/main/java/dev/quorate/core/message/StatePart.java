@@ -7,10 +7,10 @@ import dev.quorate.crypto.Bytes;
 import java.util.List;
 
 /**
- * STATE-PART: the answer to {@link FetchState}. Nobody has to believe the sender: every part is checked against the
- * root of the checkpoint.
+ * STATE-PART: the answer to {@link FetchState}. The sender need not be trusted, because every part is checked against
+ * the root of the checkpoint.
  *
- * @param content empty if the sender does not have it any more
+ * @param content empty if the sender no longer has the part
  * @param nodes as in the request, so that a late answer to an earlier request with this number is not taken for a lie
  */
 public record StatePart(ReplicaId replica, SequenceNumber sequenceNumber, int part, Bytes content, List<NodeId> nodes)

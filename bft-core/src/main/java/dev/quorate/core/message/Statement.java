@@ -7,8 +7,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What replicas sign for a receipt. It is kept in place of the call's result, so a repeated request and a replica that has fetched the
- * state give the same one. Its encoding: the {@link Origin}, client (4), digest of the call (32), outcome (1), the result's value.
+ * The statement that replicas sign for a receipt. It is kept in place of the call's result, so a repeated request and a
+ * replica that has fetched the state yield the same statement. Its encoding: the {@link Origin}, client (4), digest of
+ * the call (32), outcome (1), the result's value.
  */
 public record Statement(Origin origin, ClientId client, Digest call, Result result) {
     private static final int FIXED_BYTES = Integer.BYTES + Digest.LENGTH + 1;
@@ -47,9 +48,10 @@ public record Statement(Origin origin, ClientId client, Digest call, Result resu
     }
 
     /**
-     * What a replica's signature covers.
+     * The bytes that a replica's signature covers.
      *
-     * @param epoch the number of the configuration under which the replica signs. The call may have run under an earlier one
+     * @param epoch the number of the configuration under which the replica signs. The call may have run under an
+     *     earlier one
      * @param answer the {@linkplain Answer#digest digest} of {@link #toResult}
      */
     public static byte[] signedBytes(Bytes clusterId, long epoch, Digest answer) {

@@ -5,9 +5,9 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 
 /**
- * STATUS: where a replica is, so that its peers send it what it lacks.
+ * STATUS: a replica's progress, so that its peers can send the messages that it lacks.
  *
- * @param waiting whether it has left its last view for {@code view}, and has not got that one's NEW-VIEW
+ * @param waiting whether the replica has moved to {@code view} and is waiting for its NEW-VIEW
  * @param stable the last stable checkpoint that it knows ({@code h})
  * @param executed the last sequence number that it executed
  */

@@ -5,12 +5,12 @@ import dev.quorate.core.View;
 import java.util.List;
 
 /**
- * VIEW-CHANGE: a replica has left its view for {@code view} (Castro and Liskov 1999, section 4.4). Digests only: the
- * batches stay where they are.
+ * VIEW-CHANGE: a replica has left its view for {@code view} (Castro and Liskov 1999, section 4.4). It carries only the
+ * digests of batches.
  *
  * @param stable the last stable checkpoint that it knows
- * @param prepared {@code P}: for each position above that which prepared at it, the certificate of the highest view; in
- *     the order of their sequence numbers
+ * @param prepared {@code P}: for each position above {@code stable} that the replica has prepared, the certificate of
+ *     the highest view; in the order of their sequence numbers
  */
 public record ViewChange(ReplicaId replica, View view, StableCertificate stable, List<PreparedCertificate> prepared)
         implements ReplicaMessage {

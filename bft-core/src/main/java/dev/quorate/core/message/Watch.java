@@ -7,7 +7,7 @@ import dev.quorate.core.SequenceNumber;
 /**
  * WATCH: a client asks a replica for the changes in a range. It replaces an earlier WATCH with the same id.
  *
- * @param id numbered apart from requests
+ * @param id the watch's id; watches are numbered separately from requests
  * @param after the position up to which the client knows the changes
  */
 public record Watch(RequestId id, Kind kind, KeyRange range, SequenceNumber after) implements ClientMessage {
@@ -18,7 +18,10 @@ public record Watch(RequestId id, Kind kind, KeyRange range, SequenceNumber afte
     /** The most watches that one session has open. */
     public static final int MAX_PER_SESSION = MAX_PER_CLIENT / 2;
 
-    /** How long a replica holds a watch that is not renewed. Not a limit, because a client may choose its own timeouts. */
+    /**
+     * How long a replica holds a watch that is not renewed. It is not a configurable limit, because a client may choose
+     * its own timeouts.
+     */
     public static final long HELD_MILLIS = 10_000;
 
     /** What the replica is asked to do. */
@@ -27,7 +30,7 @@ public record Watch(RequestId id, Kind kind, KeyRange range, SequenceNumber afte
         HOLD,
         /** Answer at once, and forget the watch. */
         POLL,
-        /** Answer at once and forget the watch, but for the position that the replica has executed, instead of {@code after}. */
+        /** Like {@link #POLL}, but answer for the replica's last executed position instead of {@code after}. */
         POSITION,
         /** Forget the watch without an answer. */
         CANCEL

@@ -11,14 +11,16 @@ import java.util.List;
 /** WATCH-REPLY: one replica's answer to a {@link Watch}. */
 public record WatchReply(ReplicaId replica, RequestId watch, Content content) implements ReplicaMessage {
 
-    /** What a replica answers. */
+    /** The body of the reply. */
     public sealed interface Content {}
 
     /**
-     * What the replica knows of the range.
+     * The changes in the watched range that the replica knows of.
      *
-     * @param since later than the WATCH's {@code after} if the replica does not remember that far back
-     * @param changes all that are after {@code since}, up to and including {@code position}; by position, then by key
+     * @param since the position after which the report starts; later than the WATCH's {@code after} if the replica does
+     *     not remember that far back
+     * @param changes all changes after {@code since}, up to and including {@code position}; sorted by position, then by
+     *     key
      * @param executed the last position that the replica has executed
      */
     public record Report(SequenceNumber since, List<Change> changes, SequenceNumber position, SequenceNumber executed)

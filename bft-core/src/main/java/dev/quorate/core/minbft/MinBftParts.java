@@ -24,13 +24,13 @@ import java.util.function.Supplier;
  * see that a checker notices. Production code changes none of the rules.
  */
 public class MinBftParts extends CommonParts {
-    /** Streams start where {@code f+1} replicas say, so that a correct one does. */
+    /** A start advances only as far as {@code f+1} signers allow, so at least one correct replica vouches for it. */
     @Override
     public StreamStarts protocolState(ClusterConfig config) {
         return new StreamStarts(config, quorums(config).weak());
     }
 
-    /** A replica fetches the streams, and so all votes. */
+    /** Always true: fetching the streams gives a replica all votes. */
     @Override
     public final boolean fetchesAboveStable() {
         return true;
@@ -53,14 +53,14 @@ public class MinBftParts extends CommonParts {
         return type == MessageType.REJOIN || type == MessageType.MIN_STARTS;
     }
 
-    /** What the store lacks from which a replica resumes. */
+    /** The records that may be missing from the store from which the replica restarts. */
     public StoreGaps gaps(Epoch epoch, Event.Recovered memory) {
         return StoreGaps.NONE;
     }
 
     // --- which messages count
 
-    /** Whether a message may be handled when {@code next} is the lowest counter that has not been. */
+    /** Whether a message may be handled, given that {@code next} is the lowest unhandled counter. */
     public boolean hasItsTurn(long counter, long next) {
         return counter == next;
     }
@@ -75,7 +75,7 @@ public class MinBftParts extends CommonParts {
         return in.equals(view);
     }
 
-    /** Whether a vote counts: the first of each replica at a position of a view does. */
+    /** Whether a vote counts. Only a replica's first vote for each position and view does. */
     public boolean counts(boolean isFirst) {
         return isFirst;
     }
@@ -85,19 +85,22 @@ public class MinBftParts extends CommonParts {
         return continuesOrder;
     }
 
-    /** Whether a PREPARE may have its position: the view's beginning demands its batch, or leaves the position open. */
+    /**
+     * Whether a PREPARE is allowed at its position: the view's beginning must demand its batch or leave the position
+     * open.
+     */
     public boolean mayStand(MinPrepare prepare, boolean allowed) {
         return allowed;
     }
 
     // --- new views
 
-    /** On the word of how many replicas a view begins: one of them stands behind whatever is committed. */
+    /** The number of replicas that a NEW-VIEW names. For each committed batch, at least one of them has voted. */
     public int left(QuorumSystem quorums) {
         return quorums.certificate();
     }
 
-    /** How many have to find the same before a view begins with that: one of them is correct. */
+    /** The number of matching ACCEPTs needed to begin a view. At least one of them comes from a correct replica. */
     public int accepting(QuorumSystem quorums) {
         return quorums.weak();
     }

@@ -26,7 +26,7 @@ import dev.quorate.usig.UsigIdentity;
 import java.util.List;
 import java.util.Optional;
 
-/** What MinBFT demands of one message by itself. UIs and signatures are not its business. */
+/** MinBFT's stateless checks of a single message. UIs and signatures are verified elsewhere. */
 public final class MinBftRules implements MessageRules {
     private final MinBftParts parts;
     private final int n;
@@ -88,7 +88,7 @@ public final class MinBftRules implements MessageRules {
         return parts.orders(type);
     }
 
-    /** Its incarnation is the epoch of its USIG. */
+    /** A REJOIN's incarnation must equal the epoch of its USIG. */
     private static boolean isValid(Rejoin rejoin) {
         try {
             return UsigIdentity.decode(rejoin.usig()).epoch() == rejoin.incarnation()

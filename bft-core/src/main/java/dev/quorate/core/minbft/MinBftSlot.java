@@ -14,13 +14,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What a replica holds for one sequence number.
+ * The proposals, votes and batches for one sequence number.
  *
  * <p>Bound: for each view since the last stable checkpoint one proposal with its batch, and {@code n} votes. Rule 8 of
  * docs/internals/minbft.md bounds the number of these views.
  */
 final class MinBftSlot {
-    /** What happened here in one view. */
+    /** The proposal and votes for this position in one view. */
     static final class InView {
         /** The primary's PREPARE; null until it was handled. */
         Verified<MinPrepare> proposal;
@@ -46,7 +46,7 @@ final class MinBftSlot {
     private final Map<View, InView> views = new TreeMap<>();
     private final Map<Digest, Batch> batches = new TreeMap<>();
     private long bytes;
-    /** What is committed here; null before. */
+    /** The digest of the committed batch; null until one is committed. */
     Digest decided;
 
     MinBftSlot(SequenceNumber sequenceNumber) {
@@ -89,7 +89,10 @@ final class MinBftSlot {
         return views.containsKey(view) && in(view).proposal != null && in(view).count() >= quorum;
     }
 
-    /** A COMMIT proves its PREPARE, also to a replica that cannot read the primary's stream. */
+    /**
+     * Whether a batch was proposed here in the view. A COMMIT proves its PREPARE, even to a replica that cannot read
+     * the primary's stream.
+     */
     boolean isProposedIn(View view) {
         return views.containsKey(view)
                 && (in(view).proposal != null || !in(view).votes.isEmpty());

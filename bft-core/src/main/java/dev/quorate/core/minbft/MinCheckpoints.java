@@ -49,8 +49,8 @@ final class MinCheckpoints extends Checkpoints {
     }
 
     /**
-     * A replica that is always a little behind still needs a state in each window, to forget the messages before it. It does not
-     * wait for one: that would leave it further behind.
+     * A replica that always lags a little must still store a state in each window, so that it can discard earlier
+     * messages. It does not wait for a write in progress, which would leave it further behind.
      */
     @Override
     public boolean isDue(SequenceNumber at) {
@@ -70,9 +70,10 @@ final class MinCheckpoints extends Checkpoints {
     }
 
     /**
-     * The certificate that moves a start furthest. Of equal ones, that with more signers may move the other starts further.
+     * The certificate that advances a start furthest. Ties go to the one with more signers, which may advance the other
+     * starts further.
      *
-     * @param gain how far a certificate would move them
+     * @param gain how far a certificate would advance a start
      */
     StableCertificate best(ToLongFunction<StableCertificate> gain) {
         return proofs().stream()

@@ -11,7 +11,7 @@ import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.ReplicaMessage;
 import java.util.Optional;
 
-/** What the messages of a stream have in common. */
+/** Accessors for the fields that stream messages share. */
 final class MinMessages {
     private MinMessages() {}
 

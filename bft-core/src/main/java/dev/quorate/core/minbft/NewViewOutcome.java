@@ -11,11 +11,17 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** The beginning that follows from a NEW-VIEW: rule 7 of docs/internals/minbft.md. By L8 of the argument, it loses nothing. */
+/**
+ * Computes the beginning that follows from a NEW-VIEW: rule 7 of docs/internals/minbft.md. By L8 of the correctness
+ * argument, it preserves every committed batch.
+ */
 final class NewViewOutcome {
     private NewViewOutcome() {}
 
-    /** At each position above the checkpoint, the vote with the highest view, and within a view that with the lowest counter. */
+    /**
+     * For each position above the checkpoint, picks the vote with the highest view, and then the lowest PREPARE
+     * counter.
+     */
     static Beginning of(MinNewView newView, long counter, Streams streams, MinBftParts rules) {
         SequenceNumber low = newView.low();
         NavigableMap<SequenceNumber, Vote> best = new TreeMap<>();

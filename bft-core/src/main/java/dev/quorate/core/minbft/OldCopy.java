@@ -6,9 +6,10 @@ import dev.quorate.core.smr.replica.ReplicaParts;
 import dev.quorate.core.wire.Sealer;
 
 /**
- * Detects that this replica runs on an old copy of its store and its USIG, or also ran elsewhere. Its USIG would then repeat
- * counters, and the other replicas would ignore the new messages. Two things prove it, and no faulty replica can forge them: an
- * own message with a counter that the USIG has not reached, and a start of the own stream beyond it.
+ * Detects that this replica runs on an old copy of its store and its USIG, or also ran elsewhere. Its USIG would then
+ * repeat counters, and the other replicas would ignore the new messages. Two things prove it, and no faulty replica can
+ * forge them: one of this replica's messages with a counter that the USIG has not reached, and a start of its stream
+ * beyond the USIG's counter.
  */
 final class OldCopy {
     private final ReplicaParts parts;
@@ -23,7 +24,7 @@ final class OldCopy {
     /**
      * Stops this replica if its USIG has not certified everything before {@code place}.
      *
-     * @param place where the others go on in this replica's stream
+     * @param place the place in this replica's stream that its peers expect next
      */
     void requireCertifiedBefore(long place) {
         if (place <= known || parts.mode.get() == Mode.REJOINING) {

@@ -17,14 +17,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Garbage collection (Veronese et al. 2013, section 4.4; rules 9 to 11 of docs/internals/minbft.md). Once in a window the primary orders
- * CHECKPOINTs that say where the streams start, and replicas forget what lies before. A replica that knows much better CHECKPOINTs
- * asks to have them ordered, and all replicas time that like a request.
+ * Garbage collection (Veronese et al. 2013, section 4.4; rules 9 to 11 of docs/internals/minbft.md). Once per window,
+ * the primary orders CHECKPOINTs that say where the streams start, and replicas discard all earlier messages. A replica
+ * that holds CHECKPOINTs that would advance a start much further asks to have them ordered, and the backups time the
+ * wait as they do for a request.
  *
- * <p>Bound: one certificate of each replica waits. The primary orders at most one for each replica in a status interval.
+ * <p>Bound: one pending certificate per replica. The primary orders at most one per replica and status interval.
  */
 final class OrderedStarts {
-    /** A certificate is overdue if it moves a start by more than so many windows. */
+    /** A certificate is overdue if it would advance a start by more than this many windows. */
     private static final int OVERDUE_WINDOWS = 4;
 
     private final ReplicaParts parts;
@@ -36,19 +37,19 @@ final class OrderedStarts {
 
     /** The certificates that replicas want ordered, oldest first. They are dropped only at a tick. */
     private final Map<ReplicaId, StableCertificate> wanted = new LinkedHashMap<>();
-    /** The one that this replica has sent and is timing in this view; null if there is none. */
+    /** The certificate that this replica has broadcast and is timing in this view; null if there is none. */
     private StableCertificate awaited;
-    /** For how many ticks the primary has ordered other things meanwhile. */
+    /** The number of ticks in which other batches were ordered while {@link #awaited} was pending. */
     private long ticks;
 
     private final BackOff repeating;
     private SequenceNumber scheduledBefore = SequenceNumber.ZERO;
 
-    /** Where this replica proposed starts last in this view. */
+    /** The position of this replica's last STARTS proposal in this view. */
     private SequenceNumber proposedAt = SequenceNumber.ZERO;
-    /** The stable checkpoint when it last proposed its own certificate. */
+    /** The stable checkpoint when this replica last proposed its own certificate. */
     private SequenceNumber ownAt = SequenceNumber.ZERO;
-    /** The stable checkpoint when it last found nothing to propose; null if it has to look again. Looking takes time. */
+    /** The stable checkpoint at which the costly search for a certificate last found none; null to search again. */
     private SequenceNumber nothingAt;
 
     OrderedStarts(ReplicaParts parts, Streams streams, OldCopy oldCopy) {
@@ -62,7 +63,7 @@ final class OrderedStarts {
         checkpoints.set(streams::positionsAfter);
     }
 
-    /** Replicas with the same state decide alike. So the primary orders whatever a correct backup waits for. */
+    /** Depends only on replicated state, so the primary orders any certificate that a correct backup is waiting for. */
     private boolean isOverdue(StableCertificate certificate) {
         return replicated.gain(certificate) > OVERDUE_WINDOWS * parts.window.length();
     }
@@ -86,7 +87,10 @@ final class OrderedStarts {
 
     // --- the primary
 
-    /** The starts to propose at {@code at}, if any. The last ones have to execute first: they may leave nothing to do. */
+    /**
+     * The STARTS batch to propose at {@code at}, if any. The previous one must execute first, because it may make
+     * another unnecessary.
+     */
     Optional<Batch> batchAt(SequenceNumber at) {
         SequenceNumber stable = parts.window.low();
         if (stable.equals(nothingAt) || proposedAt.isAfter(parts.execution.scheduled())) {
@@ -127,9 +131,10 @@ final class OrderedStarts {
     }
 
     /**
-     * Sends a certificate in this replica's own name, because a faulty replica may have hidden it from the primary. Streams grow
-     * only while batches are ordered, so other time does not count, and an idle cluster repeats nothing. But a backup that
-     * asks for another view goes on repeating: its complaint ends only when the starts move.
+     * Broadcasts a certificate in this replica's own name, because a faulty replica may have hidden it from the
+     * primary. Streams grow only while batches are ordered, so only that time counts, and an idle cluster does not
+     * retransmit. A backup that wants a view change does keep retransmitting, because its complaint ends only when the
+     * starts advance.
      */
     private void await(StableCertificate oldest, boolean hasMoved) {
         boolean isNew = !oldest.equals(awaited);
@@ -147,12 +152,15 @@ final class OrderedStarts {
 
     // --- all replicas
 
-    /** A replica that executes starts forgets messages. So nothing that they concern may still be open. */
+    /**
+     * Learns the certificate in a proposed STARTS. Executing it discards messages, so their positions must be stable
+     * first.
+     */
     void onProposed(Batch batch) {
         batch.ofReplica().flatMap(replicated::certificateIn).ifPresent(checkpoints::learn);
     }
 
-    /** Forgets what lies before the starts of the last state that is stable and in the store. */
+    /** Discards the messages before the starts of the latest state that is both stable and stored. */
     void forget() {
         SequenceNumber state = stableAndStored();
         boolean isThere =
@@ -166,7 +174,7 @@ final class OrderedStarts {
         }
     }
 
-    /** The last state that a restart finds, or the stable one if that is lower; 0 if there is none. */
+    /** The position of the last stored state, or the stable checkpoint if that is lower; 0 if there is none. */
     private SequenceNumber stableAndStored() {
         SequenceNumber stored = checkpoints.states().stored();
         return stored.isAfter(parts.window.low()) ? parts.window.low() : stored;

@@ -37,7 +37,9 @@ final class Ordering implements Proposer.Ordering {
     private final Streams streams;
     private final OrderedStarts starts;
     private final ProposedBytes proposedBytes;
-    /** The last position that this replica's proposals take up, and the view. The PREPARE may still wait for its UI. */
+    /**
+     * The last position covered by this replica's proposals in {@link #proposedIn}. The PREPARE may still await its UI.
+     */
     private SequenceNumber proposed = SequenceNumber.ZERO;
 
     private View proposedIn;
@@ -78,8 +80,8 @@ final class Ordering implements Proposer.Ordering {
     }
 
     /**
-     * Until the streams are known, this replica may have proposed something else before a restart. And while its USIG is busy, the
-     * next batch grows.
+     * The primary waits until the streams are known, because it may have proposed another batch before a restart. It
+     * also waits while its USIG is busy, which lets the next batch grow.
      */
     @Override
     public boolean isReady() {
@@ -91,12 +93,11 @@ final class Ordering implements Proposer.Ordering {
         return starts.batchAt(at);
     }
 
-    /** A view was entered. */
     void onEntered() {
         starts.onEntered();
     }
 
-    /** This replica has proposed a batch, now or before a restart. */
+    /** Records a proposal that this replica has made, now or before a restart. */
     private void noteProposed(MinPrepare prepare) {
         View view = prepare.view();
         SequenceNumber at = prepare.sequenceNumber();
@@ -108,9 +109,10 @@ final class Ordering implements Proposer.Ordering {
     }
 
     /**
-     * The new primary passes over the first positions of its beginning, as far as it has seen them committed: each would cost every
-     * replica a UI. The others find the same votes in the streams, unless one of these holds more than they can read. With a fast
-     * USIG, it proposes them again if a stream is padded, or if that takes fewer bytes than the others would have to fetch.
+     * Skips the leading positions of the beginning that the new primary has seen committed, since each would cost every
+     * replica a UI. The backups find the same votes in the streams, so nothing is skipped if a stream exceeds their
+     * capacity. With a fast USIG, the primary proposes the positions again if a stream is padded, or if that takes
+     * fewer bytes than the backups would have to fetch.
      */
     void skipCommitted(Beginning beginning) {
         if (streams.all().stream().anyMatch(stream -> stream.capacity.isOverfull())) {
@@ -138,7 +140,7 @@ final class Ordering implements Proposer.Ordering {
                 .isPresent();
     }
 
-    /** The bytes of the batches that the primary could pass over. */
+    /** The bytes of the batches that the primary could skip. */
     private long committedBytes(Beginning beginning) {
         long bytes = 0;
         for (SequenceNumber at = Collections.max(List.of(parts.window.low(), proposed(beginning.view())))
@@ -158,7 +160,10 @@ final class Ordering implements Proposer.Ordering {
         return log.find(at).flatMap(MinBftSlot::committedBatch).isPresent();
     }
 
-    /** The last position that this replica proposed or passed over as the primary of {@code view}, or the one before the view's first. */
+    /**
+     * The last position that this replica proposed or skipped as the primary of {@code view}, or the one before the
+     * view's first.
+     */
     SequenceNumber proposed(View view) {
         if (view.equals(proposedIn)) {
             return proposed;
@@ -172,7 +177,7 @@ final class Ordering implements Proposer.Ordering {
                 .orElse(parts.window.low());
     }
 
-    /** The next message in the primary's stream is a PREPARE, and it counts. */
+    /** Handles a PREPARE that counts, in the order of the primary's stream. */
     void onPrepare(Verified<MinPrepare> received) {
         MinPrepare prepare = received.message();
         SequenceNumber at = prepare.sequenceNumber();
@@ -249,7 +254,10 @@ final class Ordering implements Proposer.Ordering {
         }
     }
 
-    /** Votes for all held proposals of its view, after entering it or when the time of an old proposal may have come. */
+    /**
+     * Tries to vote for every held proposal of the current view. Called on entering the view, and on each tick because
+     * a proposal's timestamp may no longer be in the future.
+     */
     void voteForHeld() {
         for (SequenceNumber at = parts.window.low().next();
                 !at.isAfter(log.highest()) && log.accepts(at);
@@ -258,7 +266,7 @@ final class Ordering implements Proposer.Ordering {
         }
     }
 
-    /** The next message in a backup's stream is a COMMIT, and it counts. */
+    /** Handles a COMMIT that counts, in the order of its sender's stream. */
     void onCommit(Verified<MinCommit> received) {
         MinCommit commit = received.message();
         MinPrepare prepare = commit.prepare();
@@ -268,7 +276,7 @@ final class Ordering implements Proposer.Ordering {
         MinBftSlot slot = log.slot(prepare.sequenceNumber());
         slot.in(prepare.view()).votes.put(commit.replica(), commit.prepareUi().place());
         if (commit.replica().equals(parts.self)) {
-            slot.in(prepare.view()).voted = true; // Perhaps before a restart.
+            slot.in(prepare.view()).voted = true; // The vote may date from before a restart.
         }
         count(slot, prepare.view());
     }
@@ -281,7 +289,7 @@ final class Ordering implements Proposer.Ordering {
         }
     }
 
-    /** A batch is committed at a position. */
+    /** Records the committed batch, and halts if a different one is already committed at this position. */
     private void decide(MinBftSlot slot, View view, Digest digest) {
         if (slot.decided == null) {
             slot.decided = digest;

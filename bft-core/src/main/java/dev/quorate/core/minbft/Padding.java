@@ -14,14 +14,17 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Keeps a faulty replica's stream from filling the link between two correct ones (rule 24 of docs/internals/minbft.md). Whatever this
- * replica has had no use for is <i>padding</i>, and each stream's padding gets a small share of each link. A peer that is stuck may
- * need it after all, and gets it at full speed.
+ * Keeps a faulty replica's stream from filling the link between two correct ones (rule 24 of docs/internals/minbft.md).
+ * Messages that this replica has had no use for are <i>padding</i>, and each stream's padding gets a small share of
+ * each link. A peer that is stuck may need it after all, and gets it at full speed.
  *
  * <p>Bound: one counter for each peer and stream.
  */
 final class Padding {
-    /** The most that a share saves up. A larger batch does not pass, and its header follows once a checkpoint covers it. */
+    /**
+     * The most bytes that a share can accumulate. A larger batch is withheld, and its header is sent once a checkpoint
+     * covers it.
+     */
     private static final long BURST_BYTES = 64 << 10;
 
     private static final int SHARES_OF_FLOOR = 16;
@@ -29,10 +32,13 @@ final class Padding {
     /** A share also grows with each batch. Otherwise the votes behind the padding would pile up here on fast links (P4). */
     private static final long BYTES_PER_VOTE = 1 << 10;
 
-    /** Longer than a view change takes. These are configured timeouts, because faulty replicas can raise the present one. */
+    /**
+     * Longer than a view change takes. The unit is the configured view timeout, because faulty replicas can raise the
+     * current one.
+     */
     private static final int STUCK_TIMEOUTS = 3;
 
-    /** A peer's STATUS has shown it held up at this position, first and last at these ticks. */
+    /** The position at which a peer is stalled, and the first and last ticks at which its STATUS showed that. */
     private record Stall(SequenceNumber executed, long since, long until) {}
 
     private final ReplicaParts parts;
@@ -49,7 +55,7 @@ final class Padding {
 
     private long earnedByTicks;
 
-    /** The next counter of this replica's stream at the last tick, and for how many ticks it has had no work. */
+    /** The next counter of this replica's stream at the last tick, used to detect that the replica is idle. */
     private long lastNext;
 
     private long idleTicks;
@@ -74,7 +80,7 @@ final class Padding {
         earnedByTicks += idleTicks >= stuckTicks ? bytesPerIdleTick : bytesPerTick;
     }
 
-    /** A peer is held up while it executes nothing, and either waits for a view or is behind this replica. */
+    /** Tracks stalls. A peer is stalled if it executes nothing while it waits for a view or is behind this replica. */
     void onStatus(MinStatus status) {
         if (!status.waiting() && !parts.execution.executed().isAfter(status.executed())) {
             stalls.remove(status.replica());
@@ -87,9 +93,9 @@ final class Padding {
     }
 
     /**
-     * Whether a message may be passed on to a peer. Padding is then charged to its stream's share.
+     * Whether a message may be forwarded to a peer. Padding is then charged to its stream's share.
      *
-     * @param extraBytes what is sent along with it
+     * @param extraBytes the size of the BEGIN that accompanies the message, if any
      */
     boolean admits(ReplicaId peer, Stream stream, Verified<? extends ReplicaMessage> message, long extraBytes) {
         if (stream == own || stream.of.equals(peer) || isStuck(peer) || isOfUse(stream, message)) {
@@ -115,8 +121,9 @@ final class Padding {
     }
 
     /**
-     * Rule 3 lets no more messages count than a correct replica could send. But a former primary can stay in its view and go on
-     * proposing, so a batch also needs a correct replica's vote.
+     * Whether a message is useful rather than padding. Rule 3 limits the messages that count to those that a correct
+     * replica could send. But a former primary can stay in its view and keep proposing, so a batch also needs a correct
+     * replica's vote.
      */
     private boolean isOfUse(Stream stream, Verified<? extends ReplicaMessage> message) {
         long counter = message.ui().place();

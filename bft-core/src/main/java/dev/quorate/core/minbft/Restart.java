@@ -21,9 +21,9 @@ record Restart(ReplicaParts parts, Streams streams, ViewChanges viewChanges, Sto
         if (!memory.states().isEmpty() || parts.window.low().equals(SequenceNumber.ZERO)) {
             replicated().at(parts.window.low()).ifPresent(starts -> startStreams(epoch, starts));
         }
-        // Outside of a view this replica does not vote, so it sends nothing meanwhile.
+        // A replica votes only in an active view, so this keeps it silent during the replay.
         parts.synchronizer.resume(View.ZERO, false);
-        // Messages that were stored again stand behind later ones.
+        // Sort by counter, because rewritten messages follow newer ones in the store.
         List<Verified<ReplicaMessage>> said = records.stream()
                 .filter(record -> MinMessages.isOfStream(record.message()))
                 .map(record -> record.as(ReplicaMessage.class))

@@ -13,21 +13,23 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * The sender of a stream, as its handled messages show it: its view, its votes there, and so what it may send next. This is rule 3
- * of docs/internals/minbft.md. A message that does not {@linkplain #counts count} only takes up its counter.
+ * Tracks the view and votes of a stream's sender, to decide which messages it may send next. This is rule 3 of
+ * docs/internals/minbft.md. A message that does not {@linkplain #counts count} only uses up its counter.
  */
 final class Sender {
     private final MinBftParts rules;
     private final long window;
 
-    /** The checkpoint to which the stream's start belongs. Votes up to there decide nothing any more. */
+    /** The checkpoint to which the stream's start belongs. Votes at or below it no longer matter. */
     private SequenceNumber settled = SequenceNumber.ZERO;
 
     /** Up to this view, the sender may have sent another NEW-VIEW before this replica joined the stream. */
     private View doubtful = View.ZERO;
 
     private View view = View.ZERO;
-    /** Whether this replica has handled all that the sender sent in that view. */
+    /**
+     * Whether this replica has handled the stream since the sender moved to {@link #view}, rather than joining later.
+     */
     private boolean followed = true;
 
     private Optional<MinNewView> newView = Optional.empty();
@@ -35,7 +37,7 @@ final class Sender {
     /** The header of the last PREPARE of the sender as the primary of its view; null if there is none. */
     private MinPrepare proposed;
 
-    /** Up to this position, the sender proposes again what its view begins with. */
+    /** The last position that the beginning of the sender's view requires it to propose again. */
     private SequenceNumber demanded = SequenceNumber.ZERO;
 
     /** The positions at which the sender voted in its view, up to a window below the highest one. */
@@ -46,7 +48,7 @@ final class Sender {
         this.window = window;
     }
 
-    /** The view for which the sender left last. */
+    /** The latest view that the sender has moved to. */
     View view() {
         return view;
     }
@@ -108,7 +110,10 @@ final class Sender {
         return prepare.sequenceNumber().isAfter(proposed != null ? proposed.sequenceNumber() : low);
     }
 
-    /** No correct replica votes more than a window below its highest vote: its stable checkpoint is above that. */
+    /**
+     * Whether this is the sender's first vote at the position. A vote a window or more below its highest one is
+     * refused, because a correct replica's stable checkpoint covers that position.
+     */
     private boolean isFirst(SequenceNumber at) {
         return !voted.contains(at) && (voted.isEmpty() || at.plus(window).isAfter(voted.last()));
     }
@@ -143,9 +148,9 @@ final class Sender {
         return prepare.view().equals(view) && prepare.sequenceNumber().isAfter(demanded);
     }
 
-    // --- what moves it
+    // --- state changes
 
-    /** A message that counts has been handled. */
+    /** Updates the sender's state with a handled message that counts. */
     void note(ReplicaMessage said, long counter, Optional<Beginning> beginning) {
         if (said instanceof MinViewChange viewChange) {
             goTo(viewChange.view(), true);
@@ -166,23 +171,23 @@ final class Sender {
         }
     }
 
-    /** Votes up to {@code checkpoint} decide nothing any more. */
+    /** Marks votes at or below {@code checkpoint} as no longer relevant. */
     void settle(SequenceNumber checkpoint) {
         settled = checkpoint;
     }
 
     /**
-     * This replica joins the stream in the middle.
+     * Resets the sender's state when this replica joins the stream in the middle.
      *
-     * @param there the view of the last VIEW-CHANGE that it knows before that place
-     * @param lastKnown the highest view for which the sender may have left before that place
+     * @param there the view of the last known VIEW-CHANGE before the new start
+     * @param lastKnown the highest view that the sender may have moved to before the new start
      */
     void joinIn(View there, View lastKnown) {
         doubtful = lastKnown;
         goTo(there, false);
     }
 
-    /** The sender is this replica, which has restarted, and {@code newest} is the last message that it sent. */
+    /** Restores this replica's own state after a restart from {@code newest}, the last message that it sent. */
     void resume(ReplicaMessage newest, long counter) {
         if (!(newest instanceof MinPast)) {
             goTo(MinMessages.viewOf(newest), true);

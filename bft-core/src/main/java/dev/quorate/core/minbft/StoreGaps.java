@@ -6,7 +6,10 @@ import dev.quorate.core.message.StreamPosition;
 import java.util.List;
 import java.util.Optional;
 
-/** What a store may lack although nothing was lost. The default methods describe a store of this release, which lacks nothing. */
+/**
+ * Describes records that an intact store of an earlier release may lack. The default methods describe a store of this
+ * release, which lacks nothing.
+ */
 public interface StoreGaps {
     StoreGaps NONE = new StoreGaps() {};
 

@@ -25,10 +25,11 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * The stream of one replica: what it sends with its USIG, in the order of the counters (Veronese et al. 2013, section 4.2).
- * Every replica handles it strictly in that order, so a faulty sender cannot hide a message from some.
+ * The stream of one replica: its messages with UIs, in counter order (Veronese et al. 2013, section 4.2). Every replica
+ * handles it strictly in that order, so a faulty sender cannot hide a message from some of its peers.
  *
- * <p>{@link Sender} decides which messages count. {@link Waiting} bounds those that wait, and {@link StreamCapacity} the handled ones.
+ * <p>{@link Sender} decides which messages count. {@link Waiting} bounds those that wait, and {@link StreamCapacity}
+ * the handled ones.
  */
 final class Stream {
     final ReplicaId of;
@@ -37,19 +38,19 @@ final class Stream {
     final Sender sender;
     /** All handled messages from the start on, without a gap. */
     final NavigableMap<Long, Verified<? extends ReplicaMessage>> log = new TreeMap<>();
-    /** Those of them that do not count. */
+    /** The counters of the messages in {@link #log} that do not count. */
     private final NavigableSet<Long> idle = new TreeSet<>();
 
     final StreamCapacity capacity;
 
-    /** Until which stable checkpoint the store keeps each message; only those stored since the last restart. */
+    /** For each message stored since the last restart, the stable checkpoint up to which the store retains it. */
     final NavigableMap<Long, SequenceNumber> durableUpTo = new TreeMap<>();
 
     private final Waiting waiting;
     private long start = 1;
     private long next = 1;
     private long paddingBytes;
-    /** The last message on which this replica has based a view as the primary. */
+    /** The counter of the last message on which this replica has based a view as the primary. */
     private long reliedOn;
 
     /** The first message of the {@link #shownView}, without its batch. */
@@ -76,15 +77,15 @@ final class Stream {
         return next;
     }
 
-    // --- what waits
+    // --- waiting messages
 
-    /** Keeps a message from the store until its turn. It does not count for the limits, as perhaps nobody else has it. */
+    /** Queues a recovered message. It is exempt from the limits, because no other replica may have a copy. */
     boolean offerStored(long counter, Verified<? extends ReplicaMessage> message) {
         waiting.addCapacityFor(message);
         return offer(counter, message);
     }
 
-    /** Keeps a message until its turn; false if it has been handled, or is here already. */
+    /** Queues a message until its turn. Returns false if it is already handled or queued. */
     boolean offer(long counter, Verified<? extends ReplicaMessage> message) {
         return counter >= next && waiting.add(counter, message);
     }
@@ -96,8 +97,8 @@ final class Stream {
     }
 
     /**
-     * The messages that have to outlast a restart or an epoch: those that were handled. Those that wait can be fetched again,
-     * unless they are this replica's own, which may exist nowhere else.
+     * The messages that must survive a restart or an epoch change: all handled ones, and this replica's own waiting
+     * ones, which may exist nowhere else. A peer's waiting messages can be fetched again.
      */
     List<Verified<? extends ReplicaMessage>> lasting() {
         List<Verified<? extends ReplicaMessage>> all = new ArrayList<>(log.values());
@@ -107,7 +108,7 @@ final class Stream {
         return all;
     }
 
-    /** The message whose turn it is, if it is here. */
+    /** The next message to handle, if it has arrived. */
     Optional<Verified<? extends ReplicaMessage>> peek() {
         Map.Entry<Long, Verified<? extends ReplicaMessage>> first = waiting.first();
         return first != null && rules.hasItsTurn(first.getKey(), next)
@@ -138,7 +139,7 @@ final class Stream {
         return waiting.first() != null && peek().isEmpty();
     }
 
-    // --- what is handled
+    // --- handled messages
 
     /** Whether the message whose turn it is {@linkplain Sender#counts counts}. */
     boolean counts(ReplicaMessage message, Optional<Beginning> beginning) {
@@ -152,13 +153,13 @@ final class Stream {
         } else if (!counts) {
             return capacity.hasCapacityForIgnored(said);
         }
-        // The primary has no choice about what it proposes again.
+        // Batches that the beginning demands are exempt, because the primary has to propose them.
         return !(said.message() instanceof MinPrepare prepare)
                 || !prepare.sequenceNumber().isAfter(beginning.orElseThrow().high())
                 || capacity.hasCapacityFor(prepare);
     }
 
-    /** Accounts for the room that a handled message takes. */
+    /** Charges a handled message to the stream's quotas. */
     private void weigh(long counter, Verified<? extends ReplicaMessage> said) {
         paddingBytes += idle.contains(counter) ? StreamCapacity.weight(said) : 0;
         if (idle.contains(counter) || sender.isSettled(said.message())) {
@@ -181,7 +182,7 @@ final class Stream {
         log.forEach(this::weigh);
     }
 
-    /** The next message has been judged. */
+    /** Moves the next waiting message to the log, and updates the sender's state if the message counts. */
     void advance(boolean counts, Optional<Beginning> beginning) {
         Map.Entry<Long, Verified<? extends ReplicaMessage>> first = waiting.takeFirst();
         log.put(first.getKey(), first.getValue());
@@ -201,7 +202,10 @@ final class Stream {
         return log.containsKey(counter) && !idle.contains(counter);
     }
 
-    /** The others have to read this stream up to the last such message that counts, so none of that is {@link Padding}. */
+    /**
+     * Exempts the stream from the {@link Padding} limit up to the last message that counts and matches
+     * {@code isNeeded}, because the other replicas must read that far.
+     */
     void relyOn(Predicate<ReplicaMessage> isNeeded) {
         log.tailMap(reliedOn, false).forEach((counter, said) -> {
             if (!idle.contains(counter) && isNeeded.test(said.message())) {
@@ -214,7 +218,7 @@ final class Stream {
         return counter <= reliedOn;
     }
 
-    /** What its messages that do not count take up. */
+    /** The memory used by handled messages that do not count. */
     long paddingBytes() {
         return paddingBytes;
     }
@@ -256,9 +260,9 @@ final class Stream {
         return votes;
     }
 
-    // --- where it begins
+    // --- the start
 
-    /** An epoch begins. From {@code place} on, messages may still be from an earlier one. */
+    /** Sets the start for a new epoch. Messages from {@code place} on may still belong to an earlier epoch. */
     void beginAt(long place) {
         start = place;
         goOnAt(place);
@@ -270,16 +274,16 @@ final class Stream {
     }
 
     /**
-     * Forgets everything before {@code position}: it concerns nothing above {@code after}. If this replica has not handled the
-     * stream up to there, it joins it in the middle.
+     * Discards the messages before {@code position}, none of which concerns a position above {@code after}. If this
+     * replica has not handled the stream up to there, it joins it in the middle.
      *
-     * @param lastKnown the highest view for which the sender may have left before {@code position}
+     * @param lastKnown the highest view that the sender may have moved to before {@code position}
      */
     void startFrom(StreamPosition position, SequenceNumber after, View lastKnown) {
         if (position.counter() > start) {
             moveStart(position, after, lastKnown);
         }
-        // This replica's own votes still show where it has to go on.
+        // This replica's own votes stay unsettled, because they show where it must resume.
         if (!isOwn) {
             sender.settle(after);
         }

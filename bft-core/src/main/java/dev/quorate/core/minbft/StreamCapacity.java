@@ -7,9 +7,10 @@ import dev.quorate.core.smr.replica.ProposedBytes;
 import dev.quorate.core.wire.Verified;
 
 /**
- * Bounds the bytes of one stream's handled messages. Batches in the window have {@code windowBytes}. Messages that only fill their
- * counters are <i>ignored</i>, and have a quota of their own. Replicas with the same starts count nearly the same, wherever
- * they joined the stream, and {@link #grow} makes up for the rest. So all can read a stream that a new primary has room for.
+ * Bounds the bytes of one stream's handled messages. Batches in the window are limited to {@code windowBytes}. Messages
+ * that only fill their counters are <i>ignored</i>, and have a quota of their own. Replicas with the same starts
+ * compute nearly the same totals, wherever they joined the stream, and {@link #grow} covers the difference. Every
+ * replica can therefore read a stream that a new primary has room for.
  */
 final class StreamCapacity {
     private static final long IGNORED_BYTES = 16 << 20;
@@ -17,7 +18,7 @@ final class StreamCapacity {
     /** The size of a vote with the largest UIs. */
     private static final long VOTE_BYTES = 4096;
 
-    /** What a message takes up beside its frame. */
+    /** The memory that a message uses in addition to its frame. */
     private static final long OVERHEAD_BYTES = 512;
 
     private static final long GROWTH_BYTES = 16 << 10;
@@ -36,20 +37,21 @@ final class StreamCapacity {
         empty();
     }
 
-    /** The start has moved, so the usual room is enough again. */
+    /** Restores the default quota after the start has advanced. */
     void shrink() {
         mostIgnoredBytes = usual;
     }
 
-    /** Forgets what was added. */
+    /** Resets the usage to zero. */
     void empty() {
         ignoredBytes = 0;
         proposed = new ProposedBytes(limits);
     }
 
     /**
-     * A status interval has passed without a view. While a correct replica was away, faulty ones may have kept the starts from
-     * moving. Then a correct stream can have any amount of ignored messages, and no view begins until all have read it.
+     * Raises an exhausted quota, once per status interval without an active view. Faulty replicas may have held the
+     * starts back while a correct replica was down. A correct stream can then hold any amount of ignored messages, and
+     * no view begins until all replicas have read it.
      */
     void grow() {
         if (hasRefused || isOverfull()) {
@@ -71,7 +73,10 @@ final class StreamCapacity {
         return Footprint.of(message.frame().length()) + OVERHEAD_BYTES;
     }
 
-    /** Whether votes have become ignored after they were handled, and more of them than another replica could read now. */
+    /**
+     * Whether ignored messages exceed the quota, so that another replica could not read the stream now. This happens
+     * when votes become ignored after they were handled.
+     */
     boolean isOverfull() {
         return ignoredBytes > mostIgnoredBytes;
     }
@@ -88,7 +93,10 @@ final class StreamCapacity {
         }
     }
 
-    /** A batch without requests counts as 0 bytes: a correct primary proposes such ones when it has no room. */
+    /**
+     * The bytes that a proposal is charged. A batch without requests is free, because a correct primary proposes those
+     * even when its quota is exhausted.
+     */
     static int lengthOf(MinPrepare prepare) {
         return prepare.batch()
                 .filter(batch -> !batch.requests().isEmpty())

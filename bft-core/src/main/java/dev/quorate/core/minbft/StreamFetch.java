@@ -12,11 +12,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Decides whom to ask for the missing messages of one stream. An answer can have megabytes, so no peer is asked while its last answer is
- * {@linkplain InTransit in transit}, and a stream with batches is asked of one peer at a time.
+ * Decides whom to ask for the missing messages of one stream. An answer can have megabytes, so no peer is asked while
+ * its last answer is {@linkplain InTransit in transit}, and a stream with batches is requested from one peer at a time.
  *
- * <p>That peer may be faulty. So {@code f+1} peers are asked once the stream has stood still for half a view timeout, and at once during
- * a view change, which has no time to try them in turn. A peer that trickles is no longer counted after a tenure.
+ * <p>That peer may be faulty. So {@code f+1} peers are asked once the stream has stalled for half a view timeout, and
+ * at once during a view change, which has no time to try them in turn. After a tenure, a peer that is still trickling
+ * its answer no longer counts towards these numbers.
  *
  * <p>Bound: one claim and one request for each peer.
  */
@@ -31,7 +32,7 @@ final class StreamFetch {
 
     private final Map<ReplicaId, Request> requests = new TreeMap<>();
 
-    /** The counter that was last asked for, and since which tick. */
+    /** The stream's next counter at the last fetch, which has been awaited since the tick {@link #awaitedSince}. */
     private long awaited;
 
     private long awaitedSince;
@@ -54,7 +55,7 @@ final class StreamFetch {
         return stream.at(stream.last() + 1).isEmpty() ? List.copyOf(claims.keySet()) : List.of();
     }
 
-    /** Asks at most {@code most} of the candidates for the stream from these counters on, the first candidates first. */
+    /** Requests the stream from each of these counters on. Asks at most {@code most} candidates, in list order. */
     void ask(List<ReplicaId> candidates, int most, List<Long> counters) {
         long now = parts.readings.ticks();
         if (awaited != stream.next()) {
@@ -83,7 +84,10 @@ final class StreamFetch {
         }
     }
 
-    /** A peer's budget is renewed once in a status interval, so it is not asked more often. */
+    /**
+     * Whether a request is finished. It lasts at least until the next tick, because a peer renews its budget only once
+     * per status interval.
+     */
     private boolean isOver(ReplicaId peer, Request request) {
         return request.sentAt < parts.readings.ticks()
                 && (!parts.synchronizer.isConnected(peer) || parts.inTransit.hasPassed(peer, request.mark));

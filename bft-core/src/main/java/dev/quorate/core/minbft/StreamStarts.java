@@ -26,18 +26,19 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Where the streams of MinBFT start: replicated state, so that all replicas with the same state start them at the same places.
- * The primary orders certificates whose signers name these places. Of {@code f+1} signers, one is correct.
+ * Where the streams of MinBFT start: replicated state, so that all replicas with the same state start them at the same
+ * places. The primary orders certificates whose signers name these places. Of {@code f+1} signers, one is correct.
  *
- * <p>Bound: one for each checkpoint of a window.
+ * <p>Bound: one set of starts per checkpoint in a window.
  */
 public class StreamStarts implements ProtocolState {
     /**
      * Where the streams start.
      *
-     * @param after no message before these places concerns a position above this
-     * @param positions for each replica in the order of the ids
-     * @param lastViews likewise, the highest view for which a replica had left, according to any signer: one of them is correct
+     * @param after the checkpoint that covers all messages before the starts
+     * @param positions each stream's start, in order of replica id
+     * @param lastViews in the same order, the highest view that any signer reports the replica to have moved to; at
+     *     least one signer is correct
      */
     record Starts(SequenceNumber after, List<StreamPosition> positions, List<View> lastViews) {
         Starts {
@@ -115,7 +116,7 @@ public class StreamStarts implements ProtocolState {
         }
     }
 
-    /** By how many messages a certificate would move the start that it moves furthest; 0 if this replica has no state. */
+    /** The most messages by which a certificate would advance any start; 0 if this replica has no state. */
     long gain(StableCertificate certificate) {
         if (current == null) {
             return 0;
@@ -129,8 +130,8 @@ public class StreamStarts implements ProtocolState {
     }
 
     /**
-     * The starts that executing a certificate would produce. An older one counts, too. Otherwise a useless certificate for each
-     * checkpoint could keep all good ones out. To be called only if this replica has a state.
+     * The starts that executing a certificate would produce. Older certificates count too, or ordering a useless
+     * certificate for each checkpoint could block all useful ones. To be called only if this replica has a state.
      */
     Starts with(StableCertificate certificate) {
         SequenceNumber at = certificate.sequenceNumber();
@@ -156,7 +157,8 @@ public class StreamStarts implements ProtocolState {
     }
 
     /**
-     * Where a stream starts: no later than the place that a correct signer names. And the last VIEW-CHANGE before it.
+     * Computes a stream's start and the last VIEW-CHANGE before it. The start is no later than a place that a correct
+     * signer names.
      *
      * @param weak {@code f+1}
      */
@@ -170,7 +172,7 @@ public class StreamStarts implements ProtocolState {
                 .sorted(Comparator.reverseOrder())
                 .toList()
                 .get(weak - 1);
-        // A UI proves each of them, so the highest one before the start counts, whoever names it.
+        // Each VIEW-CHANGE is proven by its UI, so take the highest one before the start from any signer.
         Optional<StreamPosition.Left> left = named.stream()
                 .flatMap(position -> position.left().stream())
                 .filter(before -> before.ui().place() < counter)
@@ -184,9 +186,9 @@ public class StreamStarts implements ProtocolState {
                 .map(signer -> signer.streams().get(of.value()));
     }
 
-    // --- as part of a state
+    // --- snapshots
 
-    /** What belongs to the state at a checkpoint; empty before anything was ordered. */
+    /** Encodes the starts for the state at a checkpoint; empty until the first STARTS or epoch change. */
     @Override
     public Bytes snapshot(SequenceNumber checkpoint) {
         if (current == null || config.usig().isEmpty()) {

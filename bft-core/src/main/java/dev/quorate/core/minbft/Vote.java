@@ -5,9 +5,9 @@ import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.ReplicaMessage;
 import java.util.Optional;
 
-/** What a PREPARE or a COMMIT votes for: a PREPARE, with its counter in the primary's stream. */
+/** The proposal that a PREPARE or COMMIT votes for, with its counter in the primary's stream. */
 record Vote(MinPrepare prepare, long counter) {
-    /** The vote in the message with that counter; empty if it is none. */
+    /** The vote in the message with that counter; empty if the message is not a vote. */
     static Optional<Vote> in(ReplicaMessage message, long counter) {
         return MinMessages.proposalIn(message)
                 .map(prepare -> new Vote(

@@ -12,7 +12,8 @@ import java.util.function.UnaryOperator;
 /**
  * The messages of one stream that wait for their turn, by their counters.
  *
- * <p>Bound: {@value #MESSAGES} messages or {@value #BYTES} bytes. Beyond that, the last ones are dropped and fetched again.
+ * <p>Bound: {@value #MESSAGES} messages or {@value #BYTES} bytes. Beyond that, those with the highest counters are
+ * dropped and fetched again.
  */
 final class Waiting {
     private static final int MESSAGES = 1024;
@@ -29,7 +30,7 @@ final class Waiting {
         this.isOwn = isOwn;
     }
 
-    /** Makes room for a message from the store, which perhaps nobody else has. The room goes when the message does. */
+    /** Raises the limits for a recovered message, which may exist nowhere else. They fall back as the queue drains. */
     void addCapacityFor(Verified<?> stored) {
         most++;
         mostBytes += weight(stored);
@@ -67,7 +68,7 @@ final class Waiting {
         }
     }
 
-    /** Null if it does not wait. */
+    /** The waiting message with this counter; null if there is none. */
     Verified<? extends ReplicaMessage> at(long counter) {
         return messages.get(counter);
     }

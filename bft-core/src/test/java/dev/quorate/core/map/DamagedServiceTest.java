@@ -178,7 +178,7 @@ class DamagedServiceTest {
 
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
-    void fieldsThatWereMadeFromTheDamageGiveNoSnapshot(boolean catches, boolean readsWhileWriting) throws IOException {
+    void aSnapshotFailsIfItReadsADamagedMap(boolean catches, boolean readsWhileWriting) throws IOException {
         service.catches = catches;
         service.readsWhileWriting = readsWhileWriting;
 

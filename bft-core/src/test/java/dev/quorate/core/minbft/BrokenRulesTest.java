@@ -38,7 +38,7 @@ final class BrokenRulesTest {
                             }
                         },
                         new OrderingTest(),
-                        OrderingTest::aBatchIsCommittedWhenAQuorumStandsBehindOnePrepare),
+                        OrderingTest::aBatchIsCommittedWhenAQuorumVotesForOnePrepare),
                 without(
                         "requests that execute again",
                         new MinBftParts() {
@@ -74,7 +74,7 @@ final class BrokenRulesTest {
                             }
                         },
                         new OrderingTest(),
-                        OrderingTest::v10WhatAReplicaVotesForAfterItsViewChangeDoesNotCount),
+                        OrderingTest::v10AVoteInAViewThatItsSenderHasLeftDoesNotCount),
                 without(
                         "two votes for a position",
                         new MinBftParts() {
@@ -84,7 +84,7 @@ final class BrokenRulesTest {
                             }
                         },
                         new OrderingTest(),
-                        OrderingTest::b2OfAReplicasVotesForAPositionTheFirstCounts),
+                        OrderingTest::b2OnlyAReplicasFirstVoteForAPositionCounts),
                 without(
                         "proposals in any order",
                         new MinBftParts() {
@@ -94,7 +94,7 @@ final class BrokenRulesTest {
                             }
                         },
                         new OrderingTest(),
-                        OrderingTest::p1OfAPrimarysProposalsForAPositionTheFirstCounts));
+                        OrderingTest::p1OnlyAPrimarysFirstProposalForAPositionCounts));
     }
 
     private static Stream<Arguments> views() {
@@ -121,7 +121,7 @@ final class BrokenRulesTest {
                             }
                         },
                         new ViewChangeTest(),
-                        ViewChangeTest::v5APrimaryThatDoesNotProposeWhatItsViewBeginsWithIsNotFollowed),
+                        ViewChangeTest::v5AProposalThatContradictsTheBeginningGetsNoVote),
                 without(
                         "the word of fewer replicas",
                         new MinBftParts() {
@@ -131,7 +131,7 @@ final class BrokenRulesTest {
                             }
                         },
                         new ViewChangeTest(),
-                        ViewChangeTest::aNewPrimaryProposesAgainWhatAnybodyStandsForAndFillsGaps),
+                        ViewChangeTest::aNewPrimaryProposesVotedBatchesAgainAndFillsGaps),
                 without(
                         "a beginning that one replica has found",
                         new MinBftParts() {
@@ -151,7 +151,7 @@ final class BrokenRulesTest {
                             }
                         },
                         new ViewChangeTest(),
-                        ViewChangeTest::v3OfWhatWasProposedInSeveralViewsThatOfTheHighestIsProposedAgain),
+                        ViewChangeTest::v3TheProposalOfTheHighestViewIsProposedAgain),
                 without(
                         "the highest counter",
                         new MinBftParts() {
@@ -161,7 +161,7 @@ final class BrokenRulesTest {
                             }
                         },
                         new ViewChangeTest(),
-                        ViewChangeTest::p1OfWhatWasProposedInOneViewTheFirstIsProposedAgain),
+                        ViewChangeTest::p1TheFirstProposalWithinAViewIsProposedAgain),
                 without(
                         "batches that nobody has",
                         new MinBftParts() {
@@ -171,7 +171,7 @@ final class BrokenRulesTest {
                             }
                         },
                         new ViewChangeTest(),
-                        ViewChangeTest::h7TheWordOfWhoStandsForABatchThatNobodyHasIsNotUsed));
+                        ViewChangeTest::h7AReplicaThatVotedForAnUnavailableBatchIsNotNamed));
     }
 
     private static Stream<Arguments> checkpoints() {
@@ -205,7 +205,7 @@ final class BrokenRulesTest {
                             }
                         },
                         new StartsTest(),
-                        StartsTest::u12ACheckpointNamesTheFirstMessagesThatConcernWhatIsAboveIt));
+                        StartsTest::u12ACheckpointNamesEachStreamsFirstMessageForALaterPosition));
     }
 
     @ParameterizedTest(name = "{0}")

@@ -29,7 +29,7 @@ final class CheckpointForProofTest {
     }
 
     @Test
-    void thePrimaryFillsUpToIt() {
+    void thePrimaryAdvancesToTheRequestedCheckpoint() {
         cluster.execute(1);
 
         ask();

@@ -50,7 +50,7 @@ final class EpochTest extends History {
 
     /** Replica 1 gets the NEW-VIEW of its forgotten life from a peer, and later leads a view with the same number. */
     @Test
-    void c6ANewViewOfAForgottenLifeIsNotTakenForItsOwn() {
+    void c6ANewViewFromBeforeARejoinIsNotMistakenForItsOwn() {
         begin(5);
         cluster.execute(2);
         replacePrimaryZero();
@@ -80,7 +80,7 @@ final class EpochTest extends History {
 
     /** Nobody else has what it said last: where that is missing its stream goes on nowhere. */
     @Test
-    void c6WhatAReplicaSaidLastIsPassedOnAcrossSeveralEpochs() {
+    void c6AReplicasLastMessagesAreForwardedAcrossSeveralEpochs() {
         begin(5);
         cluster.execute(5);
         cluster.lose((from, to, type) -> from == 1 && type == MessageType.MIN_COMMIT);
@@ -124,7 +124,7 @@ final class EpochTest extends History {
     }
 
     @Test
-    void c7WithMoreThanFReplicasWithoutMemoryNothingGoesOnAndTheySaySo() {
+    void c7IfMoreThanFReplicasLoseTheirStoresTheClusterStallsAndReportsIt() {
         begin(3);
         cluster.execute(5);
         machine(1).forget();
@@ -139,7 +139,7 @@ final class EpochTest extends History {
     /** It does not know yet from where on its own stream matters, so it cannot tell what it has said there. */
     @ParameterizedTest(name = "restarts every {1} ticks, after {0} requests")
     @CsvSource({"4, 2", "5, 5"})
-    void c5WhoLacksTheStateOfItsEpochSaysNothingTwice(int requests, int ticks) {
+    void c5AReplicaWithoutItsEpochsStateSendsNothingTwice(int requests, int ticks) {
         begin(5);
         cluster.execute(requests);
         cluster.cutOff(0);

@@ -175,7 +175,7 @@ final class ExaminersTest extends History {
     }
 
     @Property(tries = 40, seed = "1")
-    void u5WhatAViewBeginsWithDoesNotDependOnWhoLooks(@ForAll long seed) {
+    void u5AllReplicasComputeTheSameBeginning(@ForAll long seed) {
         draw(seed);
         beginAs(3, N);
         for (int view = 0; view < VIEWS; view++) {
@@ -195,7 +195,7 @@ final class ExaminersTest extends History {
     }
 
     @Property(tries = 40, seed = "1")
-    void u12WhatAViewBeginsWithDoesNotDependOnWhereAReplicaJoinedAStream(@ForAll long seed) {
+    void u12TheBeginningDoesNotDependOnWhereAReplicaJoinedAStream(@ForAll long seed) {
         Machine other = joinInTheMiddle(seed, UnaryOperator.identity());
 
         View last = new View(2);

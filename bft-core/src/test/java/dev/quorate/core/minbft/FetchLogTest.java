@@ -171,7 +171,7 @@ final class FetchLogTest extends Solo {
     }
 
     @Test
-    void aReplicaThatHearsOfAnotherFurtherOnSaysWhereItIs() {
+    void aReplicaSendsItsStatusWhenAPeerIsAhead() {
         start(2, 3);
         assertThat(ticks(1).sent(MinStatus.class)).isEmpty();
 
@@ -227,7 +227,7 @@ final class FetchLogTest extends Solo {
     }
 
     @Test
-    void u4ItsOwnMessageThatItsUsigHasNotCertifiedStopsIt() {
+    void u4AReplicaHaltsOnAnOwnMessageUnknownToItsUsig() {
         start(2, 3);
         on(prepare(0, 1, batch(1)));
         assertThat(on(last(MinCommit.class)).of(Effect.Halt.class)).isEmpty();

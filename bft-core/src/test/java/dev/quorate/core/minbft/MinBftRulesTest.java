@@ -118,7 +118,7 @@ class MinBftRulesTest {
     }
 
     @Test
-    void u12APositionLiesBehindTheViewChangeThatItNames() {
+    void u12AStreamPositionFollowsTheViewChangeThatItNames() {
         assertValid(behindTheFifth(6));
         assertRejected(MALFORMED, behindTheFifth(5));
     }

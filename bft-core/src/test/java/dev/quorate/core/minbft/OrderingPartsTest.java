@@ -153,7 +153,7 @@ final class OrderingPartsTest extends StreamParts {
     }
 
     @Test
-    void p9OnlyWhatAPrimaryChoosesCountsAgainstItsBytes() {
+    void p9OnlyNewProposalsCountAgainstWindowBytes() {
         int all = (int) (LIMITS.sectionBytes() + LIMITS.maxProposalBytes());
         int rest = 80_000;
         LongStream.range(0, all / rest).forEach(i -> bytes.add(FIRST, seq(1), rest));
@@ -206,7 +206,7 @@ final class OrderingPartsTest extends StreamParts {
     }
 
     @Test
-    void u6WhatOrderedStartsForgetIsStableFirst() {
+    void u6ProposedStartsMakeTheirCheckpointStable() {
         Batch batch = Batches.of(next(startsAt(5)));
 
         ordering.onPrepare(next(new MinPrepare(id(0), View.ZERO, seq(7), batch.digest(), 0, Optional.of(batch))));

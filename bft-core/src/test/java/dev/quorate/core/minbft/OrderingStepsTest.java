@@ -141,7 +141,7 @@ final class OrderingStepsTest extends Solo {
     }
 
     @Test
-    void c4AfterARestartAPrimaryGoesOnBehindItsLastProposal() {
+    void c4AfterARestartAPrimaryContinuesAfterItsLastProposal() {
         start(0, 3);
         on(request(1));
 
@@ -250,7 +250,7 @@ final class OrderingStepsTest extends Solo {
     // --- what peers ask for
 
     @Test
-    void t1APeerGetsWhatIsCommittedThoughItCannotBeExecutedYet() {
+    void t1APeerGetsCommittedBatchesThatCannotBeExecutedYet() {
         start(2, 3);
         on(prepare(0, 2, batch(1)));
 
@@ -261,7 +261,7 @@ final class OrderingStepsTest extends Solo {
     }
 
     @Test
-    void t1WhatIsStableIsFetchedByItsDigest() {
+    void t1AStableBatchIsFetchedByItsDigest() {
         start(2, 3);
         on(stableAt(4));
         on(

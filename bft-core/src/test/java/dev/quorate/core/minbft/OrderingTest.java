@@ -20,7 +20,7 @@ final class OrderingTest extends History {
     private static final long DAY = 86_400_000;
 
     @Test
-    void aBatchIsCommittedWhenAQuorumStandsBehindOnePrepare() {
+    void aBatchIsCommittedWhenAQuorumVotesForOnePrepare() {
         beginAs(1, 5);
         Verified<MinPrepare> prepare = prepare(0, 1, batch(1));
 
@@ -47,7 +47,7 @@ final class OrderingTest extends History {
 
     /** Who stands behind two PREPAREs for one position could let each of two batches be committed somewhere. */
     @Test
-    void b2OfAReplicasVotesForAPositionTheFirstCounts() {
+    void b2OnlyAReplicasFirstVoteForAPositionCounts() {
         beginAs(1, 5);
         Verified<MinPrepare> prepare = prepare(0, 1, batch(1));
         Verified<MinPrepare> other = prepare(0, 1, batch(2));
@@ -60,7 +60,7 @@ final class OrderingTest extends History {
     }
 
     @Test
-    void p1OfAPrimarysProposalsForAPositionTheFirstCounts() {
+    void p1OnlyAPrimarysFirstProposalForAPositionCounts() {
         beginAs(1, 5);
         Verified<MinPrepare> other = prepare(0, 1, batch(2));
         Verified<MinPrepare> second = prepare(0, 1, batch(1));
@@ -74,7 +74,7 @@ final class OrderingTest extends History {
 
     /** Perhaps it has repeated itself for this replica only. If this one stopped, the others would see no reason to help it. */
     @Test
-    void p7WhoHearsAPrimaryRepeatItselfGoesOnWithTheOthers() {
+    void p7ABackupThatSeesARepeatedProposalKeepsUpWithTheOthers() {
         beginAs(1, 3);
 
         tell(prepare(0, 1, batch(1)), prepare(0, 1, batch(1)), prepare(0, 2, batch(2)));
@@ -85,7 +85,7 @@ final class OrderingTest extends History {
 
     /** Whoever took the later proposals would vote twice at a position, or execute what the next view has no room for. */
     @Test
-    void p8WhatAPrimaryProposesBelowItsLastProposalDoesNotCount() {
+    void p8AProposalBelowThePrimarysLastOneDoesNotCount() {
         beginAs(2, 3);
 
         tell(prepare(0, 2, batch(1)), prepare(0, 1, batch(2)), prepare(0, 2, batch(3)));
@@ -98,7 +98,7 @@ final class OrderingTest extends History {
 
     /** H1: the next view may have another batch there, and count on that replica not to vote for this one any more. */
     @Test
-    void v10WhatAReplicaVotesForAfterItsViewChangeDoesNotCount() {
+    void v10AVoteInAViewThatItsSenderHasLeftDoesNotCount() {
         beginAs(1, 5);
         Verified<MinPrepare> prepare = prepare(0, 1, batch(1));
 
@@ -139,7 +139,7 @@ final class OrderingTest extends History {
     }
 
     @Test
-    void u8WhoSawAProposalInsideACommitOnlyFetchesIt() {
+    void u8AReplicaFetchesAProposalThatItSawOnlyInACommit() {
         beginAs(1, 3);
         Verified<MinPrepare> prepare = prepare(0, 1, batch(1));
         tell(commit(2, prepare), prepare(0, 2, batch(2)));
@@ -155,7 +155,7 @@ final class OrderingTest extends History {
     }
 
     @Test
-    void whatIsAboveTheWindowWaitsUntilThatMoves() {
+    void aMessageAboveTheWindowWaitsUntilTheWindowAdvances() {
         beginAs(2, 3);
         List<Verified<MinPrepare>> prepares = new ArrayList<>();
         for (int at = 1; at <= Cluster.WINDOW; at++) {
@@ -187,7 +187,7 @@ final class OrderingTest extends History {
 
     /** After an outage all times are long past. The replica would suspect one honest primary after the other. */
     @Test
-    void o1WhatTheOthersHaveCommittedIsVotedForWhateverItsTime() {
+    void o1ACommittedBatchGetsAVoteRegardlessOfItsTimestamp() {
         beginAs(1, 3);
         Verified<MinPrepare> prepare = prepare(0, 1, batch(1, Cluster.START - DAY, 1));
 
@@ -228,7 +228,7 @@ final class OrderingTest extends History {
 
     /** A faulty client helps its primary to fill the memory of the others with the largest batches. */
     @Test
-    void p9WhatExceedsTheBytesOfAWindowWaits() {
+    void p9AProposalThatExceedsWindowBytesWaits() {
         int large = 1 << 20;
         beginAs(1, 3, Limits.defaults().with(Limit.MAX_BATCH_BYTES, 1).with(Limit.WINDOW_BYTES, large));
 
@@ -241,7 +241,7 @@ final class OrderingTest extends History {
 
     /** That may come from two views. If it took up the room, a correct primary's stream would stand still for good. */
     @Test
-    void p9WhatAViewBeginsWithTakesNoRoomFromWhatFollows() {
+    void p9BatchesOfTheBeginningDoNotCountAgainstWindowBytes() {
         int large = 1 << 20;
         beginAs(2, 3, Limits.defaults().with(Limit.MAX_BATCH_BYTES, 1).with(Limit.WINDOW_BYTES, large));
         Batch one = batch(1, Cluster.START, large);

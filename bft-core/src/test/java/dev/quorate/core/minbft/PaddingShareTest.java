@@ -167,7 +167,7 @@ final class PaddingShareTest extends Solo {
     }
 
     @Test
-    void theBeginningsThatPaddingDrawsAreChargedToIt() {
+    void beginsSentWithPaddingAreChargedToItsShare() {
         start(1, 3);
         wish(3, 0, 2);
         on(viewChange(0, 3), newView(3, 0, 0, 2));

@@ -59,7 +59,7 @@ final class PaddingStepsTest extends Solo {
     }
 
     @Test
-    void whoHasLeftIsShownToTheOthersUntilTheyFollow() {
+    void viewChangesAreForwardedToPeersUntilTheyFollow() {
         start(1, 3);
         leavesAfterPadding(600);
         assertThat(ticks(1).sent(MinViewChange.class))
@@ -73,7 +73,7 @@ final class PaddingStepsTest extends Solo {
     }
 
     @Test
-    void aViewChangeBehindAGapCountsAsAWish() {
+    void aViewChangeBehindAGapActsAsAReqViewChange() {
         start(2, 3);
         prepare(0, 0, Batches.nullBatch());
         assertThat(on(viewChange(1, 1)).sent(MinViewChange.class)).isEmpty();

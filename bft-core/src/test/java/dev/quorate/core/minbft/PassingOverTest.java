@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class PassingOverTest extends History {
     @ParameterizedTest(name = "after {0} requests in its view")
     @ValueSource(ints = {0, 1})
-    void aPrimaryThatRestartsGoesOnAfterWhatItPassedOver(int requests) {
+    void aRestartedPrimaryContinuesAfterThePositionsThatItSkipped(int requests) {
         begin(3);
         cluster.execute(2);
         changeTo(1);

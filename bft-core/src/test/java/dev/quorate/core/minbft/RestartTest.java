@@ -58,7 +58,7 @@ final class RestartTest extends History {
 
     /** They have states beyond the stable checkpoint, and others begin with that one: what follows it must not be gone. */
     @Test
-    void t1WhoHasTheStableStateOnlyCanFollowThoseWhoRestartedWithLaterOnes() {
+    void t1AReplicaWithOnlyTheStableStateCanFollowPeersRestartedWithLaterStates() {
         begin(3);
         cluster.execute(12);
         cluster.cutOff(2);
@@ -91,7 +91,7 @@ final class RestartTest extends History {
      * could judge the other one's votes any more.
      */
     @Test
-    void howAViewBeganIsInTheStoreOfWhoeverVotesInIt() {
+    void aReplicaStoresTheBeginningOfEachViewThatItVotesIn() {
         begin(3);
         cluster.execute(1);
         cluster.cutOff(0);
@@ -111,7 +111,7 @@ final class RestartTest extends History {
 
     /** The others have moved on, and nobody but itself can show them the beginning of its stream. */
     @Test
-    void whatNobodyHasHeardOfAReplicaIsInItsStoreHoweverFarTheOthersAre() {
+    void undeliveredOwnMessagesStayStoredHoweverFarThePeersAdvance() {
         begin(3);
         cluster.execute(1);
         cluster.lose((from, to, type) -> from == 2);
@@ -167,7 +167,7 @@ final class RestartTest extends History {
 
     /** What they sent to leave is forgotten, but the state says for which view they left last. */
     @Test
-    void v8WhoFetchesAStateLearnsInWhichViewTheOthersAre() {
+    void v8StateTransferTellsAReplicaItsPeersView() {
         leaveBehind(20);
 
         assertThat(machine(0).status().view()).isEqualTo(new View(1));
@@ -233,7 +233,7 @@ final class RestartTest extends History {
 
     /** The disk is slow, so its VIEW-CHANGE waits. */
     @Test
-    void c5AReplicaThatCrashesBeforeItSaysThatItHasLeftDoesSoLater() {
+    void c5AReplicaThatCrashesBeforeSendingItsViewChangeSendsItLater() {
         beginAs(2, 3);
         self().hold(Event.Certified.class);
         tell(prepare(0, 1, batch(1)));

@@ -47,7 +47,7 @@ final class SlowUsigStepsTest extends History {
     }
 
     @Test
-    void aBackupThatMissedSuchABatchGetsItWithoutWaitingForAnIdleStatus() {
+    void aBackupThatMissedASkippedBatchGetsItWithoutWaitingForAnIdleStatus() {
         begin(3);
         cluster.lose((from, to, type) -> to == 2 && type == MessageType.MIN_PREPARE && from == 0);
         cluster.execute(1);

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class StaleProposalTest extends History {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aLateProposalOfAnEarlierViewCostsNoPrimaryItsOffice(boolean hasTimers) {
+    void aLateProposalOfAnEarlierViewCausesNoViewChange(boolean hasTimers) {
         Keys keys = new Keys(TestCluster.of(Protocol.MINBFT, 5, 1, Limits.defaults()));
         cluster = new Cluster(rules, keys, List.of(1, 2, 3, 4));
         cluster.machines().forEach(machine -> machine.handle(new Event.Started(Bytes.EMPTY, hasTimers)));

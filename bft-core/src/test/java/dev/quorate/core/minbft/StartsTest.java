@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** From where on the streams matter is ordered once in a window, and what lies before is forgotten. */
 final class StartsTest extends History {
     @Test
-    void u12ACheckpointNamesTheFirstMessagesThatConcernWhatIsAboveIt() {
+    void u12ACheckpointNamesEachStreamsFirstMessageForALaterPosition() {
         beginAs(2, 3);
         self().hold(Event.SnapshotTaken.class);
         for (int at = 1; at <= 6; at++) {
@@ -98,7 +98,7 @@ final class StartsTest extends History {
     }
 
     @Test
-    void overdueStartsKeepNoIdleClusterTalking() {
+    void overdueStartsCauseNoTrafficInAnIdleCluster() {
         beginAs(2, 3);
         int last = 5 * Cluster.WINDOW;
         propose(last, fromTheBeginning(3), false);
@@ -128,7 +128,7 @@ final class StartsTest extends History {
     }
 
     @Test
-    void u6WhatLiesBeforeTheStartsIsForgottenOnceThatIsStable() {
+    void u6MessagesBeforeTheStartsAreDiscardedOnceTheStartsAreStable() {
         begin(4, 0, 1, 2);
         FetchLog fetch = new FetchLog(new ReplicaId(3), new ReplicaId(0), 1);
         cluster.execute(5);
@@ -146,7 +146,7 @@ final class StartsTest extends History {
 
     /** The others make each checkpoint stable before it gets there. */
     @Test
-    void u6AReplicaThatIsAlwaysAWhileBehindForgetsToo() {
+    void u6AReplicaThatAlwaysLagsStillDiscardsOldMessages() {
         begin(3);
         machine(2).hold(Event.Executed.class);
         for (int i = 0; i < 200; i++) {
@@ -201,7 +201,7 @@ final class StartsTest extends History {
 
     /** Only its certificates are heard. So all streams still start at the beginning, and must be whole after a restart. */
     @Test
-    void c2NothingIsGoneAfterARestartOfAllThatAFaultySignerHasKept() {
+    void c2MessagesRetainedBecauseOfAFaultySignerSurviveARestart() {
         begin(3, 1, 2);
         cluster.request();
         cluster.tick(40);
@@ -220,7 +220,7 @@ final class StartsTest extends History {
     }
 
     @Test
-    void g4WhoMissedManyWindowsFollowsFromTheStartsOn() {
+    void g4AReplicaThatMissedManyWindowsJoinsTheStreamsAtTheirStarts() {
         begin(3);
         cluster.execute(5);
         cluster.cutOff(2);
@@ -240,7 +240,7 @@ final class StartsTest extends History {
      */
     @ParameterizedTest(name = "checkpoint signed by {0}")
     @ValueSource(ints = {0, 1})
-    void v4WhoJoinsAStreamInTheMiddleAcceptsNoNewViewThatOthersMayHaveSeenBefore(int signer) {
+    void v4AReplicaJoiningMidStreamAcceptsNoNewViewThatMayNotBeTheFirst(int signer) {
         beginAs(2, 3);
         viewChange(1, 4);
         newView(4, 0, 0, 1);

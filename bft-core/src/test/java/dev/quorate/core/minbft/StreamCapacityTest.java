@@ -51,7 +51,7 @@ final class StreamCapacityTest extends StreamParts {
     }
 
     @Test
-    void x4TheRoomGrowsOnlyWhileItIsShortAndShrinksWhenTheStartMoves() {
+    void x4TheQuotaGrowsOnlyWhileExhaustedAndResetsWhenTheStartAdvances() {
         Verified<MinPast> ignored = of16Kib();
         fill(ignored);
         repeat(2, capacity::grow);

@@ -92,7 +92,7 @@ class StreamStartsTest {
 
     @Test
     @DisplayName("U5 a stream begins where f+1 signers say, so that a correct one does")
-    void u5WhatACorrectSignerSays() {
+    void u5AStreamStartsNoLaterThanACorrectSignerSays() {
         starts.execute(certificate(FOUR, 30, 10, 50, 20, 40));
         assertThat(start()).isEqualTo(at(30));
     }

@@ -139,7 +139,7 @@ final class StreamTest extends History {
     }
 
     @Test
-    void aPrimaryHasChosenOnlyWhatLiesInItsViewAboveTheBeginning() {
+    void onlyProposalsInTheCurrentViewAboveTheBeginningCountAsChosen() {
         handle("leave 1");
         stream.sender.note(say("propose 1:1").message(), 2, Optional.of(beginning(1, 0, batch(1))));
 
@@ -169,7 +169,7 @@ final class StreamTest extends History {
     }
 
     @Test
-    void x4OfWhatComesTooEarlyTheNearestIsKept() {
+    void x4EarlyMessagesWithTheLowestCountersAreKept() {
         Verified<? extends ReplicaMessage> small = say("leave 1");
         for (long counter = 2000; counter >= 1; counter--) {
             stream.offer(counter, small);
@@ -179,7 +179,7 @@ final class StreamTest extends History {
     }
 
     @Test
-    void x4WhatComesTooEarlyIsBoundedInBytes() {
+    void x4EarlyMessagesAreBoundedInBytes() {
         Verified<? extends ReplicaMessage> large = seal(new MinPast(new ReplicaId(1), Bytes.wrap(new byte[8 << 20])));
         for (long counter = 1; counter <= 20; counter++) {
             stream.offer(counter, large);
@@ -195,7 +195,7 @@ final class StreamTest extends History {
     }
 
     @Test
-    void x4WhatComesTooEarlyCountsWithWhatItTakesOfTheHeap() {
+    void x4EarlyMessagesAreChargedByHeapFootprint() {
         Verified<? extends ReplicaMessage> awkward = say("past");
         for (long counter = 2; counter <= 100; counter++) {
             stream.offer(counter, awkward);
@@ -205,7 +205,7 @@ final class StreamTest extends History {
 
     /** Nobody else may have that, and after a restart all of it comes at once. */
     @Test
-    void c5OfItsOwnStreamAReplicaDropsNothing() {
+    void c5AReplicaNeverDropsItsOwnMessages() {
         stream = new Stream(new ReplicaId(1), true, rules, Cluster.WINDOW, Limits.defaults());
         Verified<? extends ReplicaMessage> small = say("leave 1");
         for (long counter = 2; counter <= 2001; counter++) {
@@ -216,7 +216,7 @@ final class StreamTest extends History {
 
     /** It had room for that before the restart, and perhaps nobody else has it any more. */
     @Test
-    void ofWhatComesFromTheStoreNothingIsDropped() {
+    void recoveredMessagesAreNeverDropped() {
         Verified<? extends ReplicaMessage> large = seal(new MinPast(new ReplicaId(1), Bytes.wrap(new byte[1 << 20])));
         for (long counter = 2001; counter >= 1; counter--) {
             stream.offerStored(counter, large);
@@ -225,7 +225,7 @@ final class StreamTest extends History {
     }
 
     @Test
-    void x4WhatDoesNotCountIsBoundedInBytes() {
+    void x4IgnoredMessagesAreBoundedInBytes() {
         stream = new Stream(
                 new ReplicaId(1),
                 false,
@@ -270,7 +270,7 @@ final class StreamTest extends History {
     // --- where it begins
 
     @Test
-    void u12APositionNamesWhatConcernsWhatIsAboveAndTheViewChangeBefore() {
+    void u12AStreamPositionNamesTheFirstLaterVoteAndThePrecedingViewChange() {
         handle("vote 0:1");
         Verified<? extends ReplicaMessage> left = say("leave 2");
         handle(left);
@@ -291,7 +291,7 @@ final class StreamTest extends History {
 
     /** The start may be the word of a faulty signer, before what the correct one knows of: that proves nobody faulty. */
     @Test
-    void u12WhoBeginsInTheMiddleJudgesWhatIsAboveTheStateOnly() {
+    void u12AReplicaJoiningMidStreamJudgesOnlyVotesAboveItsState() {
         say("leave 3");
         StreamPosition.Left left =
                 new StreamPosition.Left(new View(2), say("leave 2").ui());
@@ -303,7 +303,7 @@ final class StreamTest extends History {
     }
 
     @Test
-    void u12WhoBeginsInTheMiddleFollowsAPrimaryFromThereOn() {
+    void u12AReplicaJoiningMidStreamFollowsThePrimaryFromThere() {
         say("leave 1");
         stream.startFrom(new StreamPosition(2, Optional.empty()), new SequenceNumber(4), View.ZERO);
         handle("leave 4");
@@ -316,7 +316,7 @@ final class StreamTest extends History {
 
     /** Others may have seen an earlier NEW-VIEW of that view, and begun with what follows from that. */
     @Test
-    void v4WhoBeginsInTheMiddleBelievesNoNewViewThatMayBeTheSecondOne() {
+    void v4AReplicaJoiningMidStreamIgnoresAPossibleSecondNewView() {
         say("leave 1");
         stream.startFrom(new StreamPosition(2, Optional.empty()), new SequenceNumber(4), new View(4));
 
@@ -329,7 +329,7 @@ final class StreamTest extends History {
     }
 
     @Test
-    void v4WhoBeginsInTheMiddleOfAViewBelievesNoNewViewOfIt() {
+    void v4AReplicaJoiningMidViewIgnoresThatViewsNewView() {
         StreamPosition.Left left =
                 new StreamPosition.Left(new View(1), say("leave 1").ui());
         stream.startFrom(new StreamPosition(2, Optional.of(left)), new SequenceNumber(4), View.ZERO);
@@ -355,7 +355,7 @@ final class StreamTest extends History {
     }
 
     @Test
-    void whatWaitsBeforeTheStartIsDropped() {
+    void waitingMessagesBeforeTheStartAreDropped() {
         Verified<? extends ReplicaMessage> any = say("leave 1");
         LongStream.of(2, 3).forEach(counter -> stream.offer(counter, any));
         assertThat(stream.offer(3, any)).isFalse();

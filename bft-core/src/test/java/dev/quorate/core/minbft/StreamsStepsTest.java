@@ -131,7 +131,7 @@ final class StreamsStepsTest extends StreamParts {
     }
 
     @Test
-    void whatComesFromTheStoreIsNeitherHeldBackNorDropped() {
+    void recoveredMessagesAreNeitherDelayedNorDropped() {
         stable(4);
         repeat(1030, () -> streams.recover(past(0)));
         start();
@@ -256,7 +256,7 @@ final class StreamsStepsTest extends StreamParts {
     }
 
     @Test
-    void whatWasRecoveredIsStoredAgainAtTheNextCheckpoint() {
+    void recoveredMessagesAreRewrittenAtTheNextCheckpoint() {
         start();
         Verified<MinPast> past = past(0);
         streams.recover(past);

@@ -56,7 +56,7 @@ final class StreamsTest extends History {
     }
 
     @Test
-    void u9AHoleThatIsNeverFilledStopsOnlyWhoMadeIt() {
+    void u9APermanentGapBlocksOnlyItsOwnStream() {
         beginAs(1, 5);
         viewChange(4, 9); // Nobody gets this.
         Verified<MinPrepare> prepare = prepare(0, 1, batch(1));
@@ -84,7 +84,7 @@ final class StreamsTest extends History {
     /** After few operations the others still have its messages; after many, the start of its stream shows how many there were. */
     @ParameterizedTest(name = "by {0} operations")
     @ValueSource(ints = {3, 40})
-    void u4AReplicaThatIsPutBackStopsAndRejoinsWithoutItsStore(int operations) {
+    void u4ARolledBackReplicaHaltsAndRejoinsWithoutItsStore(int operations) {
         begin(3);
         cluster.execute(2);
         Runnable putBack = machine(2).backup();
@@ -106,7 +106,7 @@ final class StreamsTest extends History {
 
     /** Who was away gets the votes of a view only with what shows how that began. */
     @Test
-    void v8WhoFetchesVotesIsShownHowTheirViewBegan() {
+    void v8FetchedVotesComeWithTheBeginOfTheirView() {
         begin(4, 0, 1, 2);
         cluster.execute(1);
         cluster.cutOff(0);
@@ -123,7 +123,7 @@ final class StreamsTest extends History {
 
     /** What has its turn in a stream everybody can get; a STATUS is for one alone. */
     @Test
-    void v2AFaultyReplicaDoesNotLeadOneAwayIntoViewsThatTheOthersDoNotKnow() {
+    void v2AFaultyReplicaCannotLeadAPeerIntoViewsUnknownToTheOthers() {
         beginAs(2, 3);
         SequenceNumber none = SequenceNumber.ZERO;
 
@@ -136,7 +136,7 @@ final class StreamsTest extends History {
     }
 
     @Test
-    void u7WhoHasToFetchAStateFirstHelpsToBeginTheNextView() {
+    void u7AReplicaThatNeedsStateTransferStillHelpsToBeginTheNextView() {
         begin(3);
         cluster.cutOff(2);
         cluster.execute(40);

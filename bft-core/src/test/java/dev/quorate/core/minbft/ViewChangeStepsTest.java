@@ -298,7 +298,7 @@ final class ViewChangeStepsTest extends Solo {
     }
 
     @Test
-    void aNewPrimaryProposesRequestsBehindWhatItsViewBeginsWith() {
+    void aNewPrimaryProposesRequestsAfterTheBeginning() {
         start(1, 3);
         on(prepare(0, 2, batch(1)), cluster.keys.request(cluster.first, 1, Bytes.EMPTY), viewChange(0, 1));
         wish(1, 2);
@@ -378,7 +378,7 @@ final class ViewChangeStepsTest extends Solo {
     }
 
     @Test
-    void c4APrimaryThatRestartsInItsViewGoesOnBehindItsLastProposal() {
+    void c4APrimaryThatRestartsInItsViewContinuesAfterItsLastProposal() {
         start(1, 3);
         Verified<MinBegin> begin = begun(beginning(1, 0), 0, 2);
         on(begin);

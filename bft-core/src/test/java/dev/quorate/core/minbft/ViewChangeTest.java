@@ -44,7 +44,7 @@ final class ViewChangeTest extends History {
 
     /** The one that leads does not say what it begins with: each replica finds that in the streams. */
     @Test
-    void v5ABeginningHasWhatAnybodyVotedFor() {
+    void v5ABeginningIncludesTheVotesOfEveryNamedReplica() {
         beginAs(2, 3);
         tell(prepare(0, 1, batch(1)));
         demand(1, 0, 1);
@@ -57,7 +57,7 @@ final class ViewChangeTest extends History {
     }
 
     @Test
-    void u5ANewViewIsJudgedOnceAllIsHandledThatItsQuorumSaid() {
+    void u5ANewViewIsJudgedOnceTheNamedStreamsAreHandled() {
         beginAs(1, 5);
         demand(2, 0, 2, 3);
         Verified<MinPrepare> prepare = prepare(0, 1, batch(1));
@@ -73,7 +73,7 @@ final class ViewChangeTest extends History {
 
     /** It lacks a stream, and cannot tell itself: f+1 others are enough. */
     @Test
-    void v8WhoeverSeesHowAViewBeganTakesPart() {
+    void v8ABackupVotesOnceItReceivesBegin() {
         beginAs(2, 3);
         demand(1, 0, 1);
 
@@ -87,7 +87,7 @@ final class ViewChangeTest extends History {
 
     /** A later view would prefer that batch, because its view is higher, to one that is committed. */
     @Test
-    void v5APrimaryThatDoesNotProposeWhatItsViewBeginsWithIsNotFollowed() {
+    void v5AProposalThatContradictsTheBeginningGetsNoVote() {
         beginAs(2, 3);
         demand(1, 0, 1);
 
@@ -99,7 +99,7 @@ final class ViewChangeTest extends History {
     }
 
     @Test
-    void p10WhatAViewBeginsWithIsVotedForHoweverLongAgoItsTimeWasAndNotBeforeIt() {
+    void p10ABatchOfTheBeginningGetsAVoteUnlessItIsDatedInTheFuture() {
         beginAs(2, 3);
         Batch old = batch(1, Cluster.START - 10 * SKEW, 1);
         Batch early = batch(2, Cluster.START + SKEW + 50, 1);
@@ -159,7 +159,7 @@ final class ViewChangeTest extends History {
     }
 
     @Test
-    void aNewPrimaryProposesAgainWhatAnybodyStandsForAndFillsGaps() {
+    void aNewPrimaryProposesVotedBatchesAgainAndFillsGaps() {
         beginAs(1, 3);
         Verified<MinPrepare> one = prepare(0, 1, batch(1));
         prepare(0, 2, batch(2)); // This one is lost.
@@ -184,7 +184,7 @@ final class ViewChangeTest extends History {
     }
 
     @Test
-    void v3OfWhatWasProposedInSeveralViewsThatOfTheHighestIsProposedAgain() {
+    void v3TheProposalOfTheHighestViewIsProposedAgain() {
         beginAs(1, 5);
         tell(prepare(0, 1, batch(1)));
         demand(2, 0, 2, 3);
@@ -199,7 +199,7 @@ final class ViewChangeTest extends History {
 
     /** Only the first one may have been committed: whoever handles both follows the primary no further than that. */
     @Test
-    void p1OfWhatWasProposedInOneViewTheFirstIsProposedAgain() {
+    void p1TheFirstProposalWithinAViewIsProposedAgain() {
         beginAs(1, 3);
         Verified<MinPrepare> first = prepare(0, 1, batch(1));
         Verified<MinPrepare> second = prepare(0, 1, batch(2));
@@ -212,7 +212,7 @@ final class ViewChangeTest extends History {
 
     /** If every view demanded what only a faulty replica has, none could begin any more. */
     @Test
-    void h7TheWordOfWhoStandsForABatchThatNobodyHasIsNotUsed() {
+    void h7AReplicaThatVotedForAnUnavailableBatchIsNotNamed() {
         beginAs(1, 5);
         tell(commit(4, prepare(0, 1, batch(1))));
 
@@ -229,7 +229,7 @@ final class ViewChangeTest extends History {
 
     /** A faulty primary proposes a batch of the year 3000 and leaves its view: nobody could vote for that. */
     @Test
-    void p10TheWordOfWhoStandsForATimeInTheFutureIsNotUsedBeforeThat() {
+    void p10AReplicaThatVotedForAFutureTimestampIsNotNamedUntilThen() {
         beginAs(1, 3);
         tell(prepare(0, 1, batch(1, Cluster.START + SKEW + 50, 1)), viewChange(0, 1));
         tell(seal(new ReqViewChange(new ReplicaId(2), new View(1))));
@@ -241,7 +241,7 @@ final class ViewChangeTest extends History {
 
     /** The primary no longer knows what its view would have to begin with below that. */
     @Test
-    void v7AViewBeginsBehindWhatIsStableWhenItsNewViewIsSaid() {
+    void v7AViewBeginsAfterTheCheckpointThatIsStableWhenItsNewViewIsSent() {
         beginAs(1, 3);
         for (int at = 1; at <= 6; at++) {
             tell(prepare(0, at, batch(at)));
@@ -276,7 +276,7 @@ final class ViewChangeTest extends History {
 
     /** Nobody votes for that, so it has the lowest counter of all without anybody's noticing. */
     @Test
-    void p1WhatAPrimaryProposedBeforeItsViewBeganDisplacesNothing() {
+    void p1AProposalSentBeforeTheNewViewDisplacesNothing() {
         begin(5, 2, 3, 4);
         Verified<MinPrepare> early = prepare(1, 1, Batches.nullBatch());
         tellAll(early);

@@ -4,13 +4,13 @@
  *
  * <pre>
  * A1  A primary proposes at 2, at 1, and at 2 again
- *     - OrderingTest#p8WhatAPrimaryProposesBelowItsLastProposalDoesNotCount
- *     - ViewChangeTest#p1OfWhatWasProposedInOneViewTheFirstIsProposedAgain
+ *     - OrderingTest#p8AProposalBelowThePrimarysLastOneDoesNotCount
+ *     - ViewChangeTest#p1TheFirstProposalWithinAViewIsProposedAgain
  * A2  A new primary proposes something else than its view begins with
- *     - ViewChangeTest#v5APrimaryThatDoesNotProposeWhatItsViewBeginsWithIsNotFollowed
- *     - OrderingTest#whatIsAboveTheWindowWaitsUntilThatMoves
+ *     - ViewChangeTest#v5AProposalThatContradictsTheBeginningGetsNoVote
+ *     - OrderingTest#aMessageAboveTheWindowWaitsUntilTheWindowAdvances
  * A3  A replica votes after its own VIEW-CHANGE
- *     - OrderingTest#v10WhatAReplicaVotesForAfterItsViewChangeDoesNotCount
+ *     - OrderingTest#v10AVoteInAViewThatItsSenderHasLeftDoesNotCount
  * A4  PBFT: a laggard is shown what prepared, but did not commit
  *     - ScenarioTest#h2WhatOnlyPreparedIsNotCommitted
  * A5  A view is built on a VIEW-CHANGE from before its sender lost its memory
@@ -30,13 +30,13 @@
  * A12 A COMMIT arrives for a PREPARE that has not had its turn
  *     - OrderingTest#n8VotesCountOnceTheirPrepareHasItsTurn
  * A13 Replicas find different beginnings for one NEW-VIEW
- *     - ExaminersTest#u5WhatAViewBeginsWithDoesNotDependOnWhoLooks
- *     - ExaminersTest#u12WhatAViewBeginsWithDoesNotDependOnWhereAReplicaJoinedAStream
- *     - ViewChangeTest#u5ANewViewIsJudgedOnceAllIsHandledThatItsQuorumSaid
- *     - StartsTest#v4WhoJoinsAStreamInTheMiddleAcceptsNoNewViewThatOthersMayHaveSeenBefore
+ *     - ExaminersTest#u5AllReplicasComputeTheSameBeginning
+ *     - ExaminersTest#u12TheBeginningDoesNotDependOnWhereAReplicaJoinedAStream
+ *     - ViewChangeTest#u5ANewViewIsJudgedOnceTheNamedStreamsAreHandled
+ *     - StartsTest#v4AReplicaJoiningMidStreamAcceptsNoNewViewThatMayNotBeTheFirst
  * A14 A stream starts right behind a VIEW-CHANGE
- *     - StreamTest#u12APositionNamesWhatConcernsWhatIsAboveAndTheViewChangeBefore
- *     - StreamTest#u12WhoBeginsInTheMiddleJudgesWhatIsAboveTheStateOnly
+ *     - StreamTest#u12AStreamPositionNamesTheFirstLaterVoteAndThePrecedingViewChange
+ *     - StreamTest#u12AReplicaJoiningMidStreamJudgesOnlyVotesAboveItsState
  * A15 A replica has a certificate, but not the state with the REJOIN
  *     - impossible: a REJOIN ends the epoch, and older messages do not count in the next one
  * A16 A replica answers a client before its own vote is durable
@@ -44,8 +44,8 @@
  * A17 A restarted replica answers a fast read from an older state
  *     - RestartTest#l5AFastReadAfterARestart
  * B1  A view demands a batch that nobody has, or one with an old time
- *     - ViewChangeTest#h7TheWordOfWhoStandsForABatchThatNobodyHasIsNotUsed
- *     - ViewChangeTest#p10WhatAViewBeginsWithIsVotedForHoweverLongAgoItsTimeWasAndNotBeforeIt
+ *     - ViewChangeTest#h7AReplicaThatVotedForAnUnavailableBatchIsNotNamed
+ *     - ViewChangeTest#p10ABatchOfTheBeginningGetsAVoteUnlessItIsDatedInTheFuture
  * B2  Only one replica is left that can help a laggard
  *     - MinBftScenariosTest#b2OneIsLeftWhoCanAnswer
  * B3  CHECKPOINTs stand behind messages that wait for them
@@ -54,31 +54,31 @@
  *     - CrashScenariosTest#h8UsigAheadOfTheStore
  *     - KillTest#h8AReplicaThatIsKilledAtAnyInstantFindsItsLastIdentifiers
  * B5  Replicas wait in different views
- *     - RestartTest#v8WhoFetchesAStateLearnsInWhichViewTheOthersAre
+ *     - RestartTest#v8StateTransferTellsAReplicaItsPeersView
  * B6  A primary leaves one backup out, and answers no client
  *     - PrimaryScenariosTest#p7ABackupIsLeftOut
  * B8  A replica was away while another one got a new USIG
  *     - MinBftScenariosTest#b8AwayAcrossAnEpoch
  *     - MinBftLiesTest#viewChangesOfInventedUsigsAreNotBelieved
  * B10 The NEW-VIEW on which the next one rests is gone everywhere
- *     - RestartTest#howAViewBeganIsInTheStoreOfWhoeverVotesInIt
+ *     - RestartTest#aReplicaStoresTheBeginningOfEachViewThatItVotesIn
  * B11 A faulty CHECKPOINT keeps the streams from far back
  *     - StartsTest#u6AFaultySignerThatWantsEverythingKeptIsOutvoted
- *     - StartsTest#u6WhatLiesBeforeTheStartsIsForgottenOnceThatIsStable
+ *     - StartsTest#u6MessagesBeforeTheStartsAreDiscardedOnceTheStartsAreStable
  * B12 A REJOIN is ordered long after a later one
  *     - impossible: a REJOIN counts only in its epoch, so it cannot be ordered after a later one
  * F1  A faulty primary leaves a batch with a time in the future
- *     - ViewChangeTest#p10TheWordOfWhoStandsForATimeInTheFutureIsNotUsedBeforeThat
+ *     - ViewChangeTest#p10AReplicaThatVotedForAFutureTimestampIsNotNamedUntilThen
  * F2  A replica discards messages of its own that nobody has heard
- *     - RestartTest#whatNobodyHasHeardOfAReplicaIsInItsStoreHoweverFarTheOthersAre
+ *     - RestartTest#undeliveredOwnMessagesStayStoredHoweverFarThePeersAdvance
  * F3  A quick faulty signer has all streams start at 1
- *     - StartsTest#c2NothingIsGoneAfterARestartOfAllThatAFaultySignerHasKept
+ *     - StartsTest#c2MessagesRetainedBecauseOfAFaultySignerSurviveARestart
  * F4  A certificate names an invented USIG, and all restart
  *     - impossible: the configuration names all USIGs of an epoch, so a certificate with an invented one is refused
  * F5  A primary that was left behind restarts, and skips positions
  *     - RestartTest#aPrimaryThatWasLeftBehindProposesNothingMoreInItsView
  * F6  A checkpoint becomes stable while a NEW-VIEW waits for the disk
- *     - ViewChangeTest#v7AViewBeginsBehindWhatIsStableWhenItsNewViewIsSaid
+ *     - ViewChangeTest#v7AViewBeginsAfterTheCheckpointThatIsStableWhenItsNewViewIsSent
  * F7  PBFT: a view began with what a replica has forgotten since
  *     - impossible: as F18
  * F8  PBFT: a forgotten VIEW-CHANGE is higher than the new one
@@ -96,9 +96,9 @@
  * F14 A laggard executes less than the others order
  *     - CatchUpTest#t1AShortWindowDoesNotHoldItUp
  * F15 A primary breaks its order for one backup only
- *     - OrderingTest#p7WhoHearsAPrimaryRepeatItselfGoesOnWithTheOthers
+ *     - OrderingTest#p7ABackupThatSeesARepeatedProposalKeepsUpWithTheOthers
  * F16 One replica has less room left for a faulty stream than another
- *     - ViewChangeTest#v8WhoeverSeesHowAViewBeganTakesPart
+ *     - ViewChangeTest#v8ABackupVotesOnceItReceivesBegin
  *     - MemoryTest#x4AFullStreamIsReadInTheEndIfAViewNeedsIt
  * F17 A primary is suspected while it orders null batches for a REJOIN
  *     - RejoinWaitTest#c6ItTakesLong
@@ -123,9 +123,9 @@
  *     - MemoryTest#x4AFullStreamIsReadInTheEndIfAViewNeedsIt
  *     - MemoryTest#x4ASettledVoteInAViewThatNeverBeganBlocksNobody
  * F27 A restart finds more than may wait
- *     - StreamTest#ofWhatComesFromTheStoreNothingIsDropped
+ *     - StreamTest#recoveredMessagesAreNeverDropped
  * F28 A replica refuses committed batches for their old time
- *     - OrderingTest#o1WhatTheOthersHaveCommittedIsVotedForWhateverItsTime
+ *     - OrderingTest#o1ACommittedBatchGetsAVoteRegardlessOfItsTimestamp
  * F29 An old REJOIN with a high epoch is ordered later
  *     - impossible: as B12
  *     - OwnUsigTest#aNewUsigThatTheNextEpochDoesNotKnowIsRenewedAgain
@@ -135,11 +135,11 @@
  *     - PbftRejoinTest#h3ItsOwnOldViewChangeIsNotKept
  *     - impossible in MinBFT: as A15
  * F32 The only copy of how a view began was in memory
- *     - RestartTest#howAViewBeganIsInTheStoreOfWhoeverVotesInIt
+ *     - RestartTest#aReplicaStoresTheBeginningOfEachViewThatItVotesIn
  * F33 Many views fail before a checkpoint, and fill the room
  *     - StreamsTest#u6ThereIsRoomForTheNextViewHoweverManyFailedBeforeACheckpoint
  * F34 Store and USIG are put back to an old copy
- *     - StreamsTest#u4AReplicaThatIsPutBackStopsAndRejoinsWithoutItsStore
+ *     - StreamsTest#u4ARolledBackReplicaHaltsAndRejoinsWithoutItsStore
  *     - StartsTest#u12OneFaultySignerDoesNotHaveStreamsBeginTooLate
  * F35 A VIEW-CHANGE for a far view is shown to one replica only
  *     - MinBftScenariosTest#f35ViewChangeForAFarView
@@ -153,7 +153,7 @@
  * M4  A replica ran once without its store, and gets it back
  *     - RestartTest#u4AReplicaThatRanOnceWithoutItsStoreTakesPartInTheEnd
  * M5  A replica is shown a NEW-VIEW of its forgotten life, or asked for counter 0
- *     - EpochTest#c6ANewViewOfAForgottenLifeIsNotTakenForItsOwn
+ *     - EpochTest#c6ANewViewFromBeforeARejoinIsNotMistakenForItsOwn
  *     - StreamsTest#aFetchLogFromBelowTheFirstCounterIsRejected
  * </pre>
  */

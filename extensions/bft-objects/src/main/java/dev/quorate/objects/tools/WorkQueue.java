@@ -82,7 +82,7 @@ public final class WorkQueue<T> {
         return Optional.empty();
     }
 
-    /** Does not wait. If the call is late, the item comes back once more. */
+    /** Rejects the item asynchronously. If its lease expires first, it is redelivered. */
     static void reject(Caller caller, ObjectId id, UUID ticket, RuntimeException cause) {
         LOG.warn(
                 LogText.of("Set aside an item of the " + id
