@@ -9,8 +9,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The results of a session's last requests, by their digests: a replica that answers something else is faulty, and is
- * reported even if its answer comes late.
+ * The digests of a session's latest results. A replica that returns a different result is faulty, and is reported even
+ * if its reply is late.
  */
 final class AcceptedResults {
     /** Errors that even a correct replica returns for an executed request once it has dropped the result. */
@@ -50,7 +50,7 @@ final class AcceptedResults {
         }
     }
 
-    /** Whether a request is known to have had another result than this. */
+    /** Whether the answer conflicts with the result that was accepted for this request. */
     private boolean contradict(long number, Answer answer) {
         Digest accepted = results.get(number);
         return accepted != null

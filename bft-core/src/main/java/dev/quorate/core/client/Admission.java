@@ -28,7 +28,7 @@ final class Admission {
     private static final ClientTimer TIMER = new ClientTimer(ClientTimer.Kind.ADMISSION, 0);
 
     private final CallTimes times;
-    /** The replicas that have granted the turn, each with the view that it was in. */
+    /** The replicas that have granted the turn, each with its view at the time. */
     private final Map<ReplicaId, View> answered = new TreeMap<>();
 
     private ClusterConfig config;
@@ -37,7 +37,7 @@ final class Admission {
     private boolean isAdmitted;
     private boolean wasSlow;
 
-    /** When the session reserved its last turn, and when it got that. */
+    /** When the session reserved its last turn. {@link #admittedAt} is when that turn was granted. */
     private long admittedSince;
 
     private long admittedAt;
@@ -47,7 +47,7 @@ final class Admission {
     private Reservation reservation;
 
     private long reservedAt;
-    /** The same, or when a channel has last opened or an epoch has begun since. */
+    /** The time of the latest new reservation, connection or epoch change. */
     private long connectedAt;
 
     private boolean isTimerRunning;
@@ -57,7 +57,7 @@ final class Admission {
         this.times = times;
     }
 
-    /** The replicas of a new epoch hold no reservation. The wait goes on, because a faulty replica can end epochs. */
+    /** Replicas drop their reservations in a new epoch. The waiting time is not reset, because a faulty replica can end epochs. */
     void configure(ClusterConfig inForce, Sealer by) {
         config = inForce;
         sealer = by;
@@ -75,7 +75,7 @@ final class Admission {
         return isBulkToRepeat(bytes) && (wasSlow || bytes > BULK_BYTES);
     }
 
-    /** Repeats go to all replicas, and all sessions send them at the same time. */
+    /** Retransmissions have the lower threshold, because they go to all replicas and all sessions send them at the same time. */
     boolean isBulkToRepeat(long bytes) {
         return bytes > BULK_BYTES_AFTER_SLOW_CALL && canReserve();
     }
@@ -84,13 +84,17 @@ final class Admission {
         return config.limits().get(Limit.MAX_OPERATION_BYTES) >= Reservation.LENGTH;
     }
 
-    /** Whether the session may have so many bytes of operations outstanding. */
+    /** Whether the session may have this many bytes of operations outstanding. */
     boolean permits(long bytes) {
         isAdmitted &= times.now() - usedAt < times.longestBackOff();
         return isAdmitted || !isBulk(bytes);
     }
 
-    /** A request was executed while so many bytes were outstanding. Those from before the last turn do not end it. */
+    /**
+     * Ends the admission if the executed request was slow, unless it was sent before the last turn.
+     *
+     * @param bytes the size of the outstanding operations
+     */
     void onExecuted(Outstanding request, long bytes) {
         if (isAdmitted && request.firstSentAt - admittedAt < 0) {
             return;
@@ -101,7 +105,7 @@ final class Admission {
         usedAt = isBulk(bytes) ? times.now() : usedAt;
     }
 
-    /** A call waits for the session's turn. Asks for that, unless it has just done so. */
+    /** Reserves a turn for a waiting call, unless its reservation was sent recently. */
     void reserve(Reservation wanted, List<ClientEffect> effects) {
         if (reservation == null || !reservation.request().equals(wanted.request())) {
             reservedAt = times.now();
@@ -121,12 +125,12 @@ final class Admission {
         return reservation == null ? 0 : reservation.bytes();
     }
 
-    /** For how long it has awaited that turn. */
+    /** How long the session has waited for its turn; 0 if it awaits none. */
     long waited() {
         return reservation == null ? 0 : times.now() - reservedAt;
     }
 
-    /** A request is sent for the first time. Returns since when it has waited for its turn. */
+    /** Records a request's first transmission, and returns when it began to wait for its turn. */
     long onSent(RequestId request) {
         if (reservation != null && reservation.request().equals(request)) {
             reservation = null; // A call that needs no turn has taken the place of the one that did.
@@ -140,7 +144,10 @@ final class Admission {
         return admittedAt - connectedAt > times.configuredRetry();
     }
 
-    /** The reservation or its answers may be lost, so the next {@link #reserve} repeats it. If no call waits, that begins a new wait. */
+    /**
+     * Lets the next {@link #reserve} repeat the reservation, since it or its answers may be lost. If no call is
+     * waiting, the reservation is dropped, so the next one starts a new wait.
+     */
     void onTimer(boolean hasWaitingCalls) {
         isTimerRunning = false;
         reservation = hasWaitingCalls ? reservation : null;
@@ -153,7 +160,11 @@ final class Admission {
         }
     }
 
-    /** A replica has answered a question, and the client believes in this view. Returns whether the session's turn has come. */
+    /**
+     * Counts a replica's answer to a query, and returns whether the session's turn has come.
+     *
+     * @param view the client's presumed view
+     */
     boolean onAnswer(Reply answer, View view) {
         if (reservation == null) {
             return false;
@@ -161,7 +172,7 @@ final class Admission {
         if (answer.request().equals(Question.ADMISSION.beside(reservation.request()))) {
             answered.put(answer.replica(), answer.view());
         }
-        // A primary that has moved on would get the request in vain.
+        // Ignore a primary that is already in a later view, since sending it the request would be wasted.
         View ofPrimary = answered.get(view.primary(config.n()));
         if (answered.size() > config.f() || (ofPrimary != null && ofPrimary.compareTo(view) <= 0)) {
             reservation = null;

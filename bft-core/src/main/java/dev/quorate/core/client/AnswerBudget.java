@@ -10,10 +10,10 @@ import java.util.function.IntSupplier;
 final class AnswerBudget {
     private static final int BYTES = 16 << 20;
 
-    /** With the default limits, replicas keep so many results of any size. */
+    /** With the default limits, replicas keep this many results of any size. */
     private static final int FIRST_CALLS = 64;
 
-    /** The latest answer counts for at least this fraction of the mean. */
+    /** The latest answer has a weight of at least {@code 1/SMOOTHING} in the mean. */
     private static final int SMOOTHING = 16;
 
     private final IntSupplier callsUnderWay;
@@ -24,7 +24,7 @@ final class AnswerBudget {
         this.callsUnderWay = callsUnderWay;
     }
 
-    /** A call is about to end. */
+    /** Records an answer's size, while its call still counts as in flight. */
     void onAnswer(int bytes) {
         int calls = Math.max(1, callsUnderWay.getAsInt());
         meanBytes += (bytes - meanBytes) / Math.min(SMOOTHING, calls);

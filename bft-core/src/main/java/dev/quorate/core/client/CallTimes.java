@@ -9,14 +9,14 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The clock of a session, what the session has measured, and the timeouts that follow from that. Every estimate expires. One
- * backup affects them only by the bounded time that a large result may take. All times are in nanoseconds.
+ * A session's clock, its latency estimates, and the timeouts derived from them. Every estimate expires. A single backup
+ * can affect them only through the bounded wait for a large result. All times are in nanoseconds.
  */
 final class CallTimes {
-    /** A call passes five links, and one between two replicas may be as long as a whole round trip from the client. */
+    /** A call takes five hops, and a hop between replicas may take as long as the client's whole round trip. */
     private static final int ROUND_TRIPS_IN_A_CALL = 4;
 
-    /** For so many bytes in flight, a call may take half a retry longer, but at most {@link #MOST_STEPS} times. */
+    /** Each step of this many bytes in flight allows a call half a retry interval more, up to {@link #MOST_STEPS} steps. */
     private static final int BYTES_OF_A_STEP = 16 << 10;
 
     private static final int MOST_STEPS = 8;
@@ -28,7 +28,7 @@ final class CallTimes {
     private static final int MAX_BACK_OFF = 8;
 
     private static final long EXPIRY = Duration.ofSeconds(5).toNanos();
-    /** The latest call counts for this fraction of the usual time. */
+    /** The latest call has a weight of {@code 1/SMOOTHING} in the smoothed latency. */
     private static final int SMOOTHING = 4;
 
     private long now;
@@ -42,16 +42,16 @@ final class CallTimes {
 
     private long usual;
     private long usualAt;
-    /** How long the last of a series of calls took, each of which began after the one before had ended; 0 if there is none. */
+    /** The latency of the last call in a series of non-overlapping calls; 0 if there is none. */
     private long lastWait;
 
     private long lastWaitEnded;
     /** The shorter of the last two waits in that series. One outage cannot have lengthened both. */
     private long confirmedWait;
-    /** Until {@code n-f} replicas had answered a question, which no primary can delay. */
+    /** The time that {@code n-f} replicas took to answer a query, which no primary can delay. */
     private Recent roundTrip;
 
-    /** Forgets all estimates: the replicas may be in other places now. */
+    /** Resets all estimates, because the replicas may have moved. */
     void configure(ClusterConfig config) {
 
         retry = config.limits().period(Limit.CLIENT_RETRY).toNanos();
@@ -101,7 +101,7 @@ final class CallTimes {
         usualAt = now;
     }
 
-    /** A call has ended so long after it was first sent, however often it was lost. */
+    /** Records the time from a call's first transmission to its end, including any retransmissions. */
     void onWait(long nanos) {
         if (lastWait == 0 || nanos <= now - lastWaitEnded) {
             confirmedWait = Math.min(lastWait, nanos);
@@ -119,7 +119,7 @@ final class CallTimes {
         return now + Math.min(timeout / 10 + confirmedWait + confirmedWait / 4, timeout - timeout / 4);
     }
 
-    /** The same for a call that had to wait for its turn, so that the cluster is known to be overloaded. */
+    /** Like {@link #expectedEnd}, for a call that had to wait for its turn, which shows that the cluster is overloaded. */
     long expectedEndAfterTurn() {
         return now
                 + Math.max(timeout / 4, Math.min(confirmedWait > 0 ? confirmedWait : lastWait, timeout - timeout / 4));
@@ -137,7 +137,7 @@ final class CallTimes {
         return retry;
     }
 
-    /** How long the replicas may work on a call, if the session has so many bytes in flight. */
+    /** How long the replicas may work on a call, if the session has this many bytes in flight. */
     long allowanceForWork(long bytesInFlight) {
         return retry / 2 * (1 + Math.min(MOST_STEPS, bytesInFlight / BYTES_OF_A_STEP));
     }
@@ -157,17 +157,17 @@ final class CallTimes {
         return retry / POLLS_IN_A_RETRY;
     }
 
-    /** No timeout is longer, so a call has time for a second attempt. */
+    /** The upper bound on retransmission timeouts, which leaves a call time for a second attempt. */
     long longestRetry() {
         return longestRetry;
     }
 
-    /** Caps a timeout that follows from samples. A sample may have measured an outage, so a long timeout takes two slow calls in a row. */
+    /** Caps a timeout derived from samples. One sample may span an outage, so a long timeout requires two slow calls in a row. */
     private long credible(long measured) {
         return Math.min(measured, Math.max(longestBackOff(), 2 * confirmedWait));
     }
 
-    /** When a call that all replicas should have answered counts as lost: never before {@code clientRetryMillis}. */
+    /** The timeout after which an unanswered call counts as lost. It is at least {@code clientRetryMillis}. */
     long retry(long bytesInFlight) {
         long work = 2 * allowanceForWork(bytesInFlight);
         long measured = Math.max(work + allowanceForLinks(), 2 * usual());
@@ -175,8 +175,8 @@ final class CallTimes {
     }
 
     /**
-     * How long a single replica is waited for, if the others have answered after {@code elapsed}: as long again, or as long as it
-     * would take to order a call.
+     * How long to wait for a straggler once the other replicas have answered after {@code elapsed}: the same time
+     * again, or the latency of an ordered call if that is longer.
      */
     Duration hedge(long elapsed) {
 

@@ -11,7 +11,7 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.time.Duration;
 
-/** What a client wants to happen. */
+/** An action that the client protocol asks its driver to perform. */
 public sealed interface ClientEffect {
     record Send(ReplicaId to, Verified<? extends ClientMessage> message) implements ClientEffect {}
 
@@ -22,13 +22,13 @@ public sealed interface ClientEffect {
 
     record StopTimer(ClientTimer timer) implements ClientEffect {}
 
-    /** An invocation ended with the result that {@code f+1} replicas sent. */
+    /** An invocation has ended with a result, normally one that a quorum of replicas sent. */
     record Complete(long ticket, Result result) implements ClientEffect {}
 
     /** An invocation that asked for a receipt has ended with one. Any other result is a {@link Complete}. */
     record Receipted(long ticket, RequestId request, ReceiptContent receipt) implements ClientEffect {}
 
-    /** A watch ended with what enough replicas reported. */
+    /** A watch has ended with the changes that enough replicas reported. */
     record Watched(long ticket, MapChanges changes) implements ClientEffect {}
 
     /** An invocation ended without a result. */

@@ -18,10 +18,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** What happens to a client. */
+/** An input to the client protocol. */
 public sealed interface ClientEvent {
     /**
-     * Somebody wants an operation executed.
+     * The caller wants an operation executed.
      *
      * @param ticket names the invocation in {@link ClientEffect.Complete} and {@link ClientEffect.Fail}; unique
      * @param onlyReads whether it is harmless to execute twice
@@ -37,7 +37,7 @@ public sealed interface ClientEvent {
         }
     }
 
-    /** Several at a time: their requests share a signature. */
+    /** Several invocations whose requests share a signature. */
     record InvokeAll(List<Invoke> invocations) implements ClientEvent {
         public InvokeAll {
             invocations = List.copyOf(invocations);
@@ -70,7 +70,7 @@ public sealed interface ClientEvent {
     record Watch(long ticket, KeyRange range, Optional<SequenceNumber> after, Duration longest)
             implements ClientEvent {}
 
-    /** The caller does not wait for a {@link Watch} any more. */
+    /** The caller has cancelled a {@link Watch}. */
     record CancelWatch(long ticket) implements ClientEvent {}
 
     record PartReceived(Verified<AnswerPart> part) implements ClientEvent {}
@@ -90,7 +90,7 @@ public sealed interface ClientEvent {
     record Disconnected(ReplicaId replica) implements ClientEvent {}
 
     /**
-     * The cluster goes on with another configuration.
+     * A new epoch has begun with this configuration.
      *
      * @param sealer this client's sealer for the new epoch
      */

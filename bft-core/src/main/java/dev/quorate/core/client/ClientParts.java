@@ -25,7 +25,7 @@ public class ClientParts {
         return isSlow;
     }
 
-    /** Whether two replicas agree about a read. Equal results alone are not enough: a value may come back. */
+    /** Whether two replicas agree about a read. Equal results alone are not enough: a value may change and then change back. */
     protected boolean agree(ReadReply one, ReadReply other) {
         return one.stamp().equals(other.stamp())
                 && one.answer().digest().equals(other.answer().digest());

@@ -32,16 +32,17 @@ import java.util.TreeSet;
 /**
  * One session of a client, as a deterministic state machine (Castro and Liskov 1999, section 4.1). Not thread-safe.
  *
- * <p>It dispatches events, and takes each invocation from its call to its result or deadline. {@link ClientSession} has requests
- * ordered. After an eviction, the client {@linkplain Repetitions repeats what is safe to repeat}.
+ * <p>It dispatches events, and takes each invocation from its call to its result or deadline. {@link ClientSession}
+ * submits the requests for ordering. After an eviction, the client
+ * {@linkplain Repetitions repeats what is safe to repeat}.
  *
- * <p>Invocations for which the {@link CongestionWindow} or the {@link AnswerBudget} has no room,
- * or which need {@link Admission}, {@linkplain WaitingInvocations wait in a queue}.
+ * <p>Invocations for which the {@link CongestionWindow} or the {@link AnswerBudget} has no room, or which need
+ * {@link Admission}, {@linkplain WaitingInvocations wait in a queue}.
  */
 public final class ClientProtocol {
     /** How many invocations may wait in the client for each one that may be in flight. */
     private static final int WAITING_FOR_EACH_OUTSTANDING = 64;
-    /** Invocations leave a long queue in groups of at least this fraction of those that may be in flight. */
+    /** A long queue releases invocations in groups, of which at most this many fill the limit on calls in flight. */
     private static final int GROUPS_IN_A_WINDOW = 4;
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
@@ -50,7 +51,7 @@ public final class ClientProtocol {
     private final ClientParts parts;
     private final ClientSession session;
 
-    // What follows from the configuration in effect.
+    // Derived from the current configuration.
     private ClusterConfig config;
     private int n;
 
@@ -73,7 +74,7 @@ public final class ClientProtocol {
     /** Waiting invocations that may still become fast reads. */
     private final NavigableSet<Long> waitingReads = new TreeSet<>();
 
-    /** Invocations that are being read, and whose deadlines have not passed. */
+    /** Invocations that are running as fast reads, and whose deadlines have not passed. */
     private final Set<Long> readInvocations = new TreeSet<>();
     /** The request number of each started invocation whose deadline has not passed. */
     private final NavigableMap<Long, Long> numberOf = new TreeMap<>();
@@ -81,7 +82,7 @@ public final class ClientProtocol {
     private final PendingProofs proofs;
     private final SharedWatches watches;
 
-    /** Whether the queue waits for large answers. Many kinds of events end those. */
+    /** Whether the queue is blocked by answers in flight. Many kinds of events can unblock it, so each event checks. */
     private boolean isHeldByResults;
 
     /** Whether the queue had no room for the latest invocation. */
@@ -89,7 +90,7 @@ public final class ClientProtocol {
 
     private long lastInvocation;
 
-    /** A new session. No other one of this client may have the same id; a clock reading will do, even a wrong one. */
+    /** Creates a session. Its id must be unique among this client's sessions; a clock reading will do, even from a wrong clock. */
     public ClientProtocol(ClusterConfig config, ClientId self, long session, Sealer sealer) {
         this(config, self, session, sealer, new ClientParts());
     }
@@ -152,7 +153,7 @@ public final class ClientProtocol {
         watches.startOver(effects);
     }
 
-    /** The configuration that the client is in, with its own timeouts. */
+    /** The client's current configuration, with its own timeouts. */
     public ClusterConfig config() {
         return config;
     }
@@ -163,15 +164,16 @@ public final class ClientProtocol {
     }
 
     /**
-     * Whether the latest invocation was refused for overload, and the next one would be, too. Until the next event, a host may then
-     * refuse invocations by itself. So a host never refuses a part of a burst that the queue takes whole.
+     * Whether the latest invocation was refused for overload, and the next one would be, too. Until the next event, a
+     * host may then refuse invocations by itself. Requiring a first refusal keeps the host from refusing part of a
+     * burst that would fit the queue.
      */
     public boolean isRefusing() {
         return refusedLast && isFull();
     }
 
     /**
-     * Handles one event, and returns what has to happen in consequence, in this order.
+     * Handles one event, and returns the effects to perform, in order.
      *
      * @param nanos a reading of the monotonic clock on which the timers run
      */
@@ -281,7 +283,10 @@ public final class ClientProtocol {
         }
     }
 
-    /** A request that has a number cannot be withdrawn: the session's later ones wait for it. */
+    /**
+     * Cancels an invocation that is still queued. A numbered request cannot be withdrawn, because the session's later
+     * requests wait for it.
+     */
     private void cancel(long ticket, List<ClientEffect> effects) {
         waiting.withTicket(ticket).ifPresent(invocation -> {
             waiting.remove(invocation);
@@ -313,7 +318,7 @@ public final class ClientProtocol {
         }
     }
 
-    /** Has an invocation ordered, now or when its turn comes; false if that would be too many. */
+    /** Queues an invocation for ordering. If the queue is full, fails it and returns false. */
     private boolean admit(long invocation, ClientEvent.Invoke invoke, List<ClientEffect> effects) {
         refusedLast = isFull();
         if (refusedLast) {
@@ -325,7 +330,7 @@ public final class ClientProtocol {
         return true;
     }
 
-    /** Every invocation goes through the queue, so none overtakes another. Called whenever room may have become free. */
+    /** Starts queued invocations in order, so that none overtakes another. Called whenever capacity may have been freed. */
     private void startWaiting(List<ClientEffect> effects) {
         // Avoids TCP's silly window syndrome, in which each result starts one request with a signature of its own.
         long group = Math.min(waiting.size(), Math.min(maxOutstanding, budget.maxCalls()) / GROUPS_IN_A_WINDOW);
@@ -360,7 +365,10 @@ public final class ClientProtocol {
                 || admission.permits(outstanding.bytes() + invoke.operation().length());
     }
 
-    /** The first invocation stays in the queue if it turns out to need ordering, or a confirmed id. */
+    /**
+     * Starts the first invocation. It stays queued if it is a read that must be ordered after all, or if the session id
+     * needs confirming.
+     */
     private void startFirst(long invocation, List<ClientEffect> effects) {
         if (!waitingReads.remove(invocation)) {
             session.confirmIdIfStale(effects);
@@ -373,7 +381,10 @@ public final class ClientProtocol {
         }
     }
 
-    /** Fast reads go on while nothing is ordered. So one at a time may pass the requests that fill the window or the queue. */
+    /**
+     * Lets one fast read at a time bypass the requests that fill the window or the queue, so that reads continue while
+     * ordering is stalled.
+     */
     private void startLoneRead(List<ClientEffect> effects) {
         if (waitingReads.isEmpty() || reads.size() > 0 || session.isClosing()) {
             return;
@@ -406,7 +417,10 @@ public final class ClientProtocol {
         startWaiting(effects);
     }
 
-    /** Not before the session is open, because the client's file may be older than the cluster. */
+    /**
+     * Starts an invocation if the feature level supports it. The check waits until the session is open, because the
+     * client's configuration file may be outdated.
+     */
     private void startOrRefuse(long invocation, ClientEvent.Invoke invoke, List<ClientEffect> effects) {
         if (invoke.kind() == Request.Kind.RECEIPT && !config.versions().has(Versions.Feature.RECEIPTS)) {
             effects.add(new ClientEffect.StopTimer(deadline(invocation)));
@@ -420,7 +434,10 @@ public final class ClientProtocol {
         return waiting.size() >= mayWait();
     }
 
-    /** The queue also holds the invocations that would be in flight if the session were open and nothing held them back. */
+    /**
+     * The queue's capacity. It includes the invocations that would be in flight if the session were open and nothing
+     * held them back.
+     */
     private long mayWait() {
         return (session.isOpen() ? Math.max(0, session.room()) : maxOutstanding)
                 + (long) maxOutstanding * WAITING_FOR_EACH_OUTSTANDING;
@@ -506,7 +523,7 @@ public final class ClientProtocol {
         repetitions.onStarted(number, invoke);
     }
 
-    /** A read that needs this replica is ordered. */
+    /** Handles a broken channel. Fast reads that need this replica fall back to ordering. */
     private void disconnect(ReplicaId replica, List<ClientEffect> effects) {
         disconnected.add(replica);
         downloads.onDisconnected(replica);
@@ -554,7 +571,7 @@ public final class ClientProtocol {
         public void onResult(Outstanding request, Result result, ClientEffect outcome, List<ClientEffect> effects) {
             boolean isAwaited = numberOf.remove(request.invocation) != null;
             if (isAwaited && repetitions.isDue(request, result, config)) {
-                // It keeps its turn and its deadline.
+                // The repeated invocation keeps its place in the queue and its deadline.
                 waiting.add(request.invocation, request.invoke, times.deadlineOf(request.invocation), true);
             } else if (isAwaited && !proofs.onResult(request, result, effects)) {
                 effects.add(new ClientEffect.StopTimer(deadline(request.invocation)));

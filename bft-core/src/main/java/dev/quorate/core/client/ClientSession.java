@@ -33,9 +33,9 @@ import java.util.Set;
  * While its calls are slow, it {@linkplain Complaints complains}.
  */
 final class ClientSession {
-    /** Whoever starts requests. */
+    /** Callbacks to the component that starts requests. */
     interface Caller {
-        /** A request has its result. {@code outcome} tells the application of it. */
+        /** Reports a request's result. {@code outcome} is the effect that delivers it to the application. */
         void onResult(Outstanding request, Result result, ClientEffect outcome, List<ClientEffect> effects);
 
         /** There may be room for more requests. */
@@ -45,7 +45,10 @@ final class ClientSession {
     /** Placeholder for the invocation and the ticket of a request that the client makes for itself. */
     private static final long NO_INVOCATION = 0;
 
-    /** An id that has not been used for so long is confirmed first: sessions with higher ids may have come and gone meanwhile. */
+    /**
+     * An id that is still unused after this time is confirmed again, because sessions with higher ids may have come and
+     * gone meanwhile.
+     */
     private static final long FRESH_ID_NANOS = Duration.ofMillis(50).toNanos();
 
     /** An invocation that has become a request. */
@@ -61,7 +64,7 @@ final class ClientSession {
     private final WholeResults wholes;
     private final Complaints complaints;
     private AcceptedResults accepted;
-    /** What this event has started: its requests have the last numbers, and are sealed together. */
+    /** The requests that the current event has started. They have the highest numbers, and are sealed together. */
     private final List<Started> started = new ArrayList<>();
 
     /** {@code w}: how many replicas have to send the same result. */
@@ -74,10 +77,10 @@ final class ClientSession {
     /** The id that the client proposes, or the one that it uses. */
     private long session;
 
-    /** Whether replicas were asked which id it may use. */
+    /** Whether the session id query has been sent. */
     private boolean asked;
 
-    /** Whether they have answered, and the session was not evicted since. */
+    /** Whether the replicas have confirmed the id, and the session has not been evicted since. */
     private boolean open;
 
     private long openedAt;
@@ -136,7 +139,7 @@ final class ClientSession {
         return open;
     }
 
-    /** Whether the question for an id, which also grants the first credit, is still to be sent or answered. */
+    /** Whether the session id query, which also grants the first credit, is still to be sent or answered. */
     boolean awaitsId() {
         return !asked || outstanding.get(RequestId.QUESTION) != null;
     }
@@ -199,7 +202,7 @@ final class ClientSession {
         return outstanding.isEmpty() ? started.size() : lastNumber - outstanding.oldest() + 1;
     }
 
-    /** The next request needs a turn for so many bytes. */
+    /** Reserves a turn of the given size for the next request. */
     void reserve(int bytes, List<ClientEffect> effects) {
         admission.reserve(new Reservation(nextRequest(), bytes), effects);
         complaints.watch(effects);
@@ -214,7 +217,7 @@ final class ClientSession {
         return ++lastNumber;
     }
 
-    /** At the end of an event. */
+    /** Seals and sends the started requests. Called at the end of each event. */
     void sendStarted(List<ClientEffect> effects) {
         if (started.isEmpty()) {
             return;
@@ -327,7 +330,7 @@ final class ClientSession {
         }
     }
 
-    /** A replica has answered a question. */
+    /** Handles a replica's answer to a query, which may reveal a new view. */
     void onAnswer(Reply answer, List<ClientEffect> effects) {
         if (view.onReply(answer)) {
             outstanding.redirect(view.primary(), effects);
@@ -337,7 +340,7 @@ final class ClientSession {
         if (waits
                 && answer.view().compareTo(view.get()) > 0
                 && times.now() - askedForViewAt >= times.configuredRetry()) {
-            askedForViewAt = times.now(); // One replica's word is not enough.
+            askedForViewAt = times.now(); // One replica may lie, so ask all.
             effects.add(new ClientEffect.SendToAll(
                     sealer.seal(new Request(Question.VIEW.beside(nextRequest()), Bytes.EMPTY))));
         }
@@ -355,7 +358,10 @@ final class ClientSession {
         receipts.onConnected(replica, new RequestId(self, session, RequestId.QUESTION), effects);
     }
 
-    /** What only the primary may have heard of is sent to all. */
+    /**
+     * If the primary has disconnected, resends the requests in flight to all replicas, since it may have been their
+     * only recipient.
+     */
     void onDisconnected(ReplicaId replica, List<ClientEffect> effects) {
         if (replica.equals(view.primary())) {
             outstanding.loseAll(effects);

@@ -1,16 +1,15 @@
 package dev.quorate.core.client;
 
 /**
- * A timer of a client, named by what it was started for.
+ * Identifies a client's timer by its purpose.
  *
  * @param number the invocation, read or watch, depending on the kind
  */
 public record ClientTimer(Kind kind, long number) {
-    /** What a client waits for. */
     public enum Kind {
         /** Time to check whether the outstanding requests have to be sent again; number 0. */
         RETRY,
-        /** An invocation, counted from 1 in the order of the calls, has taken as long as it may. */
+        /** An invocation has reached its deadline. Invocations are numbered from 1 in call order. */
         DEADLINE,
         /** The replicas did not agree in time about the read of that number. */
         READ,
@@ -26,7 +25,7 @@ public record ClientTimer(Kind kind, long number) {
         ADMISSION,
         /** Time to repeat the watch with that ticket where it is needed. */
         WATCH,
-        /** The last replicas have had their time to answer the watch with that ticket. */
+        /** The wait for stragglers has ended for the watch with that ticket. */
         WATCH_HEDGE,
         /** The watch with that ticket has waited as long as its caller wants. Number 0 expires the recent changes. */
         WATCH_END,

@@ -15,16 +15,19 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Complains to all replicas while a session's calls are slow (docs/internals/replication.md, "Replacing a primary"). All times are in nanoseconds.
+ * Complains to all replicas while a session's calls are slow (docs/internals/replication.md, "Replacing a primary").
+ * All times are in nanoseconds.
  *
- * <p>Each call has an {@linkplain CallTimes allowance}, which also has to cover its wait for {@link Admission}. Slower calls add to a debt,
- * and faster ones pay it off. Calls that are under way together share their time. Once in a retry, the session complains if the debt
- * exceeds {@value #GRACE_RETRIES} retries. So one pause of a healthy primary is forgiven, but on average its calls must keep the allowance.
+ * <p>Each call has an {@linkplain CallTimes allowance}, which also has to cover its wait for {@link Admission}. Slower
+ * calls add to a debt, and faster ones pay it off. The excess of concurrent calls is averaged. Once per retry interval,
+ * the session complains if the debt exceeds {@value #GRACE_RETRIES} such intervals. So one pause of a healthy primary
+ * is forgiven, but on average its calls must stay within the allowance.
  *
- * <p>It sends a comparison if its calls take longer than the links explain, and twice as long as under
- * {@linkplain PrimaryTimes earlier primaries}. That also goes beside a complaint, which replicas may excuse if the call is very large.
+ * <p>The session sends a comparison if its calls take longer than the links explain, and twice as long as under
+ * {@linkplain PrimaryTimes earlier primaries}. It does so even alongside a complaint, because replicas may dismiss the
+ * complaint if the call is very large.
  *
- * <p>Before either, the session measures the round trip again, with a question that replicas answer at once.
+ * <p>Before sending either, the session measures the round trip again, with a query that replicas answer at once.
  */
 final class Complaints {
     private static final ClientTimer TIMER = new ClientTimer(ClientTimer.Kind.COMPLAIN, 0);
@@ -42,7 +45,7 @@ final class Complaints {
     private int available;
 
     private long debt;
-    // The calls since the last review. Their excess does not allow for the links yet.
+    // Statistics of the calls since the last review. The allowance for links is not yet deducted from their excess.
     private long calls;
     private long excess;
     private int mostUnderWay = 1;
@@ -50,12 +53,15 @@ final class Complaints {
     private long heaviest;
 
     private boolean isTimerRunning;
-    /** The question that is in flight; null if there is none. Each has another id, so that late answers are ignored. */
+    /** The probe in flight; null if there is none. Successive probes have different ids, so that late answers are ignored. */
     private RequestId probe;
 
     private long probes;
     private long probedAt;
-    /** What the last probe allowed a call for its links. Reviews are at least so far apart. */
+    /**
+     * The allowance for links after the last probe. Reviews are at least this far apart, up to
+     * {@link #MOST_RETRIES_BETWEEN_REVIEWS} retry intervals.
+     */
     private long lastRoundTrips;
 
     private final Set<ReplicaId> answered = new TreeSet<>();
@@ -67,7 +73,7 @@ final class Complaints {
         this.times = times;
     }
 
-    /** The debt outlasts the epoch, because a faulty replica can end that. */
+    /** Keeps the debt across epochs, because a faulty replica can end an epoch. */
     void configure(ClusterConfig config, Sealer by) {
         sealer = by;
         primaries.configure(config);
@@ -75,7 +81,7 @@ final class Complaints {
         probe = null;
     }
 
-    /** A request was sent, or a turn reserved. */
+    /** Schedules a review after a request was sent or a turn reserved. */
     void watch(List<ClientEffect> effects) {
         reviewAfter(1, effects);
     }
@@ -89,7 +95,7 @@ final class Complaints {
         }
     }
 
-    /** An outstanding request has been executed. */
+    /** Records the latency of an executed request. */
     void onExecuted(Outstanding request, ReplicaId primary) {
         primaries.onCall(primary, times.now() - request.beganAt, times.now());
         mostUnderWay = Math.max(mostUnderWay, outstanding.size());
@@ -104,7 +110,7 @@ final class Complaints {
         return times.now() - request.beganAt - request.allowance;
     }
 
-    /** Time for a review. {@code session} is the session's present id. */
+    /** Starts a review. {@code session} is the session's current id. */
     void onTimer(long session, List<ClientEffect> effects) {
         Outstanding oldest = outstanding.oldestUnexecuted();
         isTimerRunning = false;
@@ -132,7 +138,6 @@ final class Complaints {
         effects.add(new ClientEffect.SendToAll(sealer.seal(new Request(probe, Bytes.EMPTY))));
     }
 
-    /** Whether this is the question that is in flight. */
     boolean isProbe(RequestId id) {
         return id.equals(probe);
     }
@@ -175,7 +180,7 @@ final class Complaints {
                 : Optional.empty();
     }
 
-    /** Rounds up: 0 means that there is no figure. */
+    /** Rounds up, because 0 means that there is no measurement. */
     private static long millis(long nanos) {
         return Duration.ofNanos(nanos).plusMillis(1).minusNanos(1).toMillis();
     }

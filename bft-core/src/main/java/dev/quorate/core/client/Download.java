@@ -30,10 +30,10 @@ final class Download {
     /** When its last part arrived, or the first fetch after that was sent. */
     long waitingSince;
 
-    /** Whether the replica has given it a slot for slow transfers. */
+    /** Whether the replica has given this download a slot for slow transfers. */
     boolean hasSlot;
 
-    /** Whether the replica has made an offer for this call before. Nobody waits for such a copy. */
+    /** Whether the replica has made an offer for this call before. The client never waits for a repeated offer. */
     boolean isRepeat;
 
     Download(HeldAnswer name, long offeredAt, long deadline) {

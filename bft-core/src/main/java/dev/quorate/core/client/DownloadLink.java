@@ -66,7 +66,7 @@ final class DownloadLink {
     /** Whether fetches ask for a slot: from when a transfer is at risk, until one is quick or gets its slot quickly. */
     boolean isSlow;
 
-    /** What is left of the replica's credit. If it got none, the bytes after which the client decides again. */
+    /** The replica's remaining credit. If it was granted none, the bytes until the client reconsiders. */
     long credit = Credit.FIRST.bytes();
 
     DownloadLink(ReplicaId replica, CallTimes times, Probes probes, Sealer sealer, ClientParts parts) {
@@ -128,7 +128,10 @@ final class DownloadLink {
         }
     }
 
-    /** Passes over those that would probably be late. If all would, an idle link tries the last one. */
+    /**
+     * Picks the next download, skipping those that would probably miss their deadlines. If all would, an idle link
+     * tries the last one.
+     */
     private Download next(Predicate<Download> isWanted) {
         boolean mayBegin = begunBytes < MAX_BEGUN_BYTES && (!isSlow || hasRoomToWait());
         Download last = null;
@@ -144,7 +147,10 @@ final class DownloadLink {
         return last == null || last.askedBytes > 0 || inFlightBytes == 0 ? last : null;
     }
 
-    /** Fetches that wait for slots leave half of the window to those that have one. Hopeless ones let one more wait. */
+    /**
+     * Whether another fetch may wait for a slot. Waiting fetches leave half of the window to transfers that have slots.
+     * One more may wait if any of them can no longer meet its deadline.
+     */
     private boolean hasRoomToWait() {
         boolean hasHopeless = queue.stream().anyMatch(download -> download.awaitsSlot() && !fits(download, 1));
         return inFlightBytes < windowBytes() / 2 + (hasHopeless ? partBytes() : 0);
@@ -185,7 +191,7 @@ final class DownloadLink {
     void onArrived(Download download, Download.Fetch fetch) {
         int length = fetch.message().length();
         if (fetch.message().millisLeft() > 0 && !download.hasSlot) {
-            download.hasSlot = true; // The wait for it says nothing about the link.
+            download.hasSlot = true; // The wait for a slot says nothing about the link.
             isSlow &= times.now() - download.waitingSince > QUICK_SHARE * times.timeout();
         } else {
             measuredBytes = DECAY * measuredBytes + length;
@@ -199,7 +205,7 @@ final class DownloadLink {
         download.waitingSince = times.now();
     }
 
-    /** Repeats the fetches that a probe has overtaken. One that only waits for its slot is still answered once. */
+    /** Repeats the fetches that a probe has overtaken. A fetch that was merely waiting for its slot is still answered only once. */
     void repeatLost(Download download, List<ClientEffect> effects) {
         long pause = download.awaitsSlot() ? 2 * times.configuredRetry() : times.configuredRetry();
         for (Download.Fetch fetch : List.copyOf(download.inFlight.values())) {
@@ -226,7 +232,7 @@ final class DownloadLink {
     double nanosToFinish(Download download) {
         double measured = download.missingBytes() * nanosPerByte();
         if (download.inFlight.isEmpty()) {
-            // A link that has other work does not copy what is merely a little late.
+            // A busy link should not duplicate a download that is only slightly late.
             return inFlightBytes == 0 ? measured : measured + times.configuredRetry();
         }
         double waited = (double) (times.now() - download.waitingSince);

@@ -108,7 +108,7 @@ final class Downloads {
 
     // --- credits
 
-    /** The replica may have restarted, and forgotten its credit. */
+    /** Grants the initial credit again, because the replica may have restarted and lost it. */
     void onConnected(ReplicaId replica, List<ClientEffect> effects) {
         grant(link(replica), Credit.FIRST, effects);
     }
@@ -188,7 +188,7 @@ final class Downloads {
 
     private void proceed(DownloadLink link, List<ClientEffect> effects) {
         if (!link.isMeasured()) {
-            // Under overload, a try on each link would only take bandwidth from the others.
+            // Under overload, trying each link without a slot would only take bandwidth from other transfers.
             link.isSlow = links.values().stream()
                             .filter(other -> other.isMeasured() && other.isSlow)
                             .count()
@@ -205,7 +205,10 @@ final class Downloads {
         return calls.awaiting(download.name.type(), download.name.call()).isPresent();
     }
 
-    /** Of two copies, the one that is further along goes on, unless the other would finish in half its time. A watch needs several. */
+    /**
+     * Whether another replica's copy is preferred. The copy that is further along continues, unless the other would
+     * finish in half its time. Watch reports are exempt, because a watch needs several.
+     */
     private boolean isBetterElsewhere(DownloadLink link, Download download) {
         if (download.name.type() == MessageType.WATCH_REPLY) {
             return false;
@@ -222,7 +225,7 @@ final class Downloads {
         return false;
     }
 
-    /** Whether a copy only waits for a slot, which it would waste. */
+    /** Whether a download is still waiting for a slot that it would waste, because a better copy is arriving. */
     private boolean isSurplus(DownloadLink link, Download download) {
         return download.awaitsSlot()
                 && download.missingBytes() == download.name.bytes()

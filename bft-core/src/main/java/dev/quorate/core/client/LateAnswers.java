@@ -10,15 +10,18 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Tells slow replicas from silent ones. A watch with a short wait ends without their answers. If these come after all, the watch that
- * continues it has to wait for its own answers, or the caller would never get further.
+ * Tells slow replicas from silent ones. A watch with a short wait ends without their answers. If the answers arrive
+ * later, the next watch from that position must wait for its own, or the caller would never make progress.
  *
  * <p>Bound: the last {@value Watch#MAX_PER_SESSION} ranges and positions.
  */
 final class LateAnswers {
     private record Place(KeyRange range, SequenceNumber position) {}
 
-    /** The lowest and highest ticket of the watches that ended in one place, and who has answered any ticket in that span. */
+    /**
+     * The ticket span of the watches that ended at one range and position, and the replicas that have answered any
+     * ticket in it.
+     */
     private static final class Ended {
         private long first = Long.MAX_VALUE;
         private long last = Long.MIN_VALUE;
@@ -27,7 +30,7 @@ final class LateAnswers {
 
     private final Map<Place, Ended> ended = new LinkedHashMap<>();
 
-    /** A watch has ended at this position when only these replicas had answered, which are too few. */
+    /** Records that a watch has ended at this position with too few answers. */
     void expect(ClientEvent.Watch wish, SequenceNumber position, Set<ReplicaId> answered) {
         Ended watches = ended.computeIfAbsent(new Place(wish.range(), position), place -> new Ended());
         watches.first = Math.min(watches.first, wish.ticket());
@@ -45,7 +48,10 @@ final class LateAnswers {
                 .forEach(watches -> watches.answered.add(replica));
     }
 
-    /** Whether {@code wish} continues a watch that so many replicas have answered in the end. Each of those counts only once. */
+    /**
+     * Whether {@code wish} continues a watch that the given number of replicas eventually answered. A match is
+     * consumed, so it counts only once.
+     */
     boolean take(ClientEvent.Watch wish, int replicas) {
         if (wish.after().isEmpty()) {
             return false;

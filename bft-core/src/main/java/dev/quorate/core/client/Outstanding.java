@@ -14,7 +14,7 @@ import java.util.TreeSet;
 
 /** A request that has not got its result yet, and what each replica has answered. */
 final class Outstanding {
-    /** Where a request is. Only one in flight takes room in the {@link CongestionWindow}. */
+    /** A request's progress. Only requests in flight count against the {@link CongestionWindow}. */
     enum State {
         IN_FLIGHT,
         /** It waits to be sent again. */
@@ -26,7 +26,7 @@ final class Outstanding {
     final long invocation;
     final ClientEvent.Invoke invoke;
     Verified<Request> request;
-    /** At most one of each replica: bounded by n. */
+    /** The latest answer of each replica, so at most n entries. */
     final Map<ReplicaId, Answer> replies = new TreeMap<>();
 
     /** For a receipt: each replica's latest reply with a valid signature. */
@@ -38,7 +38,7 @@ final class Outstanding {
     /** Whether its caller has given up. */
     boolean isAbandoned;
 
-    /** The replicas that get another copy when they have room for it. */
+    /** The replicas to which the request is resent once they admit it. */
     final Set<ReplicaId> owed = new TreeSet<>();
 
     // When it began to wait for its turn, when it was sent first and last, and how long the replicas may work on it; in
@@ -87,9 +87,9 @@ final class Outstanding {
     }
 
     /**
-     * Each replica's latest reply counts: one that has restarted may know more than before.
+     * Records a reply. It replaces the replica's earlier one, because a replica may know more after a restart.
      *
-     * @return whether its sender has answered something else before
+     * @return whether the replica has changed its answer
      */
     boolean keep(Reply reply) {
         Answer now = reply.answer();

@@ -34,21 +34,27 @@ final class OutstandingRequests {
     private static final ClientTimer TIMER = new ClientTimer(ClientTimer.Kind.RETRY, 0);
 
     /**
-     * Requests may queue in the cluster for {@code clientRetryMillis}, up to this fraction of the client's timeout. That exceeds the
-     * primary's own target, so one session can keep the primary's window full.
+     * Requests may queue in the cluster for {@code clientRetryMillis}, up to the client's timeout divided by this. That
+     * exceeds the primary's own target, so one session can keep the primary's window full.
      */
     private static final int TARGET_DIVISOR = 4;
 
-    /** A request that was sent again counts at most this many times its last wait: before that, it may have been lost. */
+    /**
+     * Caps a resent request's latency sample at this multiple of the time since its last transmission, because earlier
+     * copies may have been lost.
+     */
     private static final int MOST_FOR_RESENT = 4;
 
     private final NavigableMap<Long, Outstanding> byNumber = new TreeMap<>();
-    /** Those that wait to be sent again, oldest first. While there are any, the window has no room. */
+    /** The requests that await retransmission, oldest first. While there are any, the window has no room. */
     private final Deque<Outstanding> lost = new ArrayDeque<>();
 
-    /** The replicas for which this event has deferred copies. */
+    /** The replicas for which the current event has deferred retransmissions. */
     private final Set<ReplicaId> toAsk = new TreeSet<>();
-    /** An alternating bit for each replica. The answer to a reservation from before the last copies must not release more. */
+    /**
+     * An alternating bit for each replica, so that the answer to a reservation from before the last retransmission
+     * cannot trigger another.
+     */
     private final Map<ReplicaId, Question> questions = new TreeMap<>();
 
     private final CongestionWindow window = new CongestionWindow();
@@ -59,7 +65,7 @@ final class OutstandingRequests {
 
     private List<ReplicaId> replicas;
     private Sealer sealer;
-    /** Of the operations, including those that are not sealed yet. */
+    /** The total size of the outstanding operations, including those that are not sealed yet. */
     private long bytes;
 
     /** The number of the request that was last found to be executed. */
@@ -97,7 +103,7 @@ final class OutstandingRequests {
         return byNumber.size();
     }
 
-    /** The request that has waited longest for its execution; null if none waits. The question for a session id is not executed. */
+    /** The request that has waited longest for its execution; null if none waits. The session id query is not executed. */
     Outstanding oldestUnexecuted() {
         return byNumber.values().stream()
                 .filter(request ->
@@ -114,7 +120,7 @@ final class OutstandingRequests {
         return byNumber.values();
     }
 
-    /** The lowest number. There must be a request. */
+    /** The lowest outstanding request number. At least one request must be outstanding. */
     long oldest() {
         return byNumber.firstKey();
     }
@@ -129,7 +135,7 @@ final class OutstandingRequests {
         return window.hasRoom();
     }
 
-    /** Takes room for an operation of {@code size} bytes, whose request is {@linkplain #add added} once it is sealed. */
+    /** Reserves window space for an operation of {@code size} bytes, whose request is {@linkplain #add added} once it is sealed. */
     void reserve(int size) {
         window.onSent(size);
         bytes += size;
@@ -149,7 +155,10 @@ final class OutstandingRequests {
         byNumber.put(request.id().number(), request);
     }
 
-    /** Enough replicas vouch for a request's result. Its room is free, so a replica that withholds the whole result blocks nothing. */
+    /**
+     * Frees a request's window space once enough replicas vouch for its result, so that a replica that withholds the
+     * whole result blocks nothing.
+     */
     void onExecuted(Outstanding request, List<ClientEffect> effects) {
         if (request.state == State.LOST) {
             lost.remove(request);
@@ -165,7 +174,7 @@ final class OutstandingRequests {
     }
 
     private void measure(Outstanding request) {
-        // The question for a session id is not ordered, and so it is faster than any request can be.
+        // The session id query is not ordered, so it would understate the latency of requests.
         if (!request.id().isQuestion()) {
             admission.onExecuted(request, bytes);
             times.onCall(Math.min(times.now() - request.firstSentAt, MOST_FOR_RESENT * (times.now() - request.sentAt)));
@@ -213,8 +222,8 @@ final class OutstandingRequests {
         byNumber.values().forEach(request -> request.startOver(sealer.seal(request.request.message())));
         loseAll(effects);
         if (!byNumber.isEmpty()) {
-            timeout = times.retry(weight); // The old one rests on estimates that the epoch has ended.
-            // Never later than before: a faulty replica could end an epoch just before each expiry.
+            timeout = times.retry(weight); // The old timeout came from the previous epoch's estimates.
+            // Never postpone the expiry: a faulty replica could end an epoch just before each one.
             expireIn(Math.max(0, Math.min(timeout, expiresAt - times.now())), effects);
         }
     }
@@ -246,7 +255,7 @@ final class OutstandingRequests {
         }
     }
 
-    /** A channel has opened. The replica may have lost the requests, or executed them and found nobody to answer. */
+    /** Resends requests over a new channel. The replica may have lost them, or executed them while it could not reply. */
     void onConnected(ReplicaId replica, List<ClientEffect> effects) {
         for (Outstanding request : byNumber.values()) {
             if (request.state != State.LOST && !defers(request, List.of(replica))) {
@@ -276,7 +285,7 @@ final class OutstandingRequests {
         request.sentAt = times.now();
     }
 
-    /** Whether a new request, whose primary is disconnected, goes to each replica only when that has room. */
+    /** Defers a new bulk request, whose primary is disconnected, until each replica admits it. Returns whether it was deferred. */
     boolean defers(Outstanding request) {
         return defers(request, replicas);
     }
@@ -290,7 +299,7 @@ final class OutstandingRequests {
         return isBulk;
     }
 
-    /** At the end of an event: asks for room for the copies that it has deferred. */
+    /** Reserves turns for the deferred retransmissions. Called at the end of each event. */
     void reserveForCopies(List<ClientEffect> effects) {
         if (toAsk.isEmpty()) {
             return;
@@ -318,7 +327,10 @@ final class OutstandingRequests {
         toAsk.clear();
     }
 
-    /** A replica has answered a question. If it has room for copies, the earlier ones and their replies are no longer in transit. */
+    /**
+     * Resends the deferred requests if this answer admits them. The earlier copies and their replies are then no longer
+     * in transit.
+     */
     void onAnswer(Reply answer, List<ClientEffect> effects) {
         Question asked = questionFor(answer.replica());
         for (Outstanding request : byNumber.values()) {

@@ -32,14 +32,15 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * The proofs that a client waits for. Each begins as an ordered request, whose result names a checkpoint. Then the client asks one
- * replica after the other for a proof at that checkpoint or a later one, until it has verified an answer. Each
- * replica gets twice the time of the one before, beginning with twice that of the ordered request, or the {@linkplain Probes#patience
- * time for a large answer}. At most {@code f+1} answers are in transit, and a replica is asked again only if its answer is lost.
+ * The proofs that a client waits for. Each begins as an ordered request, whose result names a checkpoint. Then the
+ * client asks one replica after the other for a proof at that checkpoint or a later one, until it has verified an
+ * answer. Each replica gets twice the time of the one before, beginning with twice that of the ordered request, or the
+ * {@linkplain Probes#patience time for a large answer}. At most {@code f+1} answers are in transit, and a replica is
+ * asked again only if its answer is lost.
  *
- * <p>The end of a round through all replicas settles what one answer cannot. A refusal counts if {@code f+1} replicas give it. A
- * proof that lacks old handovers counts if {@code n-f} replicas have answered, in any round, and no answer has more handovers. A new
- * member has none from before it joined.
+ * <p>Some outcomes are decided only after a full round through the replicas. A refusal counts if {@code f+1} replicas
+ * give it. A proof that lacks old handovers counts if {@code n-f} replicas have answered, in any round, and no answer
+ * has more handovers. A new member has none from before it joined.
  *
  * <p>Bound: {@code W_c} proofs, each with one earlier proof and one refusal of each replica.
  */
@@ -57,21 +58,21 @@ final class PendingProofs {
         /** The replicas in the order in which they are asked. */
         private List<ReplicaId> order = List.of();
 
-        /** Those that were asked in this round. */
+        /** The replicas that were asked in this round. */
         private final Set<ReplicaId> asked = new TreeSet<>();
 
-        /** Those whose answer would be looked at, even if it is late, and when each was asked. */
+        /** The replicas whose answer is still accepted, even if it is late, and when each was asked. */
         private final Map<ReplicaId, Sent> unanswered = new TreeMap<>();
 
-        /** The latest question to any replica. A replica holds its answer until the checkpoint, so older probes prove nothing. */
+        /** The latest fetch sent to any replica. A replica holds its answer until the checkpoint, so older probes prove nothing. */
         private Sent latest;
 
-        /** Those that have answered in this epoch. */
+        /** The replicas that have answered in this epoch. */
         private final Set<ReplicaId> answered = new TreeSet<>();
 
         /** How long the last replica was waited for, in nanoseconds. */
         private long patience;
-        /** The replica that has the turn; null between two rounds. */
+        /** The replica that is currently being asked; null between rounds. */
         private ReplicaId current;
 
         private final Map<ReplicaId, Result> refusals = new TreeMap<>();
@@ -127,12 +128,12 @@ final class PendingProofs {
         return open.size() < config.limits().get(Limit.REQUESTS_PER_SESSION);
     }
 
-    /** The request for a checkpoint is about to be ordered. */
+    /** Registers a proof whose checkpoint request is about to be ordered. */
     void add(long invocation, ClientEvent.Prove wish) {
         open.put(invocation, new Fetch(invocation, wish));
     }
 
-    /** The request of an invocation has its result. Returns whether the invocation goes on as the fetch of a proof. */
+    /** Handles the result of an invocation's request. Returns whether the invocation continues by fetching a proof. */
     boolean onResult(Outstanding request, Result result, List<ClientEffect> effects) {
         Fetch fetch = open.get(request.invocation);
         if (fetch == null || result.outcome() != Result.Outcome.OK) {
@@ -145,7 +146,7 @@ final class PendingProofs {
                 fetch.wish.checker().map(checker -> checker.epoch().number()).orElse(0L);
         fetch.message = new FetchProof(request.id(), fetch.wish.query(), checkpoint, since);
         fetch.patience = times.hedge(times.now() - request.sentAt).toNanos();
-        startOver(fetch, request.replies.keySet(), effects); // Those that have replied are up, and asked first.
+        startOver(fetch, request.replies.keySet(), effects); // Replicas that replied are up, so ask them first.
         return true;
     }
 
@@ -169,7 +170,7 @@ final class PendingProofs {
         askNext(fetch, effects);
     }
 
-    /** A copy of those whose checkpoint is known. */
+    /** A snapshot of the fetches whose checkpoint is known. */
     private List<Fetch> fetching() {
         return open.values().stream().filter(fetch -> fetch.message != null).toList();
     }
@@ -211,7 +212,7 @@ final class PendingProofs {
                         || probes.isInTransit(replica, question.mark(), question.at()));
     }
 
-    /** What a whole round has shown, if anything. */
+    /** The outcome of a full round, if it was conclusive. */
     private Optional<Result> settled(Fetch fetch) {
         Collection<Result> refusals = fetch.refusals.values();
         return Optional.ofNullable(fetch.best)
@@ -290,7 +291,7 @@ final class PendingProofs {
         effects.add(new ClientEffect.Complete(fetch.wish.ticket(), result));
     }
 
-    /** The replica that has the turn is late, or the pause between two rounds is over. */
+    /** Asks the next replica, because the current one is late or the pause between rounds is over. */
     void onTimer(long invocation, List<ClientEffect> effects) {
         Fetch fetch = open.get(invocation);
         if (fetch != null) {
@@ -301,7 +302,7 @@ final class PendingProofs {
         }
     }
 
-    /** The channel to a replica has broken or come up. What it was asked may be lost. */
+    /** The channel to a replica has broken or come up. Fetches sent to it may be lost. */
     void onChannelChanged(ReplicaId replica, List<ClientEffect> effects) {
         for (Fetch fetch : fetching()) {
             if (fetch.unanswered.remove(replica) != null) {
@@ -315,7 +316,7 @@ final class PendingProofs {
         }
     }
 
-    /** The deadline of an invocation has passed. Reports that, unless its request is still open. */
+    /** Drops a proof whose deadline has passed. Reports the timeout, unless the checkpoint request is still open. */
     void giveUp(long invocation, List<ClientEffect> effects) {
         Fetch fetch = open.remove(invocation);
         if (fetch != null && fetch.message != null) {

@@ -29,15 +29,16 @@ import java.util.stream.Stream;
  * {@code r} replicas sent the same result with the same stamp.
  *
  * <p>Once {@code n-f} replicas have answered, the others get a {@linkplain CallTimes#hedge short time} unless they are
- * {@linkplain Probes#isSilent silent}, and then the read is ordered.
- * While reads keep failing, ever more of them are ordered at once, and only one at a time tries the fast way. So a faulty replica
- * cannot make them much slower than ordered ones.
+ * {@linkplain Probes#isSilent silent}, and then the read is ordered. While reads keep failing, a growing share of them
+ * is ordered immediately, and only one at a time tries the fast path. So a faulty replica cannot make them much slower
+ * than ordered ones.
  *
- * <p>While fewer have answered, the read may be slow or lost. From level 3 on it is then sent again, which makes no replica run it twice.
- * Bulk goes only to the replicas that a {@linkplain Probes probe} shows to have lost it, or to be still reading.
+ * <p>While fewer than {@code n-f} replicas have answered, the read may be slow or lost. From level 3 on it is then sent
+ * again, and no replica runs it twice. Bulk goes only to the replicas that a {@linkplain Probes probe} shows to have
+ * lost it, or to be still reading.
  */
 final class PendingReads {
-    /** While all fail, one read in this many tries the fast way. */
+    /** While all fast reads fail, one read in this many tries the fast path. */
     private static final int MOST_SKIPPED = 64;
 
     /** A read that did not complete: it has to be ordered. */
@@ -90,13 +91,13 @@ final class PendingReads {
     private final Downloads downloads;
     /** Bounds the bytes of the operations in flight. */
     private final CongestionWindow window = new CongestionWindow();
-    /** The replicas to which there is no channel, as the client keeps them. */
+    /** The replicas without a channel. The client keeps this set up to date. */
     private final Set<ReplicaId> disconnected;
 
     private final Map<Long, Pending> pending = new TreeMap<>();
     private long lastNumber;
     private long operationBytes;
-    /** How many reads have failed since the last success, and how many more are ordered at once because of that. */
+    /** How many reads have failed since the last success, and how many more skip the fast path as a result. */
     private int failures;
 
     private int toSkip;
@@ -145,7 +146,7 @@ final class PendingReads {
                 .map(read -> new Downloads.Awaited(read.sentAt, times.deadlineOf(read.invocation)));
     }
 
-    /** Decides whether the next read takes the fast way. Otherwise it is ordered. */
+    /** Decides whether the next read takes the fast path. Otherwise it is ordered. */
     boolean admitsNext() {
         if (toSkip > 0) {
             toSkip--;
@@ -171,7 +172,10 @@ final class PendingReads {
         effects.add(new ClientEffect.StartTimer(timer(number), Duration.ofNanos(nanos)));
     }
 
-    /** A small read costs less than a probe, and no replica sends its result twice. */
+    /**
+     * Resends a read. Small reads are resent without probing: they cost less than a probe, and no replica sends its
+     * result twice.
+     */
     private void repeat(long number, Pending read, List<ClientEffect> effects) {
         if (operationBytes <= Admission.BULK_BYTES) {
             effects.add(new ClientEffect.SendToAll(message(number)));
@@ -188,12 +192,11 @@ final class PendingReads {
         startTimer(number, times.retry(0), effects);
     }
 
-    /** Whether that is a read of this client. Reads keep the first id: only requests need one that was not evicted. */
+    /** Whether the read belongs to this session. Reads keep the initial session id, because eviction affects only requests. */
     boolean isOwn(RequestId read) {
         return read.client().equals(self) && read.session() == session;
     }
 
-    /** What a completed read found. */
     record Completed(long invocation, long ticket, Result result) {}
 
     /** Counts a reply. Returns the read that it completes. */
@@ -242,7 +245,7 @@ final class PendingReads {
                 .toList();
     }
 
-    /** Nobody answers any more. Returns all reads that are in flight. */
+    /** Fails and returns all reads in flight, which the replicas will no longer answer. */
     List<Failed> endAll(List<ClientEffect> effects) {
         return new TreeMap<>(pending)
                 .entrySet().stream()

@@ -24,8 +24,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Makes receipts of signed replies, in one epoch. A reply with a statement counts only if its signature is valid, and if its replica has
- * offered its {@link KeyChange}s. So the replies that complete a call also make a receipt, with the changes that a correct replica knows.
+ * Builds receipts from signed replies, in one epoch. A reply with a statement counts only if its signature is valid,
+ * and if its replica has offered its {@link KeyChange}s. So the replies that complete a call also suffice for a
+ * receipt, with the changes that a correct replica knows.
  *
  * <p>Bound: one offer of each replica, and for each outstanding request one more reply of each replica.
  */
@@ -47,7 +48,10 @@ final class PendingReceipts {
         this.keys = new ReplicaKeys(config);
     }
 
-    /** Asks all replicas ahead of the request, and not only those that reply first: a new replica lacks the changes from before it joined. */
+    /**
+     * Asks all replicas for their key changes before the request is sent. The first ones to reply may not suffice,
+     * because a new replica lacks the changes from before it joined.
+     */
     void beforeSending(RequestId request, List<ClientEffect> effects) {
         config.replicas().stream()
                 .map(ClusterConfig.ReplicaInfo::id)
@@ -55,7 +59,7 @@ final class PendingReceipts {
                 .forEach(replica -> ask(replica, request, effects));
     }
 
-    /** The question, or its answer, may have been lost. */
+    /** Repeats the query for key changes, since it or its answer may have been lost. */
     void onConnected(ReplicaId replica, RequestId session, List<ClientEffect> effects) {
         if (asked.contains(replica)) {
             ask(replica, session, effects);
@@ -113,7 +117,7 @@ final class PendingReceipts {
         return !lacksOffer(replica);
     }
 
-    /** What the caller gets for an agreed result: the receipt in place of a statement. */
+    /** The effect that delivers an agreed result, with a receipt in place of a statement. */
     ClientEffect forCaller(Outstanding request, Answer agreed) {
         Result result = agreed.whole().orElseThrow();
         if (result.outcome() != Result.Outcome.STATED) {

@@ -26,28 +26,33 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The watches that a client has open. Each has a cursor: the position up to which its range is known not to have changed.
+ * The watches that a client has open. Each has a cursor: the position up to which its range is known not to have
+ * changed.
  *
  * <ol>
- *   <li>The client believes the longest history on which {@code f+1} replicas {@linkplain WatchReports#agreed agree}. If it has
- *       changes, the watch ends. Otherwise the cursor moves.
- *   <li>It names only positions that as many replicas have executed as a result needs. So a later fast read is not older.
- *   <li>The watch is stuck if {@code n-f} replicas are beyond the cursor, but do not agree. That is a gap if all replicas are beyond
- *       it, or if the watch is still stuck one retry after asking again. The others may be faulty, so it cannot wait for them.
- *   <li>A call that does not wait ends once its position {@linkplain #isRecent is recent}. Once {@code n-f} replicas have
- *       answered, the others get only a {@linkplain CallTimes#hedge short time}. With fewer answers, it ends at the next retry,
- *       unless the call before it has shown that {@linkplain LateAnswers more will come}.
+ *   <li>The client accepts the longest history on which {@code f+1} replicas {@linkplain WatchReports#agreed agree}. If
+ *       it has changes, the watch ends. Otherwise the cursor moves.
+ *   <li>It returns only positions that a reply quorum has executed, so a later fast read cannot see an older state.
+ *   <li>The watch is stuck if {@code n-f} replicas are beyond the cursor, but do not agree. That is a gap if all
+ *       replicas are beyond it, or if the watch is still stuck one retry after asking again. The others may be faulty,
+ *       so it cannot wait for them.
+ *   <li>A call that does not wait ends once its position {@linkplain #isRecent is recent}. Once {@code n-f} replicas
+ *       have answered, the others get only a {@linkplain CallTimes#hedge short time}. With fewer answers, it ends at
+ *       the next retry, unless the call before it has shown that {@linkplain LateAnswers more will come}.
  *   <li>A refusal counts if {@code n-f} replicas refuse, since a replica that lags judges by an old state.
- *   <li>Each retry repeats the WATCH to the replicas that are not known to hold it. Now and then it goes to all, as a renewal.
- *   <li>A replica whose answer is late gets no WATCH until it has answered a {@linkplain Probes probe}, because answers can be large.
+ *   <li>Each retry repeats the WATCH to the replicas that are not known to hold it. Periodically it goes to all, as a
+ *       renewal.
+ *   <li>A replica whose answer is late gets no WATCH until it has answered a {@linkplain Probes probe}, because answers
+ *       can be large.
  * </ol>
  *
- * <p>Bounds: {@value Watch#MAX_PER_SESSION} watches, with {@value #MAX_BYTES_PER_REPLICA} bytes of changes from each replica.
+ * <p>Bounds: {@value Watch#MAX_PER_SESSION} watches, with {@value #MAX_BYTES_PER_REPLICA} bytes of changes from each
+ * replica.
  */
 final class PendingWatches {
     static final int MAX_BYTES_PER_REPLICA = 8 << 20;
 
-    /** How often a watch is renewed in the time for which a replica holds it, and before the client's timeout. */
+    /** The number of renewals within a replica's holding time or the client's timeout, whichever is shorter. */
     private static final int RENEWALS = 4;
 
     /** Far more positions than a quorum can lag behind, and far fewer than lie between restored clusters. */
@@ -87,7 +92,7 @@ final class PendingWatches {
         /** Whether {@code n-f} replicas have reported. */
         private boolean isAnswered;
 
-        /** Whether it waits for their reports even after its caller's wait. */
+        /** Whether the watch waits for {@code n-f} reports even after its caller's wait has ended. */
         private boolean isPatient;
 
         private Open(ClientEvent.Watch wish) {
@@ -119,7 +124,7 @@ final class PendingWatches {
     private int witnesses;
     private int executors;
 
-    /** The time between two retries, which are the clock of a watch. */
+    /** The retry interval. A watch measures time by counting retries. */
     private Duration retry;
 
     private long retriesPerRenewal;
@@ -203,7 +208,7 @@ final class PendingWatches {
         }
     }
 
-    /** A replica has answered a probe. What it still owes was lost, or has not been asked yet. */
+    /** Resumes a paused replica that has answered a probe. Any reports that it still owes were lost or never requested. */
     void onProbed(ReplicaId replica, List<ClientEffect> effects) {
         if (paused.containsKey(replica) && !probes.isInTransit(replica, paused.get(replica))) {
             paused.remove(replica);
@@ -232,7 +237,7 @@ final class PendingWatches {
         return id.client().equals(self) && id.session() == session;
     }
 
-    /** A watch has no deadline, so the session's calls go before its reports. */
+    /** A watch has no deadline, so the session's calls take priority over its reports. */
     Optional<Downloads.Awaited> awaiting(RequestId id) {
         return isOwn(id) && open.containsKey(id.number())
                 ? Optional.of(new Downloads.Awaited(open.get(id.number()).openedAt, times.now() + NO_DEADLINE_NANOS))
@@ -336,7 +341,10 @@ final class PendingWatches {
         return watch.reports.weight(replica) > Admission.BULK_BYTES;
     }
 
-    /** Drops the replica's reports that exceed its room, which it is asked for again. Those of the oldest watches stay. */
+    /**
+     * Drops the reports that exceed a replica's memory limit, keeping those of the oldest watches. Dropped reports are
+     * requested again.
+     */
     private void trim(ReplicaId replica) {
         long bytes = 0;
         for (Open watch : open.values()) {
@@ -394,7 +402,10 @@ final class PendingWatches {
         return near >= 0 && watch.reports.notBeyond(new SequenceNumber(near)) >= available();
     }
 
-    /** Whether a correct replica is no further, or no more answers can come. Otherwise one replica could hold the position back. */
+    /**
+     * Whether some correct replica is at or before the position, or no more answers can arrive. Without this check, one
+     * replica could hold the position back.
+     */
     private boolean isRecent(Open watch, SequenceNumber position) {
         return watch.reports.notBeyond(position) > config.f()
                 || config.replicas().stream()
@@ -409,14 +420,14 @@ final class PendingWatches {
         return watch.kind != Watch.Kind.POSITION && watch.reports.areBeyond(watch.cursor, available());
     }
 
-    /** A caller that only waits briefly must get further, too, or learn of the gap. */
+    /** Whether the watch may end without changes. Even a caller with a short wait must either advance or learn of the gap. */
     private boolean mayEndQuietly(Open watch) {
         return !isStuck(watch) || watch.cursor.isAfter(watch.wish.after().orElseThrow());
     }
 
     // --- time
 
-    /** The caller's wait is over. A last round brings the cursor up to date, and frees the replicas. */
+    /** The caller's wait is over. A last round brings the cursor up to date, and releases the watch at the replicas. */
     void onWaitOver(long ticket, List<ClientEffect> effects) {
         Open watch = open.get(ticket);
         if (watch != null) {
@@ -426,7 +437,10 @@ final class PendingWatches {
         }
     }
 
-    /** The last replicas have had their time. If some report a change, the others may have executed it by now. */
+    /**
+     * Ends the wait for stragglers. If the watch cannot end, asks the quiet replicas again, since they may now have
+     * executed a change that others reported.
+     */
     void onHedge(long ticket, List<ClientEffect> effects) {
         Open watch = open.get(ticket);
         if (watch != null && (watch.quiet.size() < available() || !endQuietly(watch, effects))) {
@@ -434,7 +448,7 @@ final class PendingWatches {
         }
     }
 
-    /** Ends a call that does not wait, with what is known. Returns whether it could. */
+    /** Tries to end a non-waiting call at the position known so far. Returns whether it has ended. */
     private boolean endQuietly(Open watch, List<ClientEffect> effects) {
         boolean isPatient =
                 watch.isPatient || awaitsDownload(watch) || times.now() - watch.openedAt < probes.patience();
@@ -471,7 +485,7 @@ final class PendingWatches {
         return awaitsDownload(watch) && ++watch.postponedRetries < retriesUntilTimeout / 2;
     }
 
-    /** Reports that are on their way put off the timeout. Their senders may be faulty, so that ends with the caller's wait. */
+    /** Lets reports in transit postpone the timeout. Their senders may be faulty, so this applies only during the caller's wait. */
     private void hearDownloads(Open watch) {
         replicas()
                 .filter(replica ->
@@ -525,9 +539,8 @@ final class PendingWatches {
         }
     }
 
-    // --- ends
+    // --- completion
 
-    /** The caller does not wait any more. */
     void cancel(long ticket, List<ClientEffect> effects) {
         Open watch = open.get(ticket);
         if (watch != null) {

@@ -16,7 +16,7 @@ import java.util.function.BinaryOperator;
 final class PresumedView {
     private final ClusterConfig config;
 
-    /** The highest view that each replica has named, if that was above {@link #view} then. */
+    /** The highest view that each replica has reported, if it exceeded {@link #view} at the time. */
     private final Map<ReplicaId, View> named = new TreeMap<>();
 
     private View view;

@@ -12,20 +12,20 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 
 /**
- * How long a session's calls take under the present primary, and took under the last {@code f} before it. If the present one is
- * faulty, one of those is correct, so the best of them shows what a call needs. All times are in nanoseconds.
+ * A session's call latency under the current primary and its last {@code f} predecessors. If the current primary is
+ * faulty, one of the predecessors is correct, so their best latency is achievable. All times are in nanoseconds.
  */
 final class PrimaryTimes {
-    /** A primary is measured after so many reviews with calls, which is less than a tenure. */
+    /** The number of reviews with calls that it takes to measure a primary. They take less time than its tenure. */
     private static final int REVIEWS = 4;
 
     private record Figure(long mean, long at) {}
 
-    /** One for each replica at most, the oldest first. */
+    /** The measurements of earlier primaries, oldest first, and at most one per replica. */
     private final Map<ReplicaId, Figure> earlier = new LinkedHashMap<>();
 
     private int f;
-    /** A faulty client may have slowed the correct primaries down, so their figures do not count for ever. */
+    /** Measurements expire, because a faulty client may have slowed the correct primaries down. */
     private long expiry;
 
     private ReplicaId primary;
@@ -34,7 +34,7 @@ final class PrimaryTimes {
     /** The calls of the last reviews that had any. */
     private final Deque<LongSummaryStatistics> reviews = new ArrayDeque<>();
 
-    /** The figures outlast the epoch, because a faulty replica can end that. */
+    /** Keeps the measurements across epochs, because a faulty replica can end an epoch. */
     void configure(ClusterConfig config) {
         f = config.f();
         expiry = Complaint.trialPeriod(config).toNanos();
@@ -80,12 +80,12 @@ final class PrimaryTimes {
         return (long) calls.getAverage();
     }
 
-    /** The mean time of a call at the last review. Replicas remember only that long what their services took. */
+    /** The mean latency at the last review. Replicas remember their services' execution times only for that long. */
     long latest() {
         return reviews.isEmpty() ? 0 : (long) reviews.getLast().getAverage();
     }
 
-    /** The lowest figure of the last {@code f} other primaries; 0 unless so many were measured lately. */
+    /** The lowest mean latency of the last {@code f} other primaries; 0 if fewer were measured recently. */
     long best(long now) {
         earlier.values().removeIf(figure -> now - figure.at() > expiry);
         List<Long> others = earlier.keySet().stream()

@@ -21,13 +21,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Tells a session whether an answer is late or lost, with {@link InTransit}. Its probe is a question, which a replica answers at once.
- * Questions are signed, so a session probes only for answers that are late. All times are in nanoseconds.
+ * Tells a session whether an answer is late or lost, with {@link InTransit}. Its probe is a session id query, which a
+ * replica answers at once. Queries are signed, so a session probes only for answers that are late. All times are in
+ * nanoseconds.
  */
 final class Probes {
     private static final long MEMORY = Duration.ofSeconds(5).toNanos();
 
-    /** An answer counts until so many further probes were sent. */
+    /** A probe's answer is accepted until this many further probes have been sent. */
     private static final int REMEMBERED = 256;
 
     private final CallTimes times;
@@ -38,7 +39,10 @@ final class Probes {
 
     private final Map<ReplicaId, Long> lastProbe = new TreeMap<>();
 
-    /** Never expires, or a session that calls rarely would fetch each large answer twice. */
+    /**
+     * Each replica's latest delay for a large answer. It never expires, or a session that calls rarely would fetch each
+     * large answer twice.
+     */
     private final Map<ReplicaId, Long> lastDelay = new TreeMap<>();
 
     private final Set<ReplicaId> silent = new TreeSet<>();
@@ -58,7 +62,7 @@ final class Probes {
         this.disconnected = disconnected;
     }
 
-    /** Forgets all measurements: the replicas may be in other places now. */
+    /** Resets all measurements, because the replicas may have moved. */
     void configure(ClusterConfig inForce, Sealer by) {
         config = inForce;
         sealer = by;
@@ -69,23 +73,23 @@ final class Probes {
         silent.clear();
     }
 
-    /** An event begins. Each gets a time of its own, so that times order messages and probes even on a coarse clock. */
+    /** Gives each event a unique timestamp, so that messages and probes are ordered even on a coarse clock. */
     void onEvent() {
         origin = clock < 0 ? times.now() : origin;
         clock = Math.max(clock + 1, times.now() - origin);
     }
 
-    /** Names all that was sent up to the end of this event. */
+    /** A timestamp that covers all messages sent up to the end of the current event. */
     long mark() {
         return clock;
     }
 
-    /** Whether all that was sent to and by a replica before a {@link #mark} has arrived or is lost. */
+    /** Whether every message sent to or by a replica before a {@link #mark} has arrived or is lost. */
     boolean hasPassed(ReplicaId replica, long mark) {
         return disconnected.contains(replica) || inTransit.hasAnswered(replica, mark);
     }
 
-    /** The opposite of {@link #hasPassed}. While it holds, a probe finds out more. */
+    /** The opposite of {@link #hasPassed}. While it holds, calling this also schedules probes. */
     boolean isInTransit(ReplicaId replica, long mark) {
         if (hasPassed(replica, mark)) {
             return false;
@@ -102,7 +106,7 @@ final class Probes {
         return times.now() - since < times.configuredRetry() ? !hasPassed(replica, mark) : isInTransit(replica, mark);
     }
 
-    /** A call has waited for a replica in vain. */
+    /** Marks a replica as silent, because a call gave up waiting for it. */
     void onLate(ReplicaId replica) {
         silent.add(replica);
     }
@@ -133,7 +137,7 @@ final class Probes {
         return Math.min(times.longestRetry(), 2 * delay);
     }
 
-    /** A large answer was awaited for so long. That measures what a probe behind it would. */
+    /** Records how long a large answer took, which is what a probe queued behind it would have measured. */
     void onDelivered(ReplicaId replica, long delay) {
         inTransit.onRoundTrip(replica, delay);
         lastDelay.put(replica, delay);

@@ -4,7 +4,10 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Reservation;
 
-/** Why a session asks replicas a question, other than for its id. Each purpose has its own ids, which all have the session's name. */
+/**
+ * The purposes of a session id query, other than obtaining an id. Each purpose has its own ids, which all share the
+ * session's name.
+ */
 enum Question {
     /** A {@link Reservation} for new requests. */
     ADMISSION(17),
@@ -12,14 +15,14 @@ enum Question {
     REPETITION(18),
     /** The answers name the replicas' views. */
     VIEW(19),
-    /** Takes turns with {@link #REPETITION}. */
+    /** Alternates with {@link #REPETITION}. */
     NEXT_REPETITION(20),
     /** Carries a {@link dev.quorate.core.message.Credit}. */
     CREDIT(21),
     /** The first id of {@link Probes}, which also use those above it. */
     PROBE(32);
 
-    /** Above those of {@link Complaints}. */
+    /** The offset from the session's id, in session steps. {@link Complaints} uses the lower offsets. */
     private final int steps;
 
     Question(int steps) {

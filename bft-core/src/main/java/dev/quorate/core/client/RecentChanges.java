@@ -71,7 +71,7 @@ final class RecentChanges {
         return new MapChanges(changes, cursor, false);
     }
 
-    /** What a history that begins at or before {@code position} tells a watcher at that position. */
+    /** The part of a history that follows {@code position}. The history must begin at or before it. */
     static MapChanges partAfter(MapChanges history, SequenceNumber position) {
         List<Change> later = history.changes().stream()
                 .filter(change -> change.position().isAfter(position))

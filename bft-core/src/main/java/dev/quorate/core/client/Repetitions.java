@@ -8,8 +8,9 @@ import dev.quorate.core.Versions;
 import dev.quorate.core.message.Result;
 
 /**
- * Which invocations a client orders again by itself when the replicas have forgotten their session or their result: reads, proofs and
- * calls with a key, if that keeps the order of the calls. The caller of any other one is told that its outcome is unknown.
+ * Decides which invocations the client resubmits when the replicas have dropped their session or result: reads, proofs
+ * and keyed calls, provided that call order is preserved. For any other invocation, the caller is told that the outcome
+ * is unknown.
  */
 final class Repetitions {
     // The session's last request, and the last one that may write.
@@ -40,7 +41,10 @@ final class Repetitions {
         return keepsTurn && hasKey(request.invoke, config);
     }
 
-    /** Only if outcomes outlast the client's timeout, whatever a primary does to the agreed time. */
+    /**
+     * Whether the call has a key that makes it safe to repeat. Stored outcomes must outlast the client's timeout,
+     * however a primary skews the agreed time.
+     */
     private static boolean hasKey(ClientEvent.Invoke invoke, ClusterConfig config) {
         Limits limits = config.limits();
         return invoke.kind().isForService()

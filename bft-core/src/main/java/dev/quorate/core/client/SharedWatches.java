@@ -35,7 +35,10 @@ import java.util.stream.Stream;
  * <p>Bound: {@value Watch#MAX_PER_SESSION} calls.
  */
 final class SharedWatches {
-    /** A position further ahead of a watch may be from another cluster, which only a watch of its own finds out. */
+    /**
+     * How far a call may be ahead of a watch that it joins. A later position may be from another cluster, which only a
+     * separate watch can detect.
+     */
     private static final long MAX_LEAD = 1L << 20;
 
     /** Frees the recent changes of an idle client. No call has this ticket. */
@@ -247,7 +250,10 @@ final class SharedWatches {
         continueOthers(group, effects);
     }
 
-    /** They join no other watch, or a series of watchers that are behind could hold them up forever. */
+    /**
+     * Opens new watches for a group's remaining calls. They do not join existing watches, or a series of lagging
+     * watchers could delay them forever.
+     */
     private void continueOthers(Group ended, List<ClientEffect> effects) {
         Map<SequenceNumber, List<Call>> byCursor = new TreeMap<>();
         for (Call call : ended.calls) {

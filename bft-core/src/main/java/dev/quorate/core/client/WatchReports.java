@@ -12,11 +12,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The latest report of each replica about one watch, and what follows from them together. */
+/** Each replica's latest report for one watch, and the history on which they agree. */
 final class WatchReports {
     private final Map<ReplicaId, Report> reports = new TreeMap<>();
 
-    /** Computed once: otherwise each small message of a faulty replica would make the client add up all its large ones. */
+    /**
+     * The reports' cached weights. Otherwise each small message from a faulty replica would make the client weigh all
+     * its large reports again.
+     */
     private final Map<ReplicaId, Long> weights = new TreeMap<>();
 
     void put(ReplicaId replica, Report report) {
@@ -37,12 +40,12 @@ final class WatchReports {
         return reports.containsKey(replica) ? weights.get(replica) : 0;
     }
 
-    /** The highest position that so many replicas claim to have executed; empty if fewer have reported. */
+    /** The highest position that the given number of replicas claim to have executed; empty if fewer have reported. */
     Optional<SequenceNumber> executedBy(int replicas) {
         return highest(reports.values().stream().map(Report::executed), replicas);
     }
 
-    /** Whether so many replicas claim to have executed more than {@code position}. */
+    /** Whether the given number of replicas claim to have executed more than {@code position}. */
     boolean areBeyond(SequenceNumber position, int replicas) {
         return executedBy(replicas).filter(at -> at.isAfter(position)).isPresent();
     }

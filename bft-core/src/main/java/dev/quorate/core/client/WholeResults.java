@@ -19,7 +19,10 @@ import java.util.stream.IntStream;
  * because one of those comes from a correct replica. All times are in nanoseconds.
  */
 final class WholeResults {
-    /** A replica should send the result. It gets at least {@code hedge} for that, unless it has answered without it. */
+    /**
+     * An attempt to get the result from one replica, which has at least {@code hedge} to deliver unless it replies
+     * without the result.
+     */
     record Attempt(long since, long mark, long hedge, boolean hasFailed) {
         private Attempt failed() {
             return new Attempt(since, mark, hedge, true);
@@ -56,7 +59,7 @@ final class WholeResults {
     }
 
     /**
-     * A reply has not completed an executed request.
+     * Handles a reply after which an executed request still lacks its whole result.
      *
      * @param retracts whether its sender has changed its answer, for example because it no longer keeps the result
      */
@@ -143,13 +146,16 @@ final class WholeResults {
                 || (!attempt.hasFailed() && probes.isInTransit(replica, attempt.mark(), attempt.since()));
     }
 
-    /** Patience takes at most a third of the call's remaining time, so that another attempt can succeed. */
+    /**
+     * The time until an attempt is overdue. The wait for a large answer is capped at a third of the call's remaining
+     * time, so that another attempt can succeed.
+     */
     private long untilOverdue(Attempt attempt, Outstanding request) {
         long patience = Math.min(probes.patience(), (times.deadlineOf(request.invocation) - attempt.since()) / 3);
         return attempt.since() + Math.max(attempt.hedge(), patience) - times.now();
     }
 
-    /** Replicas take turns, beginning with those that have replied. None is asked twice within a retry. */
+    /** Picks the next replica in rotation, preferring those that have replied. None is asked twice within a retry interval. */
     private Optional<ReplicaId> next(Outstanding request, List<ReplicaId> sending) {
         if (sending.size() > config.f()) {
             return Optional.empty();

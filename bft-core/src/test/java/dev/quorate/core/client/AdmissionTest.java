@@ -148,7 +148,7 @@ class AdmissionTest {
     }
 
     @Test
-    void theAnswerToAReservationFromBeforeTheLastCopyReleasesNoOther() {
+    void theAnswerToAStaleReservationTriggersNoRetransmission() {
         admits(0).whatever().waits(200).whatever();
         answers(3, 0, Question.REPETITION).sends(3, 2, BULK);
         assertThat(sent(client.waits(400))).contains("reserve 2");
@@ -167,7 +167,7 @@ class AdmissionTest {
     }
 
     @Test
-    void aPauseAfterAnUnansweredReservationIsNoWait() {
+    void idleTimeAfterAnUnansweredReservationDoesNotCountAsWaiting() {
         client.timerFires(-2).whatever();
         repeatsAfter(100).nothingElse();
 

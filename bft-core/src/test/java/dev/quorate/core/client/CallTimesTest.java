@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class CallTimesTest {
     @Test
-    void aCallThatOutlastedAStallMakesNobodyWaitAsLongForADeadReplica() {
+    void aStalledCallDoesNotInflateTheWaitForADeadReplica() {
         CallTimes times = new CallTimes();
         times.configure(ClientSteps.ofFourReplicas().cluster().config());
 

@@ -48,7 +48,7 @@ class ClientProtocolTest {
     }
 
     @Test
-    void whatIsInvokedTogetherIsSentTogether() {
+    void groupedInvocationsAreSentTogether() {
         client.invokesAll(11, "a", "b")
                 .startsTimer(-1, 10_000)
                 .startsTimer(-2, 10_000)
@@ -90,7 +90,7 @@ class ClientProtocolTest {
     }
 
     @Test
-    void aProofThatTheFullQueueRefusesTakesNoPlaceOfALaterOne() {
+    void aProofRefusedByAFullQueueDoesNotDisplaceALaterOne() {
         int fitting = ClientSteps.MAX_OUTSTANDING * 65;
         ProofQuery query = new ProofQuery(Bytes.EMPTY, Optional.empty(), 1);
         client.invokesAll(1, Collections.nCopies(fitting, "a").toArray(String[]::new))
@@ -169,7 +169,7 @@ class ClientProtocolTest {
     }
 
     @Test
-    void theLastWordOfAReplicaCounts() {
+    void aReplicasLatestReplyCounts() {
         client.invokes(11, "a").whatever();
         client.replies(1, 1, "old").nothingElse();
         client.replies(1, 1, "A").nothingElse();
@@ -179,7 +179,7 @@ class ClientProtocolTest {
 
     @Test
     @DisplayName("L4: a replica that answers something else than f+1 others is named, also if it is late")
-    void l4AWrongAnswerIsNamed() {
+    void l4AWrongAnswerIsReported() {
         client.invokes(11, "a").whatever();
         client.replies(3, 1, "B").replies(0, 1, "A").nothingElse();
         client.replies(1, 1, "A").whatever();
@@ -189,7 +189,7 @@ class ClientProtocolTest {
     }
 
     @Test
-    void aReplicaThatHasForgottenAResultIsNotNamed() {
+    void aReplicaThatHasForgottenAResultIsNotReported() {
         RequestId request = new RequestId(SELF, SESSION, 1);
         client.invokes(11, "a").whatever();
         client.repliesTo(3, 0, request, Result.error(Result.Outcome.NUMBER_TOO_OLD))
@@ -242,7 +242,7 @@ class ClientProtocolTest {
 
     @Test
     @DisplayName("An invocation that timed out fails once; its request is still sent, and later ones go on")
-    void aTimeoutDoesNotBlockWhatFollows() {
+    void aTimeoutDoesNotBlockLaterCalls() {
         client.invokes(11, "a").whatever();
         client.timerFires(-1).fails(11, Reason.TIMEOUT).nothingElse();
         client.timerFires(-1).nothingElse();
@@ -352,7 +352,7 @@ class ClientProtocolTest {
     }
 
     @Test
-    void l3WhatIsInvokedTogetherKeepsTheWindowToo() {
+    void l3GroupedInvocationsRespectTheWindow() {
         client.invokesAll(11, "a", "b", "c")
                 .startsTimer(-1, 10_000)
                 .startsTimer(-2, 10_000)
@@ -378,7 +378,7 @@ class ClientProtocolTest {
     }
 
     @Test
-    void aLateReplyOfAnEarlierViewTakesNothingBack() {
+    void aLateReplyDoesNotLowerThePresumedView() {
         client.replies(1, 5, 1, "A").replies(1, 2, 1, "A").replies(2, 5, 1, "A");
 
         assertThat(client.client().view()).isEqualTo(new View(5));
@@ -397,7 +397,7 @@ class ClientProtocolTest {
     }
 
     @Test
-    void aReplicaThatStillHasAResultIsNotNamed() {
+    void aReplicaThatStillHasAResultIsNotReported() {
         RequestId request = new RequestId(SELF, SESSION, 1);
         Result forgotten = Result.error(Result.Outcome.NUMBER_TOO_OLD);
         client.invokes(11, "a").whatever();

@@ -11,7 +11,7 @@ class ClientRulesTest {
     private final ClientRules rules = new ClientRules(TestCluster.pbft(4).config());
 
     @Test
-    void aClientBelievesOnlyAQuorumThatItsEpochHasEnded() {
+    void aClientAcceptsAHandoverOnlyWithAQuorum() {
         assertThat(rules.violation(handover(3))).isEmpty();
         assertThat(rules.violation(handover(2))).contains(RejectionReason.BAD_CERTIFICATE);
     }

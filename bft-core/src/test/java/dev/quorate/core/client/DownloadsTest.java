@@ -343,7 +343,7 @@ class DownloadsTest {
     }
 
     @Test
-    void theQuestionForAnIdIsTheOnlyCreditUntilItIsAnswered() {
+    void noFurtherCreditIsSentUntilTheSessionIdQueryIsAnswered() {
         client = ClientSteps.beforeItsSessionIsOpen();
         assertThat(creditsInQuestionTo(0)).containsExactly(Credit.FIRST);
         assertThat(creditsInQuestionTo(1)).containsExactly(Credit.FIRST);

@@ -191,7 +191,7 @@ class FastReadTest {
     }
 
     @Test
-    void oneReadAtATimeTriesTheFastWayAfterTwoFailuresButNotAfterOne() {
+    void oneReadAtATimeTriesTheFastPathAfterTwoFailuresButNotAfterOne() {
         client.reads(11, "get").whatever();
         disagreeOn(1).readTimerFires(1).whatever();
         client.reads(12, "get").sendsReadToAll(2, "get").whatever();
@@ -212,7 +212,7 @@ class FastReadTest {
     }
 
     @Test
-    void whereTheServiceDoesNotReadItIsOrderedAtOnce() {
+    void aReadThatTheServiceCannotServeIsOrderedAtOnce() {
         client.reads(11, "get").whatever();
         client.repliesToRead(0, 1, 1, CANNOT_READ).nothingElse();
         client.repliesToRead(1, 1, 1, CANNOT_READ)
@@ -258,7 +258,7 @@ class FastReadTest {
 
     @Test
     @DisplayName("L4 of a large result the whole has to be there, and fit its digests")
-    void l4ALargeResultNeedsItsWhole() {
+    void l4DigestsAloneDoNotCompleteALargeRead() {
         Answer digest = Answer.byDigest(Result.ok(ClientSteps.bytes("large")));
         client.reads(11, "get").whatever();
         for (int replica = 1; replica < 4; replica++) {
@@ -366,7 +366,7 @@ class FastReadTest {
     }
 
     @Test
-    void whileReadsKeepFailingEverFewerTryTheFastWay() {
+    void repeatedFailuresBackOffFromTheFastPath() {
         assertThat(LongStream.rangeClosed(1, 200).filter(ticket -> triesFastRead(ticket, false)))
                 .containsExactly(1L, 2L, 4L, 8L, 16L, 32L, 64L, 128L, 192L);
         assertThat(LongStream.rangeClosed(201, 258).filter(ticket -> triesFastRead(ticket, true)))

@@ -23,7 +23,7 @@ class LargeResultTest {
     }
 
     @Test
-    void aDigestAndTheWholeMakeAResultInAnyOrder() {
+    void aDigestAndAWholeResultCompleteACallInEitherOrder() {
         client.repliesByDigest(1, 1, "large").nothingElse();
         completes(client.replies(0, 1, "large"));
         client.invokes(12, "b").whatever();
@@ -36,7 +36,7 @@ class LargeResultTest {
     }
 
     @Test
-    void whileTheChosenReplicaMayStillSendTheWholeNobodyIsAsked() {
+    void noOtherReplicaIsAskedWhileTheChosenOneMayStillDeliver() {
         client.repliesByDigest(1, 1, "large").nothingElse();
         client.repliesByDigest(2, 1, "large").nothingElse();
         client.repliesByDigest(3, 1, "large").nothingElse();
@@ -61,7 +61,7 @@ class LargeResultTest {
     }
 
     @Test
-    void aLiarThatWasNotAskedMakesTheClientAskNobody() {
+    void anUnsolicitedWrongResultTriggersNoFetch() {
         client.waits(5).repliesByDigest(1, 1, "large").repliesByDigest(3, 1, "large");
 
         client.repliesByDigest(3, 1, "other").nothingElse();
@@ -69,7 +69,7 @@ class LargeResultTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void ifOneNoLongerKeepsTheResultTheNextIsAskedAtOnce(int vouching) {
+    void ifAReplicaHasDroppedTheResultTheNextIsAskedAtOnce(int vouching) {
         client.waits(5);
         for (int replica = 1; replica <= vouching; replica++) {
             client.repliesByDigest(replica, 1, "large");
@@ -140,7 +140,7 @@ class LargeResultTest {
 
     @Test
     @DisplayName("L4 if the chosen replica sends no more than the digest, another is asked")
-    void l4TheChosenReplicaKeepsTheWhole() {
+    void l4TheChosenReplicaWithholdsTheResult() {
         client.repliesByDigest(0, 1, "large").nothingElse();
         client.repliesByDigest(1, 1, "large").sends(1, 1, "a").nothingElse();
         completes(client.replies(1, 1, "large"));
@@ -166,7 +166,7 @@ class LargeResultTest {
     }
 
     @Test
-    void aDigestThatComesLateDoesNotReplaceTheWhole() {
+    void aLateDigestDoesNotReplaceTheWholeResult() {
         client.replies(0, 1, "large").nothingElse();
         client.repliesByDigest(0, 1, "large").nothingElse();
         completes(client.repliesByDigest(2, 1, "large"));
@@ -177,7 +177,7 @@ class LargeResultTest {
     }
 
     @Test
-    void aChangedAnswerThatCompletesTheCallMakesTheClientAskNobody() {
+    void aChangedAnswerThatCompletesTheCallTriggersNoFetch() {
         client.repliesByDigest(1, 1, "large").repliesByDigest(2, 1, "large");
         client.repliesByDigest(0, 1, "lie").sends(1, 1, "a");
 

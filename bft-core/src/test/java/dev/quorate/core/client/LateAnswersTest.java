@@ -21,7 +21,7 @@ class LateAnswersTest {
     private final LateAnswers late = new LateAnswers();
 
     @Test
-    void asManyPollersAsASessionMayHaveGetFurtherOnASlowLink() {
+    void theMaximumNumberOfPollersMakeProgressOnASlowLink() {
         int patient = 0;
         for (int round = 0; round < 10 && patient == 0; round++) {
             if (round >= LAG) {

@@ -282,7 +282,7 @@ class OverloadTest {
 
     @ParameterizedTest
     @CsvSource({"5001, 100", "8775, 100"})
-    void nothingIsRefusedBeforeThat(long millis, long later) {
+    void anInvocationIsNotRefusedPrematurely(long millis, long later) {
         queueAfter(millis, later);
         assertThat(answer(3).take()).noneMatch(ClientEffect.Fail.class::isInstance);
         assertThat(answer(2).take()).noneMatch(ClientEffect.Fail.class::isInstance);
@@ -328,7 +328,7 @@ class OverloadTest {
     }
 
     @Test
-    void whatQueuedUpDuringAnOutageIsNotRefused() {
+    void invocationsQueuedDuringAnOutageAreNotRefused() {
         for (int ticket = 1; ticket <= 200; ticket++) {
             client.invokes(ticket, "a").whatever().waits(40).whatever();
         }

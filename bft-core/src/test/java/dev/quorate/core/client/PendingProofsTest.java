@@ -145,7 +145,7 @@ class PendingProofsTest {
     }
 
     @Test
-    void goesRoundWhileNobodyAnswersAndStillTakesALateProof() {
+    void cyclesThroughSilentReplicasAndStillAcceptsALateProof() {
         begin();
         List<Integer> asked = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
@@ -157,7 +157,7 @@ class PendingProofsTest {
     }
 
     @Test
-    void looksAtOneAnswerForEachQuestion() {
+    void checksOnlyOneAnswerPerFetch() {
         begin();
         answers(1, NO);
 
@@ -249,7 +249,7 @@ class PendingProofsTest {
     }
 
     @Test
-    void doesWithoutHandoversThatNobodyHas() {
+    void acceptsAProofWithoutHandoversIfNoReplicaHasThem() {
         beginAfterAChange(Optional.empty());
         List.of(1, 3, 0).forEach(replica -> answers(replica, withoutHandovers()));
 
@@ -318,7 +318,7 @@ class PendingProofsTest {
     }
 
     @Test
-    void failsOnceAtItsDeadlineWhereverItIs() {
+    void failsOnceAtItsDeadlineInEveryPhase() {
         begin();
         client.on(new ClientEvent.Prove(6, QUERY, Optional.empty())).whatever();
 
@@ -332,7 +332,7 @@ class PendingProofsTest {
     }
 
     @Test
-    void failsAsItsRequestDoes() {
+    void failsIfItsCheckpointRequestFails() {
         Result refused = Result.refusedByDecision(100);
         client.on(new ClientEvent.Prove(5, QUERY, Optional.empty())).whatever();
 

@@ -309,7 +309,7 @@ class PendingWatchesTest {
     }
 
     @Test
-    void tooFewLateAnswersMakeNobodyWait() {
+    void tooFewLateAnswersDoNotProlongTheNextWatch() {
         openPbft();
         endsUnanswered();
         List.of(0, 3, 3).forEach(replica -> reports(replica, 10, 10));
@@ -386,7 +386,7 @@ class PendingWatchesTest {
     }
 
     @Test
-    void aReplicaGetsOnlySoMuchOfTheClientsMemoryAndTheOldestWatchesComeFirst() {
+    void reportMemoryIsBoundedPerReplicaAndFavoursTheOldestWatches() {
         openPbft();
         Change large = new Change(at(12), key(1), Optional.of(Bytes.wrap(new byte[1 << 20])));
         Report report = new Report(at(10), List.of(large), at(12), at(12));

@@ -28,7 +28,7 @@ class PrimaryTimesTest {
     }
 
     @Test
-    void aFigureExpiresOneTrialPeriodAfterItsPrimaryWasReplaced() {
+    void aMeasurementExpiresOneTrialPeriodAfterItsPrimaryWasReplaced() {
         times.onCall(new ReplicaId(1), 9, 100);
         long end = 100 + Complaint.trialPeriod(config).toNanos();
 

@@ -4,7 +4,7 @@ import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
 import java.util.Optional;
 
-/** Decides which connections may stay. */
+/** Decides which connections to accept. */
 @FunctionalInterface
 public interface Acceptor {
     /** Decides on a new connection. Called on its event loop, before anything is received over it. */
@@ -15,12 +15,12 @@ public interface Acceptor {
         return Optional.empty();
     }
 
-    /** The memory that a connection of {@code peer} may take up. Called before {@link #opened}. */
-    default Room roomFor(Peer peer) {
-        return Room.BOUNDLESS;
+    /** The memory budget for a connection of {@code peer}. Called before {@link #opened}. */
+    default MemoryBudget budgetFor(Peer peer) {
+        return MemoryBudget.BOUNDLESS;
     }
 
-    /** Whether there is room for one more connection, whoever it is from. Called before anything else, on any thread. */
+    /** Whether there is room for one more connection, from any peer. Called before anything else, on any thread. */
     default boolean hasRoom() {
         return true;
     }

@@ -2,7 +2,7 @@ package dev.quorate.transport.channel;
 
 /** An {@link Acceptor}'s decision on a connection. */
 public sealed interface Admission {
-    /** The connection stays, and its frames go to {@code receiver}. */
+    /** The connection is accepted, and its frames go to {@code receiver}. */
     record Granted(Receiver receiver) implements Admission {}
 
     /** Why the connection must close. */

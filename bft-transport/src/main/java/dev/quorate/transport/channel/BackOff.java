@@ -3,7 +3,7 @@ package dev.quorate.transport.channel;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** How long to wait before trying again: doubling, with jitter, so that not all try at the same time. Not thread-safe. */
+/** Exponential back-off, with jitter so that peers do not all retry at once. Not thread-safe. */
 final class BackOff {
     private final long firstNanos;
     private final long lastNanos;
@@ -15,14 +15,14 @@ final class BackOff {
         this.nextNanos = firstNanos;
     }
 
-    /** The next delay, in nanoseconds: from half to all of what it would be without jitter. */
+    /** The next delay in nanoseconds, between 50 and 100 % of its nominal value. */
     long nextNanos() {
         long delay = nextNanos;
         nextNanos = Math.min(2 * nextNanos, lastNanos);
         return delay / 2 + ThreadLocalRandom.current().nextLong(delay / 2 + 1);
     }
 
-    /** It worked: start small the next time. */
+    /** Returns to the initial delay after a success. */
     void reset() {
         nextNanos = firstNanos;
     }

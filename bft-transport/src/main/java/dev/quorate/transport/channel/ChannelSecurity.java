@@ -18,39 +18,39 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * TLS 1.3 with both sides authenticated by their keys, and by nothing else: no names, no dates, no certificate authorities.
- * It lets everybody prove which key they have. Whose it is has to be checked then: only over a channel that stands can a
- * stranger be told that it is one.
+ * TLS 1.3 with both sides authenticated by their keys, and by nothing else: no names, no dates, no certificate
+ * authorities. The handshake accepts any Ed25519 key. Membership must be checked afterwards, because an unknown peer
+ * can be told why it is refused only over an established channel.
  *
- * <p>Whoever connects again to the same address resumes its session (RFC 8446, section 2.2), which costs less than half of a
- * handshake. That is why a member keeps this for as long as it has its key.
+ * <p>A member that reconnects to the same address resumes its session (RFC 8446, section 2.2), which costs less than
+ * half of a handshake. A member therefore keeps this object for as long as it has its key.
  *
- * <p>The same Ed25519 key signs TLS handshakes and protocol messages. The two cannot be taken for one another: what TLS
- * 1.3 signs starts with 64 spaces and a fixed context string (RFC 8446, section 4.4.3), what the protocol signs starts
- * with its own domain tag, and the certificate, which the key signs as well, starts with an ASN.1 tag. A peer that could
- * choose what gets signed in a handshake still obtains no signature that means anything to the protocol.
+ * <p>The same Ed25519 key signs TLS handshakes and protocol messages. The two cannot be confused: the data that TLS 1.3
+ * signs starts with 64 spaces and a fixed context string (RFC 8446, section 4.4.3), a protocol message starts with its
+ * own domain tag, and the certificate, which the key signs as well, starts with an ASN.1 tag. A peer that could choose
+ * what gets signed in a handshake still obtains no signature that means anything to the protocol.
  *
  * <p>Thread-safe.
  */
 public final class ChannelSecurity {
     private static final String PROTOCOL = "TLSv1.3";
-    /** AES-128 first: the fastest where the processor knows AES. */
+    /** AES-128 comes first, because it is fastest on processors with AES instructions. */
     private static final List<String> CIPHERS =
             List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 
-    /** The Java platform's own TLS, whichever stands first in the list of providers. */
+    /** The JDK's own TLS provider, regardless of the order of installed providers. */
     private static final String PROVIDER = "SunJSSE";
 
     /**
-     * Members resume with tickets, which the accepting side does not store. Java stores a session only if it issues no
-     * ticket, but then that of any stranger, and by default 20 480 of them.
+     * Limits the server's session cache. Members resume with stateless tickets. Java caches a session only if it issues
+     * no ticket, but then does so for any unknown peer, up to 20 480 sessions by default.
      */
     private static final int STORED_SESSIONS = 64;
 
     private final SSLContext tls;
     private final PrivateKey key;
 
-    /** For a side that authenticates as {@code own}. */
+    /** Creates a TLS context that authenticates as {@code own}. */
     public ChannelSecurity(KeyCertificate own) {
         key = own.privateKey();
         try {
@@ -62,7 +62,7 @@ public final class ChannelSecurity {
         }
     }
 
-    /** Does without Netty's {@code SslContext}, which first probes the platform and reads all its trusted certificates. */
+    /** Avoids Netty's {@code SslContext}, which first probes the platform and reads all its trusted certificates. */
     private SslHandler handler(SSLEngine engine, boolean dials, Executor tasks) {
         engine.setUseClientMode(dials);
         engine.setNeedClientAuth(!dials);
@@ -73,19 +73,19 @@ public final class ChannelSecurity {
                 : new SslHandler(engine, tasks);
     }
 
-    /** For a channel that this side dials. */
+    /** Creates the TLS handler for an outbound channel. */
     SslHandler dial(InetSocketAddress address, Executor tasks) {
-        // A name would be sent in the clear.
+        // A host name would be sent in the clear.
         String host = address.getAddress().getHostAddress();
         return handler(tls.createSSLEngine(host, address.getPort()), true, tasks);
     }
 
-    /** For a channel that the other side dials. */
+    /** Creates the TLS handler for an inbound channel. */
     SslHandler accept(Executor tasks) {
         return handler(tls.createSSLEngine(), false, tasks);
     }
 
-    /** The peer presented a key that nobody can have in a cluster configuration. */
+    /** The peer presented a type of key that no cluster configuration can contain. */
     static final class UnknownKeyException extends CertificateException {
         private static final long serialVersionUID = 1;
 
@@ -137,7 +137,7 @@ public final class ChannelSecurity {
         }
     }
 
-    /** The one key that there is, whatever the peer asks for. */
+    /** Presents this member's only key, whichever issuers the peer asks for. */
     private static final class OwnKey extends X509ExtendedKeyManager {
         private static final String ALIAS = "own";
 

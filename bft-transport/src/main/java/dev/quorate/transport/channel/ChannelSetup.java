@@ -16,16 +16,16 @@ import java.util.concurrent.Executor;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
- * What all channels of one replica or client have in common. Immutable.
+ * The settings shared by all channels of one replica or client. Immutable.
  *
- * <p>Two replicas have one connection, which the one with the <em>lower</em> id dials; clients dial all replicas. Hence a
- * replica accepts connections of clients and of replicas with lower ids only.
+ * <p>Two replicas have one connection, which the one with the <em>lower</em> id dials; clients dial all replicas. Hence
+ * a replica accepts connections of clients and of replicas with lower ids only.
  *
- * @param self who this side is
- * @param hello what this side says first
- * @param earlierHello what it says to clients of the releases before levels, if it serves them
- * @param security how it shows its key
- * @param members who may be at the other end
+ * @param self this side's identity
+ * @param hello this side's HELLO
+ * @param earlierHello its HELLO for clients that predate feature levels, if it serves them
+ * @param security its TLS context
+ * @param members the permitted peers
  * @param tlsTasks carries out the expensive steps of handshakes, so that event loops do not wait for them
  */
 public record ChannelSetup(
@@ -42,7 +42,7 @@ public record ChannelSetup(
 
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(64 << 10, 256 << 10);
 
-    /** Set on the channel of a client that is from before levels. */
+    /** Marks the channel of a client that predates feature levels. */
     private static final AttributeKey<Boolean> EARLIER_CLIENT = AttributeKey.valueOf(Hello.class, "earlier client");
 
     /** For a side that serves no clients of earlier releases. */
@@ -73,7 +73,7 @@ public record ChannelSetup(
                 connection -> Admission.Denied.OFFLINE);
     }
 
-    /** Why this side does not talk to a peer that has said {@code other} on that channel; empty if it does. */
+    /** Checks a peer's HELLO. Returns the reason to refuse it, if any. */
     Optional<Refusal> check(Hello other, Peer peer, Channel channel) {
         if (other.version() == Hello.BEFORE_LEVELS && peer instanceof Peer.OfClient) {
             channel.attr(EARLIER_CLIENT).set(true);
@@ -81,7 +81,7 @@ public record ChannelSetup(
         return other.refusedBy(helloOn(channel), self instanceof Peer.OfReplica && peer instanceof Peer.OfReplica);
     }
 
-    /** What this side says on that channel. */
+    /** The HELLO that this side sends on the channel. */
     Hello helloOn(Channel channel) {
         return channel.hasAttr(EARLIER_CLIENT) ? earlierHello.orElse(hello) : hello;
     }
@@ -89,14 +89,14 @@ public record ChannelSetup(
     /**
      * Prepares a channel that this side dials.
      *
-     * @param key the one that this side shows
+     * @param key the key that this side presents
      * @param outcome is told how the handshake ends
      */
     void dial(Channel channel, InetSocketAddress address, ChannelSecurity key, Peer target, HandshakeOutcome outcome) {
         prepare(channel, key.dial(address, tlsTasks), Optional.of(target), outcome);
     }
 
-    /** Prepares a channel that the other side dialled. As above. */
+    /** Prepares an inbound channel. {@code outcome} is told how the handshake ends. */
     void accept(Channel channel, HandshakeOutcome outcome) {
         prepare(channel, security.accept(tlsTasks), Optional.empty(), outcome);
     }
@@ -108,7 +108,7 @@ public record ChannelSetup(
         channel.config().setOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK);
         // The handshake handler has one timeout for TLS and HELLO together.
         tls.setHandshakeTimeoutMillis(0);
-        // Channels.close cuts off a peer that does not read, without a line in the log for each.
+        // Channels.close already cuts off a peer that does not read, and does so without logging.
         tls.setCloseNotifyFlushTimeoutMillis(0);
         channel.pipeline()
                 .addLast("tls", tls)
@@ -116,10 +116,10 @@ public record ChannelSetup(
                 .addLast("handshake", new HandshakeHandler(this, dialled, outcome));
     }
 
-    /** Goes on with a channel from the epoch before, unless its peer is no member any more. On its event loop. */
+    /** Carries a channel over from the previous epoch, unless its peer is no longer a member. Runs on its event loop. */
     void goOn(Channel channel) {
         if (!channel.isActive() || !(channel.pipeline().last() instanceof ConnectionHandler former)) {
-            return; // It ends, or does not stand yet: then it has to start over.
+            return; // The channel is closing or still in its handshake, so it must be dialled again.
         }
         Connection before = former.connection();
         Optional<Peer> peer = ownerOf(channel)
@@ -130,12 +130,12 @@ public record ChannelSetup(
         }
     }
 
-    /** Whose key the other end of a channel has shown; empty if it is no member's. */
+    /** The member whose key the peer presented; empty if the key is unknown. */
     Optional<Peer> ownerOf(Channel channel) {
         return certificateOf(channel).flatMap(members::owner);
     }
 
-    /** The key that the other end of a channel has shown, if it is that of a replica that has been removed. */
+    /** The key that the peer presented, if it is a replica's removed or replaced key. */
     Optional<FormerKey> formerKeyOf(Channel channel) {
         return certificateOf(channel).flatMap(members::formerKey);
     }
@@ -156,17 +156,20 @@ public record ChannelSetup(
         return peer instanceof Peer.OfReplica ? limits.replica() : limits.client();
     }
 
-    /** After how long without a byte a connection counts as dead. */
+    /** How long a connection may be silent before it counts as dead. */
     Duration idleTimeout() {
         return self instanceof Peer.OfClient ? limits.clientIdleTimeout() : limits.idleTimeout();
     }
 
-    /** The pauses between attempts to connect. Replicas try more often: one that has just started waits for them. */
+    /**
+     * The back-off between connection attempts. Replicas retry more often, because a replica that has just started
+     * waits to be dialled.
+     */
     BackOff backOff() {
         return new BackOff(limits.firstRetry(), limits.lastRetry().dividedBy(self instanceof Peer.OfClient ? 1 : 4));
     }
 
-    /** Why the peer that answered is not the one that was dialled; empty if it is. */
+    /** Returns a refusal if the peer that answered is not the one that was dialled. */
     Optional<Refusal> unexpected(Peer peer, Peer dialled) {
         return dialled.equals(peer)
                 ? Optional.empty()
@@ -176,7 +179,7 @@ public record ChannelSetup(
                                 + " answered: check the hosts and ports in the cluster configuration"));
     }
 
-    /** Why a peer that has dialled may not have a connection in this direction; empty if it may. */
+    /** Returns a refusal if the peer has dialled although this side should dial it. */
     Optional<Refusal> wrongDirection(Peer peer) {
         if (peer instanceof Peer.OfReplica other
                 && self instanceof Peer.OfReplica own

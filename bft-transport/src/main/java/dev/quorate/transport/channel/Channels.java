@@ -7,20 +7,20 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** What is done to channels in several places. */
+/** Utilities for Netty channels. */
 final class Channels {
     private static final long CLOSE_TIMEOUT_MILLIS = 200;
 
     private Channels() {}
 
-    /** For futures whose outcome is learned otherwise: a channel that fails is closed, and its close is noticed. */
+    /** Discards a future whose failure is detected elsewhere: a failed channel is closed, and the close is handled. */
     static void ignore(Future<?> future) {
         // Nothing depends on it.
     }
 
     /**
-     * Closes a channel without waiting for that. TLS says goodbye first; a peer that does not read must not keep the
-     * channel open for that, and is cut off after a moment.
+     * Closes a channel asynchronously. TLS first sends close_notify, so a peer that does not read is cut off after a
+     * short timeout.
      */
     static void close(Channel channel) {
         ignore(channel.close());
@@ -39,11 +39,11 @@ final class Channels {
         return channel.pipeline().get(SslHandler.class).engine().getUseClientMode();
     }
 
-    /** Closes a channel without a goodbye. */
+    /** Closes a channel without sending close_notify. */
     static void cutOff(Channel channel) {
         ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
         if (tls != null && channel.isOpen()) {
-            // From behind the handler, which would wait for its goodbye to leave.
+            // Bypass the TLS handler, which would wait for its close_notify to be written.
             ignore(tls.close());
         }
     }

@@ -5,9 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The memory that the connections of all clients take up together, with what arrives over them and what waits to be written.
- * A client may have as much as it leaves free. So a single one gets half at most, and there is always some left for the next.
- * A frame for which there is no room is dropped, and the protocol repairs that like any loss. Thread-safe.
+ * The memory shared by all client connections, for incoming and outgoing frames. A client may hold no more than it
+ * leaves free, so it gets at most half and some always remains for the next. A frame that does not fit is dropped, and
+ * the protocol recovers as from any loss. Thread-safe.
  */
 public final class ClientMemory {
     private final long max;
@@ -19,22 +19,22 @@ public final class ClientMemory {
         this.max = max;
     }
 
-    /** The share of one client: the same for all of its connections. */
-    public Room of(ClientId client) {
-        return new Room() {
+    /** One client's budget, which all its connections share. */
+    public MemoryBudget of(ClientId client) {
+        return new MemoryBudget() {
             @Override
-            public boolean take(long bytes) {
-                return ClientMemory.this.take(client, bytes);
+            public boolean tryAcquire(long bytes) {
+                return ClientMemory.this.tryAcquire(client, bytes);
             }
 
             @Override
-            public void giveBack(long bytes) {
+            public void release(long bytes) {
                 add(client, -bytes);
             }
         };
     }
 
-    private synchronized boolean take(ClientId client, long bytes) {
+    private synchronized boolean tryAcquire(ClientId client, long bytes) {
         long own = byClient.getOrDefault(client, 0L) + bytes;
         if (own > max - total - bytes) {
             return false;

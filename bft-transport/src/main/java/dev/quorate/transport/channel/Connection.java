@@ -7,31 +7,30 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.RejectedExecutionException;
 
-/** A channel both of whose ends know each other, for as long as an epoch lasts. Thread-safe. */
+/** A mutually authenticated channel, for the duration of one epoch. Thread-safe. */
 public final class Connection {
     private final Channel channel;
     private final Peer peer;
     private final long session;
     private final ChannelLimits limits;
-    private final Room room;
+    private final MemoryBudget budget;
     private final Outbox outbox;
     private volatile boolean ended;
 
-    Connection(Channel channel, Peer peer, long session, ChannelLimits limits, Traffic traffic, Room room) {
+    Connection(Channel channel, Peer peer, long session, ChannelLimits limits, Traffic traffic, MemoryBudget budget) {
         this.channel = channel;
         this.peer = peer;
         this.session = session;
         this.limits = limits;
-        this.room = room;
-        this.outbox = new Outbox(channel, limits, traffic, room);
+        this.budget = budget;
+        this.outbox = new Outbox(channel, limits, traffic, budget);
     }
 
-    /** Who is at the other end. */
     public Peer peer() {
         return peer;
     }
 
-    /** The session that a client named. */
+    /** The session id from a client's HELLO. */
     public long session() {
         return session;
     }
@@ -52,8 +51,7 @@ public final class Connection {
     }
 
     /**
-     * Queues a frame; it leaves with the next {@link #flush()}. May get lost: if the queue is full, or the connection
-     * ends.
+     * Queues a frame for the next {@link #flush()}. The frame is lost if the queue is full or the connection ends.
      *
      * @return false if the queue was full
      */
@@ -61,12 +59,15 @@ public final class Connection {
         return outbox.offer(frame);
     }
 
-    /** Lets what was queued leave. */
+    /** Schedules the queued frames to be written. */
     public void flush() {
         outbox.flush();
     }
 
-    /** Like {@link #flush}, but on the connection's event loop it writes before it returns. Not while the connection is being opened. */
+    /**
+     * Like {@link #flush}, but on the connection's event loop it writes before it returns. Must not be called while the
+     * connection is being opened.
+     */
     public void flushNow() {
         if (channel.eventLoop().inEventLoop()) {
             outbox.drain();
@@ -75,21 +76,21 @@ public final class Connection {
         }
     }
 
-    /** Whether to go on reading: a receiver that has too much to do says no, and the peer's sending will stall. */
+    /** Pauses or resumes reading. An overloaded receiver pauses to apply backpressure to the peer. */
     public void setReading(boolean reading) {
         if (!ended) {
             channel.config().setAutoRead(reading);
         }
     }
 
-    /** Ends the connection, without waiting for it. */
+    /** Closes the connection asynchronously. */
     public void close() {
         if (!ended) {
             Channels.close(channel);
         }
     }
 
-    /** The next epoch begins: has the channel go on in it, if its peer is still a member. Returns at once. */
+    /** Carries the channel over to the next epoch, if its peer is still a member. Returns at once. */
     public void goOn(ChannelSetup next) {
         try {
             channel.eventLoop().execute(() -> next.goOn(channel));
@@ -98,16 +99,16 @@ public final class Connection {
         }
     }
 
-    /** Where a frame that was received takes up memory, until its {@link Receiver} gives that back. */
-    public Room room() {
-        return room;
+    /** The budget that a received frame counts against until its {@link Receiver} releases it. */
+    public MemoryBudget budget() {
+        return budget;
     }
 
     void writable() {
         outbox.drain();
     }
 
-    /** The channel has closed, or goes on in another epoch: nothing that is done here concerns it any more. */
+    /** Detaches this connection from its channel, which has closed or moved on to another epoch. */
     void end() {
         ended = true;
         outbox.close();

@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The last handler of a channel both of whose ends know each other: hands on frames, for as long as an epoch lasts. */
+/** The last handler of an authenticated channel. It passes frames to the {@link Receiver} for the duration of one epoch. */
 final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
     private static final String KEEP_ALIVE = "alive";
@@ -38,15 +38,15 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Takes the place of a channel's last handler: that of the handshake, or this one's predecessor from the epoch before. On the
-     * channel's event loop.
+     * Replaces a channel's last handler, which belongs to the handshake or to the previous epoch. Runs on the channel's
+     * event loop.
      *
      * @return the {@link Acceptor}'s decision
      */
     static Admission begin(ChannelSetup setup, Channel channel, Peer peer, long session) {
         ChannelPipeline pipeline = channel.pipeline();
         ChannelHandler last = pipeline.last();
-        boolean greets = !Channels.isDialled(channel); // Whoever dialled has done so.
+        boolean greets = !Channels.isDialled(channel); // The dialling side has already sent its HELLO.
         FirstFrame first = new FirstFrame(session);
         if (last instanceof ConnectionHandler former) {
             first = former.first;
@@ -54,20 +54,20 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             greets = setup.self() instanceof Peer.OfReplica;
         }
         ChannelLimits limits = setup.limitsFor(peer);
-        Room room = setup.acceptor().roomFor(peer);
-        Connection connection = new Connection(channel, peer, session, limits, setup.traffic(), room);
+        MemoryBudget budget = setup.acceptor().budgetFor(peer);
+        Connection connection = new Connection(channel, peer, session, limits, setup.traffic(), budget);
         Admission admission = setup.acceptor().opened(connection);
         if (!(admission instanceof Admission.Granted granted)) {
             return admission;
         }
         if (greets) {
-            // Before anything else: other threads write through the event loop, which is busy here.
+            // The HELLO goes out first, because other threads write through the event loop, which is busy here.
             setup.helloOn(channel).sendTo(channel);
         }
         if (!(last instanceof ConnectionHandler)) {
             setup.traffic().connected();
         }
-        pipeline.get(FrameDecoder.class).allow(limits.maxFrameBytes(), limits.maxMessageBytes(), room);
+        pipeline.get(FrameDecoder.class).allow(limits.maxFrameBytes(), limits.maxMessageBytes(), budget);
         if (pipeline.get(KEEP_ALIVE) != null) {
             pipeline.remove(KEEP_ALIVE);
         }
@@ -83,7 +83,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             meterLink(pipeline, peer, setup.rejections());
             first.of(setup.hello().session()).ifPresent(granted.receiver()::received);
         }
-        // What was sent before the channel had its handler waits in the queue.
+        // Frames sent before the handler was installed are still queued.
         connection.flush();
         if (peer instanceof Peer.OfReplica && setup.self() instanceof Peer.OfReplica) {
             setup.rejections().log(LOG.atInfo(), peer, "is connected to {}", connection);
@@ -161,7 +161,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        // Netty wraps what fails while bytes are decoded, such as TLS.
+        // Netty wraps exceptions from decoders, including TLS.
         Throwable reason = cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
         if (reason instanceof IOException) {
             LOG.debug("The connection to {} broke: {}", connection, reason.getMessage());

@@ -10,8 +10,8 @@ import java.util.Queue;
  * Bounds how many handshakes with one replica are in progress at a time in one process. Hundreds of clients that start
  * together would otherwise all shake hands at once, each so slowly that none is done in time.
  *
- * <p>A handshake with a distant replica mostly waits for its three round trips. So the bound grows with each one that succeeds
- * promptly, like TCP's slow start, and shrinks with each other one. Thread-safe.
+ * <p>A handshake with a distant replica mostly waits for its three round trips. So the bound grows with each one that
+ * succeeds promptly, like TCP's slow start, and shrinks otherwise. Thread-safe.
  */
 public final class DialLimit {
     /** More than three round trips between any two sites, and far less than a handshake's timeout. */
@@ -31,7 +31,7 @@ public final class DialLimit {
         this.bound = least;
     }
 
-    /** Runs {@code dial}, which must not block, as soon as there is room; afterwards {@link #release} is due. */
+    /** Runs {@code dial}, which must not block, as soon as the bound permits. The caller must call {@link #release} afterwards. */
     void acquire(Runnable dial) {
         synchronized (this) {
             if (underWay >= bound) {
@@ -43,7 +43,7 @@ public final class DialLimit {
         dial.run();
     }
 
-    /** A handshake has ended after that long, with or without a connection. */
+    /** Records the end of a handshake, successful or not, and starts waiting ones. */
     void release(boolean opened, Duration took) {
         List<Runnable> next = new ArrayList<>();
         synchronized (this) {

@@ -22,17 +22,20 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Connects to one replica, and connects again whenever the connection is lost, until it is closed. A host name is looked up
- * each time, and its addresses are tried in turn: the one that worked last first. Thread-safe; what it does happens on its
- * event loop.
+ * Connects to one replica, and connects again whenever the connection is lost, until it is closed. A host name is
+ * looked up each time, and its addresses are tried in turn, starting with the last one that worked. Thread-safe; all
+ * work runs on its event loop.
  */
 public final class Dialer {
     private static final Logger LOG = LoggerFactory.getLogger(Dialer.class);
     private static final int CONNECT_TIMEOUT_MILLIS = 3000;
-    /** A connection that stood for so long was a success, and its loss is met with a quick retry. */
+    /** A connection that lasted this long counts as a success, so its loss resets the back-off. */
     private static final long SUCCESS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Whoever has removed this replica has nothing to learn from it, unless it is a member again and the other one is late. */
+    /**
+     * The delay before redialling a peer that reports this replica as removed. Retrying helps only if this replica is a
+     * member again and the peer lags.
+     */
     private static final long REMOVED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final EventLoop loop;
@@ -44,19 +47,19 @@ public final class Dialer {
     private volatile ChannelSetup setup;
     private volatile ReplicaInfo target;
 
-    // Below: only on the event loop.
+    // The remaining fields are confined to the event loop, unless they are volatile.
     private Channel channel;
-    /** Those that are left of the last look-up. */
+    /** The untried addresses from the last lookup. */
     private final Deque<InetSocketAddress> addresses = new ArrayDeque<>();
 
     private Optional<InetSocketAddress> worked = Optional.empty();
-    /** The key to show instead of the setup's. */
+    /** The key to present instead of the setup's. */
     private Optional<ChannelSecurity> otherKey = Optional.empty();
 
     private boolean dialling;
     private long dialledNanos;
     private boolean paused;
-    /** Whether it would have dialled meanwhile. */
+    /** Whether a connection attempt became due during the pause. */
     private boolean isDue;
 
     private boolean open;
@@ -65,19 +68,19 @@ public final class Dialer {
     private boolean saidUnreachable;
     /** Whether the target has just given an answer that a quick retry would not change. */
     private boolean isAnswered;
-    /** The last one that did not open a connection. Written on the event loop only. */
+    /** The last HELLO that did not open a connection. Written on the event loop only. */
     private volatile Optional<Hello> answer = Optional.empty();
     /** Why there is no connection, if one of the ends refuses the other. Written on the event loop only. */
     private volatile Optional<Reason> refusal = Optional.empty();
 
     private record Reason(String text, boolean isAboutKey) {}
 
-    /** @param limit of the target */
+    /** @param limit bounds concurrent handshakes with the target */
     public Dialer(EventLoop loop, ChannelSetup setup, ReplicaInfo target, DialLimit limit) {
         this(loop, setup, target, limit, Optional.empty(), new Resolver());
     }
 
-    /** @param otherKeys gives the key to show next, each time that the target does not know the last one */
+    /** @param otherKeys supplies the next key to present whenever the target does not know the last one */
     public Dialer(
             EventLoop loop,
             ChannelSetup setup,
@@ -108,7 +111,7 @@ public final class Dialer {
         loop.execute(this::dial);
     }
 
-    /** Ends the connection, and does not connect any more. Returns at once. */
+    /** Closes the connection and stops reconnecting. Returns at once. */
     public void close() {
         onLoop(() -> {
             closed = true;
@@ -130,14 +133,17 @@ public final class Dialer {
         return target;
     }
 
-    /** Whether this also leads to {@code replica}, a member in another epoch. */
+    /** Whether {@code replica}, a member of another epoch, has the target's address and key. */
     public boolean leadsTo(ReplicaInfo replica) {
         return target.host().equals(replica.host())
                 && target.port() == replica.port()
                 && target.key().equals(replica.key());
     }
 
-    /** Between two epochs, dials nobody: there is nobody to talk for this side. The connection stays. Returns at once. */
+    /**
+     * Suspends dialling between epochs, when this side cannot serve a new connection. An open connection stays. Returns
+     * at once.
+     */
     public void pause() {
         onLoop(() -> paused = true);
     }
@@ -154,12 +160,15 @@ public final class Dialer {
             } else if (open) {
                 next.goOn(channel);
             } else if (channel != null) {
-                Channels.close(channel); // It introduces itself as in the epoch before.
+                Channels.close(channel); // Its handshake uses the previous epoch's HELLO.
             }
         });
     }
 
-    /** Why the replica and this side do not talk to each other; empty if they do, or it cannot be reached. */
+    /**
+     * Why one side refuses the other; empty if they are connected. If the replica is unreachable, only a refusal of
+     * this side's key is kept.
+     */
     public Optional<String> refusal() {
         return refusal.map(Reason::text);
     }
@@ -202,7 +211,7 @@ public final class Dialer {
                 })));
     }
 
-    /** The handshake is over: somebody else's turn. */
+    /** Releases the {@link DialLimit} once the handshake is over. */
     private void dialled() {
         if (dialling) {
             dialling = false;
@@ -237,7 +246,7 @@ public final class Dialer {
                 saidUnreachable = false;
                 whenDone(channel.closeFuture(), this::lost);
             } else {
-                refusal = refusal.filter(Reason::isAboutKey); // Any other reason may have ended with the replica.
+                refusal = refusal.filter(Reason::isAboutKey); // Other reasons may not survive the replica's restart.
                 retry(connecting.cause());
             }
         });

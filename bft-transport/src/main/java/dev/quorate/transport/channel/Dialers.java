@@ -18,7 +18,7 @@ public record Dialers(List<Dialer> all) {
     /**
      * The dialers for another epoch. Keeps those whose replica has not moved, and closes the others. Returns at once.
      *
-     * @param dials makes a new one
+     * @param dials creates a dialer
      */
     public Dialers goOn(ChannelSetup setup, List<ReplicaInfo> replicas, Function<ReplicaInfo, Dialer> dials) {
         List<Dialer> left = new ArrayList<>(all);

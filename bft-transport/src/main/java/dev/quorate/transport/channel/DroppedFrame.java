@@ -1,4 +1,4 @@
 package dev.quorate.transport.channel;
 
-/** The event that a frame of so many bytes is being skipped, because there is no {@link Room} for it. */
+/** Signals that a frame is being skipped because it exceeds the {@link MemoryBudget}. */
 record DroppedFrame(int length) {}

@@ -14,14 +14,18 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
 /**
- * TLS for a member with an external key. The engine is locked while a handshake waits for the signer, so a channel that ends before
- * its handshake leaves the engine alone. Otherwise any stranger could make an event loop wait by hanging up.
+ * TLS for a member with an external key. The engine is locked while a handshake waits for the signer, so a channel that
+ * closes during its handshake must not touch the engine. Otherwise any unauthenticated peer could block an event loop
+ * by disconnecting.
  */
 final class ExternalKeyTls extends SslHandler {
     /** The fatal alert certificate_unobtainable (RFC 6066), in the clear. A replica that cannot sign has no other way to say so. */
     private static final byte[] CANNOT_SIGN = {21, 3, 3, 0, 2, 2, 111};
 
-    /** Netty buffers whatever arrives while a handshake waits. Members send far less before it ends, and the largest TLS record fits. */
+    /**
+     * Limits the bytes that Netty buffers while a handshake waits. Members send far less during a handshake, and the
+     * largest TLS record fits.
+     */
     private static final int MAX_EARLY_BYTES = 32 << 10;
 
     private final AtomicBoolean isAbandoned;
@@ -47,7 +51,10 @@ final class ExternalKeyTls extends SslHandler {
                 !engine.getUseClientMode() && signer.failure().isPresent());
     }
 
-    /** Whether a handshake has failed with that alert, which is unauthenticated. Java has no exception type for it. */
+    /**
+     * Whether a handshake has failed with the {@link #CANNOT_SIGN} alert, which is unauthenticated. Java has no
+     * exception type for it.
+     */
     static boolean peerCannotSign(Throwable failure) {
         return failure instanceof SSLException
                 && String.valueOf(failure.getMessage()).contains("certificate_unobtainable");

@@ -4,8 +4,9 @@ import dev.quorate.crypto.Bytes;
 import java.util.Optional;
 
 /**
- * The first frame that a peer has sent in its present epoch: its greeting, if it has one. A replica that enters that epoch later
- * receives the frame again, so that it knows the peer's declarations before any vote. For the channel's event loop.
+ * The first frame that a peer has sent in its present epoch: its greeting, if it has one. A replica that enters that
+ * epoch later receives the frame again, so that it knows the peer's declarations before any vote. Confined to the
+ * channel's event loop.
  */
 final class FirstFrame {
     /** More than the largest greeting. */

@@ -5,11 +5,11 @@ import dev.quorate.core.wire.Peer;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The key of a replica that has been removed, or has got another one.
+ * The key of a replica that has been removed or given a new key.
  *
- * @param replica as it was then
- * @param lastEpoch the code of the last epoch in which the key counted
- * @param isBeingTold whether it has a channel with a {@link LateReplicaHandler}
+ * @param replica the replica's last configuration with this key
+ * @param lastEpoch the code of the last epoch in which the key was valid
+ * @param isBeingTold whether the key has a channel with a {@link LateReplicaHandler}
  */
 record FormerKey(ReplicaInfo replica, long lastEpoch, AtomicBoolean isBeingTold) {
     Peer owner() {

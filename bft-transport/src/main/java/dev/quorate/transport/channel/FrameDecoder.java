@@ -11,48 +11,47 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Cuts the stream into messages: see {@link FrameHeader}. A frame without content keeps the channel alive and is dropped
- * here.
+ * Splits the byte stream into messages: see {@link FrameHeader}. Empty frames are keep-alives, and are dropped here.
  *
- * <p>A frame that may not be ends the connection: nothing is allocated for it, what follows is ignored, and the next
- * handler gets a {@link Refusal} as a user event. A stream that ends inside a frame is the mark of a peer that was killed, and
- * no fault.
+ * <p>An invalid frame ends the connection: nothing is allocated for it, further input is ignored, and the next handler
+ * gets a {@link Refusal} as a user event. A stream that ends inside a frame is no violation, since the peer may have
+ * been killed.
  */
 final class FrameDecoder extends ByteToMessageDecoder {
-    /** What the buffer of a connection may keep, beyond twice its content. */
+    /** The capacity that a connection's buffer may keep beyond twice its content. */
     private static final int SPARE_BYTES = 64 << 10;
 
     private final Reassembly reassembly = new Reassembly();
     private int maxFrameBytes;
     private boolean broken;
-    private Room room;
-    /** What the frame that is arriving takes up of it. */
+    private MemoryBudget budget;
+    /** The bytes acquired from the budget for the incoming frame. */
     private int taken;
-    /** How much is still to come of a frame for which there was none. */
+    /** The bytes left to skip of a frame that exceeded the budget. */
     private int skipping;
 
     private long frames;
 
-    /** @param maxFrameBytes until {@link #allow} says otherwise: what a peer may send before it is known */
+    /** @param maxFrameBytes the limit for an unauthenticated peer, which applies until {@link #allow} is called */
     FrameDecoder(int maxFrameBytes) {
-        allow(maxFrameBytes, maxFrameBytes, Room.BOUNDLESS);
+        allow(maxFrameBytes, maxFrameBytes, MemoryBudget.BOUNDLESS);
         setCumulator(FrameDecoder::append);
     }
 
     /**
-     * From the next frame on, frames may have up to {@code frameBytes} bytes, and messages in several frames up to {@code
-     * messageBytes}. On the channel's event loop.
+     * From the next frame on, frames may have up to {@code frameBytes} bytes, and messages in several frames up to
+     * {@code messageBytes}. On the channel's event loop.
      *
-     * @param memory what frames take up from their first byte on; whoever receives them gives it back
+     * @param memory the budget that a frame counts against from its first byte until its receiver releases it
      */
-    void allow(int frameBytes, int messageBytes, Room memory) {
-        room = memory;
-        taken = 0; // The frame that is arriving counts from its next byte on.
+    void allow(int frameBytes, int messageBytes, MemoryBudget memory) {
+        budget = memory;
+        taken = 0; // A partly received frame is charged to the new budget when its next byte arrives.
         maxFrameBytes = frameBytes;
         reassembly.allow(frameBytes, messageBytes);
     }
 
-    /** The peer starts over, and sends no more pieces of what it was sending. On the channel's event loop. */
+    /** Discards a partly received message, because the peer has started over. Runs on the channel's event loop. */
     void forgetPieces() {
         reassembly.clear();
     }
@@ -86,7 +85,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
             return;
         }
         int length = FrameHeader.length(header);
-        if (taken == 0 && length > 0 && !room.take(length)) {
+        if (taken == 0 && length > 0 && !budget.tryAcquire(length)) {
             in.skipBytes(Integer.BYTES);
             skipping = length;
             ctx.fireUserEventTriggered(new DroppedFrame(length));
@@ -108,7 +107,10 @@ final class FrameDecoder extends ByteToMessageDecoder {
         }
     }
 
-    /** Netty would keep a large frame's buffer for as long as a peer leaves one more byte in it. */
+    /**
+     * Appends input, and shrinks an oversized buffer. Netty would keep a large frame's buffer for as long as a peer
+     * leaves one more byte in it.
+     */
     private static ByteBuf append(ByteBufAllocator buffers, ByteBuf held, ByteBuf more) {
         if (!held.isReadable() || (more.readableBytes() <= held.writableBytes() && !isOversized(held))) {
             return MERGE_CUMULATOR.cumulate(buffers, held, more);
@@ -142,14 +144,14 @@ final class FrameDecoder extends ByteToMessageDecoder {
         skipping -= length;
     }
 
-    /** The channel has closed. */
+    /** Releases the memory of a partly received frame when the channel closes. */
     @Override
     protected void handlerRemoved0(ChannelHandlerContext ctx) {
-        room.giveBack(taken);
+        budget.release(taken);
         taken = 0;
     }
 
-    /** Judged by the header alone, before anything else of the frame is there. */
+    /** Validates a frame by its header alone, before its content arrives. */
     private Optional<Refusal> refusal(int header) {
         int length = FrameHeader.length(header);
         if (length > maxFrameBytes || (FrameHeader.isPiece(header) && !reassembly.isAllowed())) {

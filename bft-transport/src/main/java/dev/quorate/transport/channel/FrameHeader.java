@@ -1,11 +1,11 @@
 package dev.quorate.transport.channel;
 
 /**
- * What stands before each frame: 4 bytes, big-endian. The highest bit says that the frame is a piece of a message, the
- * next one that it is the last piece; the rest is the length of what follows, in bytes.
+ * A frame's 4-byte, big-endian header. The highest bit marks a piece of a message, and the next bit marks the last
+ * piece. The remaining bits hold the content's length in bytes.
  *
- * <p>Of each message that is sent in pieces all but the last have the same size, the largest that a frame may have. Of
- * the pieces on a channel at most one message is unfinished at a time; whole messages may stand between its pieces.
+ * <p>All pieces of a message except the last have the maximum frame size. A channel has at most one unfinished message
+ * at a time, but whole messages may appear between its pieces.
  */
 final class FrameHeader {
     private static final int PIECE = 1 << 31;
@@ -13,7 +13,7 @@ final class FrameHeader {
 
     private FrameHeader() {}
 
-    /** For a message that is one frame. */
+    /** The header of a message that fits one frame. */
     static int whole(int length) {
         return length;
     }
@@ -26,12 +26,12 @@ final class FrameHeader {
         return (header & PIECE) != 0;
     }
 
-    /** Of a piece: whether it completes its message. */
+    /** Whether a piece completes its message. */
     static boolean isLast(int header) {
         return (header & LAST) != 0;
     }
 
-    /** From 0; beyond every limit where a header makes no sense. */
+    /** The content's length, which is never negative. An invalid header yields a length above every limit. */
     static int length(int header) {
         return isPiece(header) ? header & (LAST - 1) : header;
     }

@@ -19,14 +19,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A channel's last handler until both ends know each other, and then makes way for a {@link ConnectionHandler}. Once TLS
- * stands, each side knows whose key the other one has. Whoever dialled sends its HELLO, and the other one answers with its
- * own, which says whether the connection may stay. Whatever goes wrong on the way closes the channel.
+ * A channel's last handler until both ends are authenticated, when a {@link ConnectionHandler} replaces it. The TLS
+ * handshake identifies each side by its key. The dialling side then sends its HELLO, and the other side's HELLO accepts
+ * or refuses the connection. Any failure closes the channel.
  */
 final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(HandshakeHandler.class);
 
-    /** Java throws the same type of exception for a peer that stops in the middle. */
+    /**
+     * Recognises incompatible TLS settings by message, because Java throws the same exception type if a peer stops
+     * mid-handshake.
+     */
     private static final Pattern INCOMPATIBLE =
             Pattern.compile("handshake_failure|protocol_version|No (appropriate|available|supported|negotiable)");
 
@@ -34,7 +37,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     private final Optional<Peer> dialled;
     private final HandshakeOutcome outcome;
     private Optional<Peer> peer = Optional.empty();
-    /** The replica at the other end, if it has shown a key that it had before its present one. */
+    /** The peer's key, if the peer is a current replica that presented one of its former keys. */
     private Optional<FormerKey> late = Optional.empty();
 
     private boolean secure;
@@ -42,7 +45,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     private ScheduledFuture<?> timeout;
 
     /**
-     * @param dialled who is expected at the other end; empty if it was the other end that dialled
+     * @param dialled the expected peer; empty for an inbound channel
      * @param outcome is told how the handshake ends
      */
     HandshakeHandler(ChannelSetup setup, Optional<Peer> dialled, HandshakeOutcome outcome) {
@@ -109,7 +112,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         if (late.isPresent()) {
             dialled.ifPresent(target -> setup.hello().sendTo(ctx.channel()));
         } else if (former.isPresent()) {
-            // Nothing to worry about: for a while a removed replica tells all others how its last epoch ended.
+            // This is expected: for a while, a removed replica tells all others how its last epoch ended.
             setup.rejections()
                     .log(
                             LOG.atInfo(),
@@ -206,7 +209,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
                     "the TLS handshake has failed: both JVMs must allow TLS 1.3 with Ed25519, so check "
                             + "jdk.tls.disabledAlgorithms and the jdk.tls system properties");
         } else {
-            // The peer went away in the middle, as one does that is stopped or killed.
+            // The peer disconnected mid-handshake, for example because it was stopped or killed.
             ended = true;
             LOG.debug("No TLS with {}", ctx.channel().remoteAddress(), cause);
             Channels.close(ctx.channel());
@@ -253,7 +256,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         if (hasCause(cause, Error.class)) {
             setup.rejections().log(LOG.atWarn().setCause(cause), setup.self(), "aborted a handshake after a JVM error");
         }
-        // Failed handshakes are reported as events as well; whatever else there is is no more than a broken connection.
+        // Failed handshakes are also reported as events, and any other exception is just a broken connection.
         LOG.debug("Handshake with {} failed", ctx.channel().remoteAddress(), cause);
         Channels.close(ctx.channel());
     }

@@ -1,15 +1,15 @@
 package dev.quorate.transport.channel;
 
-/** Learns how a handshake ends. Called on the channel's event loop. */
+/** Receives the outcome of a handshake. Called on the channel's event loop. */
 @FunctionalInterface
 interface HandshakeOutcome {
-    /** Both ends know each other. */
+    /** Both ends are authenticated, and the connection is open. */
     void opened();
 
     /**
      * One of the ends refuses the other.
      *
-     * @param why for people; free of anything that the peer chose
+     * @param why a human-readable reason, without peer-controlled text
      */
     default void refused(String why) {}
 

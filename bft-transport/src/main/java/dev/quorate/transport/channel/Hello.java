@@ -12,37 +12,39 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * The first frame that each side sends, {@value #LENGTH} bytes: {@code "QRTM" | wire version (2) | verdict (2) | cluster (16) |
- * session (8)}, big-endian. Whoever dialled sends it once TLS stands, and the other one answers with its own. A replica sends it
- * again over all its connections when it has begun another epoch.
+ * The first frame that each side sends, {@value #LENGTH} bytes:
+ * {@code "QRTM" | wire version (2) | verdict (2) | cluster (16) | session (8)}, big-endian. The dialling side sends it
+ * after the TLS handshake, and the other side answers with its own. A replica sends it again over all its connections
+ * when it has begun another epoch.
  *
- * <p>This layout never changes, so that any two releases can tell their operators why they do not talk. What follows it depends on
- * the {@linkplain dev.quorate.core.Versions level} in the configuration, and is not negotiated.
+ * <p>This layout never changes, so that any two releases can tell their operators why they cannot connect. The format
+ * of later frames depends on the {@linkplain dev.quorate.core.Versions level} in the configuration, and is not
+ * negotiated.
  *
  * @param version {@value #VERSION} for all releases that know levels
  * @param cluster from a client, the cluster's id. From a replica, the first half of that, and the first 8 bytes of its
  *     configuration's fingerprint. These only catch mistakes: a faulty replica can send what it likes
  * @param session a client's session id, so that a replica knows which of a client's connections a reply is for; from a
  *     replica, the {@link dev.quorate.core.Epoch#code} of its epoch
- * @param verdict in an answer, whether the connection may stay
+ * @param verdict in an answer, whether the connection is accepted
  */
 public record Hello(int version, Bytes cluster, long session, Verdict verdict) {
     /** The version that this code speaks. */
     public static final int VERSION = 3;
 
-    /** That of the releases before levels. Their replicas, too, send the cluster's whole id. */
+    /** The version of releases that predate feature levels. Their replicas send the whole cluster id, as clients do. */
     public static final int BEFORE_LEVELS = 2;
 
     static final int LENGTH = 32;
     private static final int MAGIC = 0x5152544d;
     private static final int HALF = ClusterConfig.CLUSTER_ID_BYTES / 2;
 
-    /** What a client says. */
+    /** A client's HELLO. */
     public static Hello of(ClusterConfig config, long session) {
         return new Hello(VERSION, config.clusterId(), session, Verdict.WELCOME);
     }
 
-    /** What a replica says. */
+    /** A replica's HELLO. */
     public static Hello ofReplica(ClusterConfig config) {
         ByteBuffer cluster = ByteBuffer.allocate(2 * HALF)
                 .put(config.clusterId().toArray(), 0, HALF)
@@ -50,7 +52,7 @@ public record Hello(int version, Bytes cluster, long session, Verdict verdict) {
         return new Hello(VERSION, Bytes.wrap(cluster.array()), config.epoch().code(), Verdict.WELCOME);
     }
 
-    /** What a replica says to clients of the releases before levels. Empty above level 1, whose configuration they cannot read. */
+    /** A replica's HELLO for clients that predate feature levels. Empty above level 1, whose configuration they cannot read. */
     public static Optional<Hello> forEarlierClients(ClusterConfig config) {
         return !config.versions().has(Versions.Feature.NAMED_LEVEL)
                 ? Optional.of(new Hello(
@@ -63,7 +65,7 @@ public record Hello(int version, Bytes cluster, long session, Verdict verdict) {
         return new Hello(version, cluster, session, other);
     }
 
-    /** This HELLO as an answer to somebody who is refused. */
+    /** This HELLO with the verdict that refuses a peer for the given reason. */
     Hello refusing(RejectionReason reason) {
         return with(Verdict.of(reason));
     }
@@ -84,7 +86,7 @@ public record Hello(int version, Bytes cluster, long session, Verdict verdict) {
                 .array());
     }
 
-    /** Empty if the frame is none. */
+    /** Returns empty if the frame is not a HELLO. */
     static Optional<Hello> decode(Bytes frame) {
         if (frame.length() != LENGTH) {
             return Optional.empty();
@@ -101,7 +103,7 @@ public record Hello(int version, Bytes cluster, long session, Verdict verdict) {
     }
 
     /**
-     * Why whoever says {@code own} does not talk to whoever says this; empty if it does.
+     * Checks this HELLO against the local one, {@code own}, and returns the reason to refuse it, if any.
      *
      * @param areReplicas whether both are replicas
      */

@@ -11,25 +11,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes a connection that died without a word, so that whoever dialled it dials again. Each side sends something in every
- * period, an empty frame if there is nothing else. After several periods in a row without a byte from the peer the
+ * Closes a connection that has failed silently, so that the dialling side reconnects. Each side sends data in every
+ * period, or an empty frame if it has none. After several consecutive periods without a byte from the peer, the
  * connection counts as dead.
  *
- * <p>A period in which this side did not read says nothing about the peer. Nor does the time in which this process stood
- * still: it is one period, however long it was.
+ * <p>A period in which this side did not read is not held against the peer. A pause of this process counts as one
+ * period, however long it lasts.
  */
 final class KeepAlive extends ChannelDuplexHandler {
     private static final Logger LOG = LoggerFactory.getLogger(KeepAlive.class);
     private static final byte[] EMPTY_FRAME = new byte[Integer.BYTES];
     private static final long MOST_PENDING_BYTES = 1 << 20;
-    /** The periods of all connections end at so many times in each period, so that they share wake-ups. */
+    /** Timers are aligned to this many points per period, so that connections share wake-ups. */
     private static final int STEPS = 8;
 
     private final Connection connection;
     private final Rejections rejections;
     private final long periodNanos;
     private final long silentPeriods;
-    /** More than this side writes at once. Only TLS itself can exceed it, by answering a peer that does not read. */
+    /**
+     * The limit on unwritten bytes, which is more than this side writes at once. Only TLS itself can exceed it, by
+     * answering a peer that does not read.
+     */
     private final long mostPending;
 
     private Future<?> next;
@@ -37,7 +40,7 @@ final class KeepAlive extends ChannelDuplexHandler {
     private boolean sent;
     private int silent;
 
-    /** Of a connection that is closed when nothing has come for {@code idleTimeout}, and at most a period more. */
+    /** Creates a handler that closes the connection after {@code idleTimeout} of silence, plus at most one period. */
     KeepAlive(Connection connection, Rejections rejections, Duration period, Duration idleTimeout) {
         this.connection = connection;
         this.rejections = rejections;
@@ -89,7 +92,7 @@ final class KeepAlive extends ChannelDuplexHandler {
             close("is closing the connection to {}, which has been silent for too long");
             return;
         }
-        // What waits in a channel that is not writable is as good as an empty frame.
+        // If the channel is not writable, its queued data already serves as a keep-alive.
         if (!sent && ctx.channel().isWritable()) {
             Channels.ignore(ctx.writeAndFlush(Unpooled.wrappedBuffer(EMPTY_FRAME)));
         }

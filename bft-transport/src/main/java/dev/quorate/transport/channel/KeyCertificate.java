@@ -38,22 +38,21 @@ import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.operator.ContentSigner;
 
 /**
- * A member's key as TLS wants it: a private key of the Java platform, and a certificate around the public key, signed
- * with the key itself.
+ * A member's key in the form that TLS needs: a JDK private key and a self-signed certificate.
  *
- * <p>The certificate is a container for the key and says nothing else that anyone believes: its name is constant and its
- * dates span all of time. That its holder has the private key is proved by the TLS handshake.
+ * <p>The certificate is only a container for the public key, and nothing else in it is trusted: its name is constant
+ * and it never expires. The TLS handshake proves possession of the private key.
  *
- * @param privateKey for the Java platform's TLS
- * @param certificate holds the public key that belongs to it
+ * @param privateKey the key for the JDK's TLS
+ * @param certificate holds the matching public key
  */
 public record KeyCertificate(PrivateKey privateKey, X509Certificate certificate) {
-    /** What every DER encoding of an Ed25519 public key starts with (RFC 8410); the 32 bytes of the key follow. */
+    /** The prefix of every DER-encoded Ed25519 public key (RFC 8410); the 32 bytes of the key follow. */
     private static final byte[] SPKI_PREFIX = HexFormat.of().parseHex("302a300506032b6570032100");
 
     private static final int KEY_BYTES = 32;
     /**
-     * The Java platform's own provider of keys. Its TLS takes none of another one, such as Bouncy Castle, which an
+     * The JDK's own key provider. The JDK's TLS rejects keys from other providers, such as Bouncy Castle, which an
      * application may have put first.
      */
     private static final String KEYS = "SunEC";
@@ -67,7 +66,7 @@ public record KeyCertificate(PrivateKey privateKey, X509Certificate certificate)
     /**
      * The certificate of an identity.
      *
-     * @param signatureScheme of the cluster; its keys have to be Ed25519 keys
+     * @param signatureScheme the cluster's scheme, which must use Ed25519 keys
      * @throws ConfigException if the identity has no usable Ed25519 key
      */
     public static KeyCertificate of(Identity identity, String signatureScheme) {
@@ -104,7 +103,10 @@ public record KeyCertificate(PrivateKey privateKey, X509Certificate certificate)
                 certificate, KeyFactory.getInstance("Ed25519", KEYS).generatePublic(new X509EncodedKeySpec(spki)));
     }
 
-    /** From its encoding, because Bouncy Castle would load Java's locale data to format a date, which slows every start. */
+    /**
+     * Builds a time from its DER encoding, because Bouncy Castle would load Java's locale data to format a date, which
+     * slows every start.
+     */
     private static Time time(int tag, String digits) {
         byte[] der = ("" + (char) tag + (char) digits.length() + digits).getBytes(StandardCharsets.US_ASCII);
         return new Time(tag == BERTags.UTC_TIME ? ASN1UTCTime.getInstance(der) : ASN1GeneralizedTime.getInstance(der));
@@ -121,7 +123,7 @@ public record KeyCertificate(PrivateKey privateKey, X509Certificate certificate)
         return Optional.of(Bytes.wrap(Arrays.copyOfRange(spki, SPKI_PREFIX.length, spki.length)));
     }
 
-    /** Signs the certificate's bytes, which start with an ASN.1 tag: no protocol message starts so. */
+    /** Signs the certificate's bytes, which start with an ASN.1 tag, unlike any protocol message. */
     private static final class DerSigner implements ContentSigner {
         private final UnaryOperator<byte[]> signature;
         private final ByteArrayOutputStream content = new ByteArrayOutputStream();

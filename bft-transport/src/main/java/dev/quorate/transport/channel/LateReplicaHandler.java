@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The last handler of a channel to a replica that has missed the change of its own key: tells it how its epoch ended. The
- * key may be stolen. So nothing is taken from it, it gets no later HANDOVER, and it has one such channel a second.
+ * The last handler of a channel to a replica that has missed the change of its own key. It sends the HANDOVER that
+ * ended the replica's epoch. The old key may be stolen, so all input is dropped, no later HANDOVER is sent, and each
+ * key gets one such channel per second.
  */
 final class LateReplicaHandler extends ChannelInboundHandlerAdapter {
     /** Time for the HANDOVER to arrive: closing at once could cut it off. */
@@ -23,10 +24,10 @@ final class LateReplicaHandler extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Takes the place of the handshake's handler. On the channel's event loop.
+     * Replaces the handshake handler. Runs on the channel's event loop.
      *
-     * @param epoch the one that the replica says it is in
-     * @return false if it is not told anything
+     * @param epoch the epoch that the replica claims to be in
+     * @return false if no HANDOVER is sent
      */
     static boolean begin(ChannelSetup setup, Channel channel, FormerKey key, long epoch) {
         Optional<Bytes> handover = setup.acceptor().endOf(epoch);
@@ -40,7 +41,7 @@ final class LateReplicaHandler extends ChannelInboundHandlerAdapter {
             key.isBeingTold().set(false);
         };
         Channels.ignore(channel.eventLoop().schedule(end, STAY_MILLIS, TimeUnit.MILLISECONDS));
-        Outbox outbox = new Outbox(channel, setup.limits().replica(), setup.traffic(), Room.BOUNDLESS);
+        Outbox outbox = new Outbox(channel, setup.limits().replica(), setup.traffic(), MemoryBudget.BOUNDLESS);
         channel.pipeline().replace(channel.pipeline().last(), "late", new LateReplicaHandler(outbox));
         if (!Channels.isDialled(channel)) {
             setup.hello().sendTo(channel);

@@ -16,13 +16,16 @@ final class LinkMeter extends ChannelInboundHandlerAdapter {
     /** The alert {@code QuorateLinkFull} has the same threshold. */
     private static final double FULL = 0.6;
 
-    /** A full link delivers a few packets at a time. If so much comes at once, the pause was due to a busy sender or receiver. */
+    /**
+     * A full link delivers a few packets at a time. If this many bytes arrive at once, the pause was due to a busy
+     * sender or receiver.
+     */
     private static final int BURST_BYTES = 64 << 10;
 
     /** A longer pause is an outage. */
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Is told of each period in which the link was full. */
+    /** Notified of each period in which the link was full. */
     interface Alarm {
         void onFull(double busyRatio, double megabitsPerSecond);
     }

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Accepts connections. Those whose peer is not known yet are bounded: one more than that pushes out the oldest, so that
- * whoever opens connections and says nothing cannot keep others out. Thread-safe.
+ * Accepts connections. Unauthenticated connections are limited, and a new one evicts the oldest, so that an attacker's
+ * idle connections cannot lock members out. Thread-safe.
  */
 public final class Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
@@ -35,12 +35,12 @@ public final class Listener {
     private final Channel server;
     private volatile ChannelSetup setup;
     private volatile boolean isClosed;
-    /** In the order in which their event loops have taken them up. Guarded by itself. */
+    /** Ordered by when their event loops registered them. Guarded by itself. */
     private final Set<Channel> unauthenticated = new LinkedHashSet<>();
-    /** Guarded by the set. */
+    /** Guarded by {@link #unauthenticated}. */
     private boolean paused;
 
-    /** Listens; throws {@link IOException} that says where it cannot. */
+    /** Starts listening, or throws an {@link IOException} that names the address. */
     public Listener(EventLoopGroup loops, ChannelSetup setup, ReplicaInfo self) throws IOException {
         this.setup = setup;
 
@@ -56,8 +56,9 @@ public final class Listener {
     }
 
     /**
-     * The configured address, so that nobody else can connect. All addresses if that is not one of this machine, or if a name
-     * is configured: what it means to others, this machine need not know, and often takes for its loopback address.
+     * The address to bind: normally the configured one, so that no other interface is exposed. Binds all interfaces if
+     * that address is not local, or is a host name other than localhost. This machine may resolve a name differently
+     * from its peers, often to its loopback address.
      */
     private static InetSocketAddress localAddress(ReplicaInfo self) throws IOException {
         if (isLocalhost(self.host())) {
@@ -119,7 +120,7 @@ public final class Listener {
         Channels.ignore(channel.closeFuture().addListener(closed -> known(channel)));
     }
 
-    /** The channel does not count as one of unknown peers any more. */
+    /** Stops counting the channel as unauthenticated. */
     private void known(Channel channel) {
         synchronized (unauthenticated) {
             unauthenticated.remove(channel);
@@ -127,14 +128,14 @@ public final class Listener {
     }
 
     /**
-     * Accepts none for a while: whoever connects waits. Ends the connections whose peers are not known yet: they would wait for an
-     * answer until they give up. The others stay. Returns at once.
+     * Suspends accepting, so new connections wait. Closes unauthenticated connections, which would otherwise wait for
+     * an answer until they time out. Established connections stay. Returns at once.
      */
     public void pause() {
         server.config().setAutoRead(false);
         synchronized (unauthenticated) {
             paused = true;
-            // An event loop that ends right now would not close them.
+            // An event loop that is shutting down would not close these channels.
             List.copyOf(unauthenticated).forEach(Channels::cutOff);
         }
     }

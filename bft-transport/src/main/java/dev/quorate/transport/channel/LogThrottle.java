@@ -5,8 +5,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps log lines of one kind from filling a disk: the first few come at once, then one after 10 seconds, 20, 40 and so on,
- * up to every ten minutes for as long as it lasts. After a minute without any it starts over. Thread-safe.
+ * Rate-limits one kind of log line, so that it cannot fill a disk. The first few lines are logged immediately, and then
+ * the interval doubles from 10 seconds up to ten minutes. A quiet minute resets the throttle. Thread-safe.
  */
 public final class LogThrottle {
     private static final int LINES_AT_ONCE = 5;
@@ -25,12 +25,12 @@ public final class LogThrottle {
         this(System::nanoTime);
     }
 
-    /** With a clock of one's own, which never goes back. */
+    /** Creates a throttle with the given monotonic clock. */
     public LogThrottle(LongSupplier nanos) {
         this.nanos = nanos;
     }
 
-    /** Calls {@code line}, unless there were too many lately, with a note on how many were held back before. */
+    /** Calls {@code line} unless it is throttled, passing a note on how many lines were suppressed. */
     public void log(Consumer<String> line) {
         String note;
         synchronized (this) {

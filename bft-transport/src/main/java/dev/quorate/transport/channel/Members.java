@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Who may be at the other end of a channel, by public key. Thread-safe. */
+/** The permitted peers, by public key. Thread-safe. */
 public final class Members {
     private final Map<Bytes, Peer> byKey;
     private final ClusterConfig config;
-    /** Replicas of earlier epochs whose keys are no member's any more, as they were last. */
+    /** The replica keys of earlier epochs that no longer belong to a member, each with its last owner. */
     private final Map<Bytes, FormerKey> formerByKey;
 
     private Members(Map<Bytes, Peer> byKey, ClusterConfig config, Map<Bytes, FormerKey> formerByKey) {
@@ -24,7 +24,7 @@ public final class Members {
         this.formerByKey = formerByKey;
     }
 
-    /** Those whom a replica talks to: replicas and clients. */
+    /** A replica's peers: all replicas and clients. */
     public static Members of(ClusterConfig config) {
         Map<Bytes, Peer> byKey = replicaKeys(config);
         for (ClientInfo client : config.clients()) {
@@ -33,12 +33,12 @@ public final class Members {
         return new Members(byKey, config, Map.of());
     }
 
-    /** Those whom a client talks to. */
+    /** A client's peers: the replicas. */
     public static Members replicasOf(ClusterConfig config) {
         return new Members(replicaKeys(config), config, Map.of());
     }
 
-    /** These members, who also know which replicas have been removed. */
+    /** Returns these members, together with the replica keys that {@code earlier} knew and that are no longer in use. */
     public Members after(Members earlier) {
         Map<Bytes, FormerKey> former = new HashMap<>(earlier.formerByKey);
         long epoch = earlier.config.epoch().code();
@@ -57,12 +57,12 @@ public final class Members {
         return byKey;
     }
 
-    /** Whose key the certificate holds; empty if it is nobody's. Nothing else in a certificate matters. */
+    /** The member that owns the certificate's key, if any. Nothing else in a certificate matters. */
     public Optional<Peer> owner(Certificate certificate) {
         return KeyCertificate.ed25519Key(certificate).map(byKey::get);
     }
 
-    /** Whose key it was before that replica was removed, or got another key; empty if it was none's. */
+    /** Looks up the certificate's key among the removed and replaced keys of replicas. */
     Optional<FormerKey> formerKey(Certificate certificate) {
         return KeyCertificate.ed25519Key(certificate).map(formerByKey::get);
     }

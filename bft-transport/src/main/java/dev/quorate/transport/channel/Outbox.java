@@ -11,24 +11,27 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The frames that wait to be written to one channel. Bounded; what does not fit is dropped, since the protocol repairs
- * losses by itself. Whatever waits goes out together: few TLS records, one flush.
+ * The bounded send queue of one channel. Frames that do not fit are dropped, since the protocol repairs losses by
+ * itself. Queued frames are written together, to save TLS records and flushes.
  *
- * <p>A message that is too large for a frame leaves piece by piece. Nothing overtakes it, because a probe has to show
- * that all earlier messages have arrived. Thread-safe.
+ * <p>A message that is too large for a frame is sent in pieces. Nothing overtakes it, because a probe has to show that
+ * all earlier messages have arrived. Thread-safe.
  */
 final class Outbox {
-    /** How much is written at once: small enough to stop soon when the peer does not read. */
+    /** The size of one write, small enough to stop soon when the peer does not read. */
     private static final int CHUNK_BYTES = 64 << 10;
 
-    /** A frame above a chunk leaves so much free. A client that missed the digests behind large results would ask all replicas again. */
+    /**
+     * The queue space that a frame larger than a chunk must leave free. Otherwise a client could miss the digests
+     * behind large results, and would ask all replicas again.
+     */
     static final int HEADROOM_BYTES = 32 << 10;
 
     private final Channel channel;
     private final ChannelLimits limits;
     private final Traffic traffic;
-    /** What a frame takes up until it is written. */
-    private final Room room;
+    /** The budget that a frame counts against until it is written. */
+    private final MemoryBudget budget;
 
     private final Queue<Bytes> waiting = new ConcurrentLinkedQueue<>();
 
@@ -41,22 +44,22 @@ final class Outbox {
     // Only on the event loop.
     private Bytes splitting;
     private int splitAt;
-    /** The room of the frames that end in the chunk that is being made. */
+    /** The bytes to release once the current chunk is written: those of the frames that end in it. */
     private long ending;
 
-    Outbox(Channel channel, ChannelLimits limits, Traffic traffic, Room room) {
+    Outbox(Channel channel, ChannelLimits limits, Traffic traffic, MemoryBudget budget) {
         this.channel = channel;
         this.limits = limits;
         this.traffic = traffic;
-        this.room = room;
+        this.budget = budget;
     }
 
-    /** Whether there was room for {@code frame}. It goes out with the next {@link #flush}. */
+    /** Queues a frame for the next {@link #flush}. Returns false if it does not fit. */
     boolean offer(Bytes frame) {
         int size = Integer.BYTES + frame.length();
         boolean fits = frames.incrementAndGet() <= limits.outgoingFrames();
         fits &= bytes.addAndGet(size) <= limits.outgoingBytes() - (size > CHUNK_BYTES ? HEADROOM_BYTES : 0);
-        if (!fits || !room.take(size)) {
+        if (!fits || !budget.tryAcquire(size)) {
             taken(size);
             traffic.dropped();
             return false;
@@ -68,22 +71,22 @@ final class Outbox {
         return true;
     }
 
-    /** The channel has closed: nothing leaves any more. On any thread. */
+    /** Stops sending, and discards the queued frames. May be called on any thread. */
     void close() {
         closed = true;
         for (Bytes frame = waiting.poll(); frame != null; frame = waiting.poll()) {
-            room.giveBack(Integer.BYTES + frame.length());
+            budget.release(Integer.BYTES + frame.length());
         }
     }
 
-    /** Has what waits written soon. */
+    /** Schedules the queued frames to be written. */
     void flush() {
         if (!drainScheduled.get() && drainScheduled.compareAndSet(false, true)) {
             channel.eventLoop().execute(drain);
         }
     }
 
-    /** Writes what waits, as far as the channel takes it. On its event loop. */
+    /** Writes queued frames while the channel is writable. Runs on its event loop. */
     void drain() {
         drainScheduled.set(false);
         while (!closed && channel.isActive() && channel.isWritable()) {
@@ -92,11 +95,11 @@ final class Outbox {
                 return;
             }
             long written = ending;
-            Channels.ignore(channel.writeAndFlush(chunk).addListener(done -> room.giveBack(written)));
+            Channels.ignore(channel.writeAndFlush(chunk).addListener(done -> budget.release(written)));
         }
     }
 
-    /** As many frames as make a chunk, and a piece of a large message; null if nothing waits. */
+    /** Builds a chunk from whole frames and at most one piece of a large message; null if nothing is queued. */
     private ByteBuf nextChunk() {
         ending = 0;
         Bytes frame = nextWhole();

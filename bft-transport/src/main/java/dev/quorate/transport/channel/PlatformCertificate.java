@@ -16,8 +16,8 @@ import java.util.Date;
 import java.util.Set;
 
 /**
- * A certificate whose public key is the given object. The Java platform makes the keys of its certificates by whichever
- * provider stands first in the list, and its TLS then takes none but its own.
+ * A certificate that returns the given public key object. The JDK creates a certificate's key with the first installed
+ * provider, but its TLS accepts only the JDK's own keys.
  */
 final class PlatformCertificate extends X509Certificate {
     private static final long serialVersionUID = 1;
@@ -56,13 +56,13 @@ final class PlatformCertificate extends X509Certificate {
     }
 
     @Override
-    @SuppressWarnings("deprecation") // Abstract all the same.
+    @SuppressWarnings("deprecation") // Deprecated, but abstract.
     public Principal getIssuerDN() {
         return certificate.getIssuerDN();
     }
 
     @Override
-    @SuppressWarnings("deprecation") // Abstract all the same.
+    @SuppressWarnings("deprecation") // Deprecated, but abstract.
     public Principal getSubjectDN() {
         return certificate.getSubjectDN();
     }

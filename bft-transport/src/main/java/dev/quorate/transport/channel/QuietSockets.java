@@ -31,7 +31,7 @@ public final class QuietSockets {
 
     private QuietSockets() {}
 
-    /** A server that has {@code accept} prepare each new connection, on that connection's event loop. */
+    /** A server that calls {@code accept} to prepare each new connection, on that connection's event loop. */
     public static ServerBootstrap server(EventLoopGroup loops, Consumer<SocketChannel> accept) {
         return new ServerBootstrap()
                 .group(loops)

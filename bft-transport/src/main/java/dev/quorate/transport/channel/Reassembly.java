@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Puts the pieces of one message at a time together. Nothing is allocated but for what has arrived; all pieces but the
- * last have the same size, so that a peer cannot make many small objects of a few bytes. Not thread-safe.
+ * Reassembles one message at a time from its pieces. Memory is allocated only for data that has arrived. All pieces but
+ * the last must have the same size, so that a peer cannot force many tiny allocations. Not thread-safe.
  */
 final class Reassembly {
     private final List<byte[]> pieces = new ArrayList<>();
@@ -17,10 +17,10 @@ final class Reassembly {
     private int maxMessageBytes;
 
     /**
-     * Sets the bounds, also in the middle of a message.
+     * Sets the bounds, even in the middle of a message.
      *
      * @param pieceBytes the size of every piece but a message's last
-     * @param maxMessageBytes of a whole message; nothing is put together if that is not more than a piece
+     * @param maxMessageBytes the limit for a whole message; reassembly is disabled unless it exceeds a piece
      */
     void allow(int pieceBytes, int maxMessageBytes) {
         this.pieceBytes = pieceBytes;
@@ -36,7 +36,7 @@ final class Reassembly {
         return (long) pieces.size() * pieceBytes;
     }
 
-    /** Why the next piece may not have that length; empty if it may. */
+    /** Returns a refusal if the next piece's length is invalid. */
     Optional<Refusal> refusal(int length, boolean last) {
         if (size() + length > maxMessageBytes) {
             return Optional.of(new Refusal(
@@ -50,7 +50,7 @@ final class Reassembly {
                         "a piece of " + length + " bytes where one of " + pieceBytes + " should be"));
     }
 
-    /** Takes a piece that is not refused. Returns the message if it is complete. */
+    /** Adds a piece that has passed {@link #refusal}. Returns the message if it is complete. */
     Optional<Bytes> add(byte[] piece, boolean last) {
         pieces.add(piece);
         if (!last) {
@@ -62,7 +62,7 @@ final class Reassembly {
         return Optional.of(Bytes.wrap(message.array()));
     }
 
-    /** Forgets what is not complete. */
+    /** Discards the incomplete message. */
     void clear() {
         pieces.clear();
     }

@@ -2,16 +2,17 @@ package dev.quorate.transport.channel;
 
 import dev.quorate.crypto.Bytes;
 
-/** What one connection's frames are handed to, on the connection's event loop. */
+/** Receives one connection's frames, on the connection's event loop. */
 public interface Receiver {
     /**
-     * A message arrived, in one frame or in several: at most {@link TransportLimits.ChannelLimits#maxMessageBytes()}
-     * bytes, and anything in them.
+     * Delivers a message that arrived in one or more frames. It has at most
+     * {@link TransportLimits.ChannelLimits#maxMessageBytes()} bytes, and its content is not yet validated.
      */
     void received(Bytes frame);
 
     /**
-     * The peer, a replica, has begun another epoch. It had no use for what it received of that before.
+     * The peer, a replica, has begun another epoch. It could not use any messages of that epoch that it received
+     * earlier.
      *
      * @param epoch its {@link dev.quorate.core.Epoch#code}
      */

@@ -5,6 +5,6 @@ import dev.quorate.core.RejectionReason;
 /**
  * Why a connection ends.
  *
- * @param detail for people; bounded, and free of anything that the peer chose
+ * @param detail a human-readable explanation of bounded length, without peer-controlled text
  */
 public record Refusal(RejectionReason reason, String detail) {}

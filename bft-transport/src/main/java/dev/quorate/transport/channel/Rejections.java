@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Counts what was not believed, by reason, and logs it. This and whatever else others can cause gets into the log at a
- * bounded rate, so that nobody can fill a disk. Thread-safe.
+ * Counts rejected messages and connections by reason, and logs them. All log lines that peers can trigger are
+ * rate-limited, so that they cannot fill a disk. Thread-safe.
  */
 public final class Rejections {
     private static final Logger LOG = LoggerFactory.getLogger(Rejections.class);
@@ -48,7 +48,7 @@ public final class Rejections {
     private final Map<Kind, LogThrottle> otherThrottles = new ConcurrentHashMap<>();
     private final LongAdder surplus = new LongAdder();
 
-    /** @param owner who rejects, for the log */
+    /** @param owner this member's name in the log */
     public Rejections(String owner) {
         this.owner = owner;
         EnumMap<RejectionReason, LongAdder> adders = new EnumMap<>(RejectionReason.class);
@@ -77,7 +77,10 @@ public final class Rejections {
         return argument instanceof ReplicaId id ? names.apply(id) : argument;
     }
 
-    /** Runs the validation of a peer's frame, and counts a rejection. Whatever a peer manages to provoke, its receiver goes on. */
+    /**
+     * Runs the validation of a peer's frame, and counts a rejection. Any exception becomes a rejection, so that a peer
+     * cannot crash the receiver.
+     */
     public Validation validate(Supplier<Validation> validator, Peer from) {
         Validation validation;
         try {
@@ -97,14 +100,14 @@ public final class Rejections {
     }
 
     /**
-     * Something from outside is dropped, or a connection refused.
+     * Records a dropped message or a refused connection.
      *
-     * @param from whom: a peer, or an address
-     * @param detail for people; bounded, and free of anything that the sender chose
+     * @param from the sender: a peer or an address
+     * @param detail a human-readable explanation of bounded length, without sender-controlled text
      */
     public void rejected(RejectionReason reason, Object from, String detail) {
         if (reason == RejectionReason.WRONG_EPOCH) {
-            unfitting(reason, detail + " of " + from); // Not all go from one epoch to the next at the same time.
+            unfitting(reason, detail + " of " + from); // Members change epochs at different times.
             return;
         }
         counts.get(reason).increment();
@@ -114,7 +117,10 @@ public final class Rejections {
                         LOG.warn("{} rejects something from {}: {} ({}){}", owner, named(from), detail, reason, left));
     }
 
-    /** Valid messages that do not fit the state are normal after losses: counted, hardly logged. */
+    /**
+     * Counts a valid message that does not fit the current state. That is normal after losses, so it is logged only at
+     * debug level.
+     */
     public void unfitting(RejectionReason reason, Object message) {
         counts.get(reason).increment();
         if (SURPLUS.contains(reason)) {
@@ -124,12 +130,12 @@ public final class Rejections {
     }
 
     /**
-     * Logs something else that others can cause. For each message, each replica has a rate of its own, and all clients have one
+     * Logs another event that peers can trigger. Each message has one rate limit per replica, and one for all clients
      * together.
      *
-     * @param line begun with its level, and perhaps an exception
-     * @param cause who has caused it
-     * @param message a constant, which goes on after the name of the owner
+     * @param line a builder with the level and, optionally, an exception
+     * @param cause the peer that triggered the event
+     * @param message a constant format string, which follows the owner's name
      */
     public void log(LoggingEventBuilder line, Peer cause, String message, Object... arguments) {
         Optional<Peer> replica = Optional.of(cause).filter(Peer.OfReplica.class::isInstance);
@@ -140,7 +146,7 @@ public final class Rejections {
                         Stream.of(arguments).map(this::named).toArray()));
     }
 
-    /** Of all, those that do not hint at anything wrong: known already, too early or too late, or more than there was room for. */
+    /** The number of harmless rejections: messages that were duplicates, too early, too late or over a quota. */
     public long surplus() {
         return surplus.sum();
     }

@@ -11,8 +11,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Looks up host names, on a thread for each: the platform's way to do it blocks, and how long is up to whoever answers for
- * the name, who may be faulty. Thread-safe.
+ * Resolves each host name on its own thread, because the JDK's lookup blocks for as long as a possibly faulty name
+ * server takes. Thread-safe.
  */
 final class Resolver {
     private final Function<String, InetAddress[]> platform;
@@ -21,7 +21,7 @@ final class Resolver {
         this(Resolver::lookUp);
     }
 
-    /** With another way than the platform's, for tests. */
+    /** Replaces the JDK's lookup, for tests. */
     Resolver(Function<String, InetAddress[]> platform) {
         this.platform = platform;
     }

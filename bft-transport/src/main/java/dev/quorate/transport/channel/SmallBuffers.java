@@ -5,7 +5,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.UnpooledHeapByteBuf;
 
-/** Makes small buffers of plain arrays, on which Java's TLS works anyway. For a vote, Netty's pool costs more than the garbage would. */
+/**
+ * Allocates small buffers as plain arrays, which Java's TLS uses anyway. For a message as small as a vote, Netty's pool
+ * costs more than garbage collection.
+ */
 final class SmallBuffers extends AbstractByteBufAllocator {
     static final ByteBufAllocator INSTANCE = new SmallBuffers();
 
@@ -35,7 +38,10 @@ final class SmallBuffers extends AbstractByteBufAllocator {
         return buffer(bytes);
     }
 
-    /** Otherwise Netty would copy each record into a pooled buffer. Java's socket copies it into one that its thread keeps. */
+    /**
+     * Returns false, or Netty would copy each record into a pooled buffer. Java's socket copies it into a thread-local
+     * one instead.
+     */
     @Override
     public boolean isDirectBufferPooled() {
         return false;

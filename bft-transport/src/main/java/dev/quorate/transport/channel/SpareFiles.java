@@ -8,13 +8,16 @@ import java.lang.management.ManagementFactory;
  * connections must not take the last ones. Thread-safe.
  */
 public final class SpareFiles {
-    /** Counting takes time with each open file: a millisecond for thousands. */
+    /** The count is cached, because its cost grows with the open files: a millisecond for thousands. */
     private static final int CALLS_FOR_EACH_COUNT = 16;
 
     private long last;
     private int calls;
 
-    /** Whether more than so many are left. Up to 16 connections that were accepted lately may not be counted yet. */
+    /**
+     * Whether more than {@code files} descriptors are left. Up to 16 connections that were accepted lately may not be
+     * counted yet.
+     */
     public synchronized boolean exceed(long files) {
         if (calls == 0 || last <= files) {
             last = left();
@@ -23,7 +26,7 @@ public final class SpareFiles {
         return last > files;
     }
 
-    /** How many are left, counted now; very many where the operating system has no such limit. */
+    /** Counts the free descriptors now. Returns {@link Long#MAX_VALUE} if the operating system reports no limit. */
     public long left() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? unix.getMaxFileDescriptorCount() - unix.getOpenFileDescriptorCount()

@@ -2,7 +2,7 @@ package dev.quorate.transport.channel;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts what goes over the channels of one replica or client. Thread-safe. */
+/** Counts the traffic on the channels of one replica or client. Thread-safe. */
 public final class Traffic {
     private final LongAdder framesReceived = new LongAdder();
     private final LongAdder bytesReceived = new LongAdder();
@@ -30,7 +30,7 @@ public final class Traffic {
         connections.increment();
     }
 
-    /** There was no channel to whom a frame was for. */
+    /** Counts a frame whose recipient had no channel. */
     public void withoutChannel() {
         framesWithoutChannel.increment();
     }
@@ -39,7 +39,7 @@ public final class Traffic {
         return framesReceived.sum();
     }
 
-    /** Without length prefixes and TLS. */
+    /** The bytes received, excluding length prefixes and TLS overhead. */
     public long bytesReceived() {
         return bytesReceived.sum();
     }
@@ -48,7 +48,7 @@ public final class Traffic {
         return framesSent.sum();
     }
 
-    /** Without length prefixes and TLS. */
+    /** The bytes sent, excluding length prefixes and TLS overhead. */
     public long bytesSent() {
         return bytesSent.sum();
     }
@@ -63,7 +63,7 @@ public final class Traffic {
         return framesWithoutChannel.sum();
     }
 
-    /** How many connections got as far as both sides knowing each other. */
+    /** How many connections have completed their handshake. */
     public long connections() {
         return connections.sum();
     }

@@ -9,25 +9,24 @@ import dev.quorate.core.message.Watch;
 import java.time.Duration;
 
 /**
- * The bounds of the runtime around the protocol. They follow from the cluster's {@link Limits}; no two members have to
- * agree on them. Immutable.
+ * The transport's limits. They are derived from the cluster's {@link Limits}, and members need not agree on them.
+ * Immutable.
  *
- * @param handshakeTimeout from the first byte of a connection to its first frame
- * @param maxUnauthenticated connections whose peer is not known yet; one more pushes out the oldest
- * @param maxConnectionsPerClient of one client id; one more is refused
- * @param maxClientConnections of all clients; one more is refused
- * @param maxClientBytes what arrives over the connections of all clients, or waits to be written to them: see {@link
- *     ClientMemory}
- * @param spareFiles file descriptors of this process that connections leave to the replica's store and to others. Clients
- *     are refused when no more than twice as many are left, so that replicas still get through
- * @param keepAlive whoever has not sent anything in such a period sends an empty frame
- * @param idleTimeout a connection over which nothing came for so long is closed
- * @param clientIdleTimeout the same, on a client's side
- * @param firstRetry how soon a lost connection is dialled again; each failure doubles it
- * @param lastRetry how long that may get at a client; between replicas a quarter of it
- * @param replica bounds of a channel between replicas, on both sides
- * @param client bounds of a channel between a replica and a client, on the replica's side
- * @param clientSide bounds of the same, on the client's side
+ * @param handshakeTimeout the time allowed for the TLS handshake and the HELLO together
+ * @param maxUnauthenticated the limit on unauthenticated connections; a further one evicts the oldest
+ * @param maxConnectionsPerClient the limit for one client id; further connections are refused
+ * @param maxClientConnections the limit for all clients together; further connections are refused
+ * @param maxClientBytes the memory for all clients' incoming and outgoing frames: see {@link ClientMemory}
+ * @param spareFiles the file descriptors reserved for the replica's store and other uses. Clients are refused when at
+ *     most twice as many are left, so that replicas can still connect
+ * @param keepAlive the period after which an idle sender sends an empty frame
+ * @param idleTimeout how long a peer may be silent before its connection is closed
+ * @param clientIdleTimeout the idle timeout on a client's side
+ * @param firstRetry the initial delay before reconnecting; each failure doubles it
+ * @param lastRetry a client's maximum delay before reconnecting; replicas use a quarter of it
+ * @param replica the limits of a channel between replicas, on both sides
+ * @param client the limits of a client's channel, on the replica's side
+ * @param clientSide the limits of a client's channel, on the client's side
  */
 public record TransportLimits(
         Duration handshakeTimeout,
@@ -45,7 +44,7 @@ public record TransportLimits(
         ChannelLimits client,
         ChannelLimits clientSide) {
 
-    /** What an envelope has around its operation or result, and the whole of a small message: at most this. */
+    /** An upper bound on a small message, and on the envelope around an operation or result. */
     private static final int SMALL_FRAME_BYTES = 1024;
 
     /** The interval of keep-alives. It is the same at both ends, whatever is configured. */
@@ -66,9 +65,9 @@ public record TransportLimits(
      *     it has to send each message as one
      * @param pieceBytes a larger message to the peer is sent in pieces of this size
      * @param outgoingFrames frames that wait to be written; more are dropped
-     * @param outgoingBytes bytes of these
-     * @param incomingFrames frames received and not yet handled; at so many, the channel is not read any more
-     * @param incomingBytes bytes of these
+     * @param outgoingBytes the limit on the outgoing frames' total size
+     * @param incomingFrames frames received and not yet handled; reading pauses at this limit
+     * @param incomingBytes the limit on the incoming frames' total size
      */
     public record ChannelLimits(
             int maxFrameBytes,
@@ -79,7 +78,7 @@ public record TransportLimits(
             int incomingFrames,
             long incomingBytes) {}
 
-    /** What follows from a cluster's limits. */
+    /** Derives the transport's limits from the cluster's. */
     public static TransportLimits of(ClusterConfig cluster) {
         Limits limits = cluster.limits();
         int largest = cluster.maxMessageBytes();
@@ -95,16 +94,17 @@ public record TransportLimits(
         // The same for watches, which are repeated or answered all at once.
         int outgoing = frames + 2 * Watch.MAX_PER_SESSION;
         long watches = Watch.MAX_PER_SESSION * (2L * ProofQuery.MAX_BOUND_BYTES + SMALL_FRAME_BYTES);
-        // All of them, however large: the client holds them anyway, and what is dropped waits for its retransmission.
+        // Fit all outstanding requests of any size: the client holds them anyway, and a dropped one must wait for its
+        // retransmission.
         long underWay = (long) limits.get(Limit.REQUESTS_PER_SESSION) * (Integer.BYTES + request);
         return new TransportLimits(
                 Duration.ofSeconds(20),
                 1024,
-                // Each connection is a session; as many again may be left from a crash, and not be known to be dead.
+                // Each connection is a session, and a crash may leave as many dead connections undetected.
                 2 * limits.get(Limit.SESSIONS_PER_CLIENT),
                 8192,
-                // An eighth of the heap, in which a long frame can take twice its length. But so much that one client
-                // has room for two of the largest frames.
+                // An eighth of the heap, given that a large frame can occupy twice its length, but at least enough for
+                // one client to hold two frames of the maximum size.
                 Math.max(Runtime.getRuntime().maxMemory() / 16, 4L * Math.max(request, reply)),
                 64,
                 KEEP_ALIVE,
@@ -131,7 +131,7 @@ public record TransportLimits(
                 new ChannelLimits(reply, reply, request, outgoing, underWay + watches, frames, queue(reply)));
     }
 
-    /** A client whose connections all died finds out, dials again and gets its answer before it gives up. */
+    /** Short enough for a client to detect dead connections, reconnect and get its answer before the call times out. */
     private static Duration clientIdleTimeout(Limits limits) {
         long half = limits.get(Limit.CLIENT_TIMEOUT) / 2;
         return Duration.ofMillis(Math.max(SHORTEST_IDLE_TIMEOUT.toMillis(), Math.min(half, IDLE_TIMEOUT.toMillis())));

@@ -2,7 +2,7 @@ package dev.quorate.transport.channel;
 
 import dev.quorate.core.RejectionReason;
 
-/** What a replica answers to whoever dialled it. */
+/** A replica's response to a connection attempt. */
 public enum Verdict {
     WELCOME(0, "it accepts the connection"),
     UNKNOWN_KEY(1, "it does not know this key: the key must be in the cluster configuration of every replica"),
@@ -12,9 +12,9 @@ public enum Verdict {
             4,
             "it says that this key has been removed from the cluster configuration. If the replica has a new "
                     + "key and still cannot connect, restart it with the current cluster.yaml"),
-    /** No answer: a replica dials only to ask whether it is still a member. */
+    /** Sent by a replica that dials only to ask whether it is still a member. */
     QUESTION(5, "it answers with a question"),
-    /** The answer to that, if it is one. */
+    /** The response to {@link #QUESTION} if the replica is still a member. */
     MEMBER(6, "it knows this replica as a member");
 
     private final int code;
@@ -25,12 +25,12 @@ public enum Verdict {
         this.meaning = meaning;
     }
 
-    /** On the wire. */
+    /** The verdict's encoding in a HELLO. */
     int code() {
         return code;
     }
 
-    /** For the one who is refused. */
+    /** An explanation for the refused side. */
     String meaning() {
         return meaning;
     }

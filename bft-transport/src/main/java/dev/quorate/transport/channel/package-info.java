@@ -1,6 +1,6 @@
 /**
- * Authenticated channels between the members of a cluster: TLS, the first frame, framing, bounded queues, and staying
- * connected. Part of the runtime's inside: applications have no use for it.
+ * Authenticated channels between the members of a cluster: TLS, the HELLO exchange, framing, bounded queues, and
+ * reconnection. Applications do not use this package.
  *
  * <p>API level: internal.
  */

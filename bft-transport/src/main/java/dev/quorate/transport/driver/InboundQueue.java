@@ -156,7 +156,7 @@ final class InboundQueue implements Receiver, Inbox.Channel {
 
     private void release(int length) {
         bytes.addAndGet(-length);
-        connection.room().giveBack(length);
+        connection.budget().release(length);
         leave();
         if (paused && hasRoom()) {
             connection.eventLoop().execute(this::resume);

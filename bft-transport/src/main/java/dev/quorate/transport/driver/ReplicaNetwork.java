@@ -22,9 +22,9 @@ import dev.quorate.transport.channel.ClientMemory;
 import dev.quorate.transport.channel.Connection;
 import dev.quorate.transport.channel.Dialers;
 import dev.quorate.transport.channel.Hello;
+import dev.quorate.transport.channel.MemoryBudget;
 import dev.quorate.transport.channel.Receiver;
 import dev.quorate.transport.channel.Rejections;
-import dev.quorate.transport.channel.Room;
 import dev.quorate.transport.channel.SpareFiles;
 import dev.quorate.transport.channel.Traffic;
 import dev.quorate.transport.channel.TransportLimits;
@@ -229,8 +229,8 @@ final class ReplicaNetwork implements Network, Acceptor {
     }
 
     @Override
-    public Room roomFor(Peer peer) {
-        return peer instanceof Peer.OfClient client ? clientMemory.of(client.id()) : Room.BOUNDLESS;
+    public MemoryBudget budgetFor(Peer peer) {
+        return peer instanceof Peer.OfClient client ? clientMemory.of(client.id()) : MemoryBudget.BOUNDLESS;
     }
 
     @Override

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** The small parts that channels are made of. */
 class ChannelPartsTest {
     @Test
-    void certificatesTellWhoseKeyTheyHoldAndNothingElse() throws Exception {
+    void aCertificateIdentifiesAMemberOnlyByItsKey() throws Exception {
         ClusterKeys cluster = ClusterKeys.of(4, 2);
         Members everybody = Members.of(cluster.config());
         Members replicas = Members.replicasOf(cluster.config());
@@ -77,7 +77,7 @@ class ChannelPartsTest {
     }
 
     @Test
-    void whatIsNoHelloIsNotTakenForOne() {
+    void otherFramesDoNotDecodeAsAHello() {
         assertThat(Hello.decode(Bytes.EMPTY)).isEqualTo(Optional.empty());
         assertThat(Hello.decode(Bytes.wrap(new byte[Hello.LENGTH]))).isEmpty();
         assertThat(Hello.decode(Bytes.wrap(new byte[Hello.LENGTH + 1]))).isEmpty();
@@ -117,7 +117,7 @@ class ChannelPartsTest {
     }
 
     @Test
-    void moreDialAtOnceOnlyWhileHandshakesArePrompt() {
+    void theDialLimitGrowsOnlyWhileHandshakesArePrompt() {
         DialLimit limit = new DialLimit(4);
         assertThat(waves(limit, 300, wave -> 300)).containsExactly(4, 8, 16, 32, 64, 64, 64, 48);
         assertThat(waves(limit, 36, wave -> wave < 3 ? 300 : 2_000)).containsExactly(4, 8, 16, 4, 4);

@@ -30,7 +30,7 @@ class ChannelSecurityTest {
     }
 
     @Test
-    void whoConnectsAgainStillShowsItsKey() throws Exception {
+    void aReconnectingPeerIsStillIdentifiedByItsKey() throws Exception {
         ChannelSecurity client = new ChannelSecurity(clientsKey);
         ChannelSecurity replica = new ChannelSecurity(replicasKey);
         long first = connect(client, replica);

@@ -12,28 +12,28 @@ import org.junit.jupiter.api.Test;
 /** The bounds of each connection let one client with many connections fill the memory. */
 class ClientMemoryTest {
     private final ClientMemory memory = new ClientMemory(100);
-    private final Room one = memory.of(new ClientId(1));
-    private final Room other = memory.of(new ClientId(2));
+    private final MemoryBudget one = memory.of(new ClientId(1));
+    private final MemoryBudget other = memory.of(new ClientId(2));
 
     @Test
     void aClientMayHaveAsMuchAsItLeavesFree() {
-        assertThat(one.take(51)).isFalse();
-        assertThat(one.take(50)).isTrue();
-        assertThat(one.take(1)).isFalse();
-        assertThat(other.take(26)).isFalse();
-        assertThat(other.take(25)).isTrue();
-        one.giveBack(50);
-        assertThat(other.take(25)).isTrue();
+        assertThat(one.tryAcquire(51)).isFalse();
+        assertThat(one.tryAcquire(50)).isTrue();
+        assertThat(one.tryAcquire(1)).isFalse();
+        assertThat(other.tryAcquire(26)).isFalse();
+        assertThat(other.tryAcquire(25)).isTrue();
+        one.release(50);
+        assertThat(other.tryAcquire(25)).isTrue();
     }
 
     @Test
     void aClientHasOneShareHoweverManyConnections() {
-        assertThat(one.take(50)).isTrue();
-        assertThat(memory.of(new ClientId(1)).take(1)).isFalse();
+        assertThat(one.tryAcquire(50)).isTrue();
+        assertThat(memory.of(new ClientId(1)).tryAcquire(1)).isFalse();
     }
 
     @Test
-    void aFrameWithoutRoomIsSkippedAndTheNextOneIsNot() {
+    void aFrameOverBudgetIsSkippedAndTheNextOneIsNot() {
         EmbeddedChannel channel = receiving();
         channel.writeInbound(Unpooled.buffer().writeInt(60).writeBytes(new byte[30]));
         channel.writeInbound(Unpooled.buffer().writeBytes(new byte[30]).writeInt(50));
@@ -41,23 +41,23 @@ class ClientMemoryTest {
         assertThat((Bytes) channel.readInbound()).isEqualTo(Bytes.wrap(new byte[50]));
         assertThat(channel.inboundMessages()).isEmpty();
         // Until its receiver gives it back.
-        assertThat(one.take(1)).isFalse();
+        assertThat(one.tryAcquire(1)).isFalse();
         channel.finish();
-        assertThat(one.take(1)).isFalse();
+        assertThat(one.tryAcquire(1)).isFalse();
     }
 
     @Test
-    void aFrameTakesUpRoomFromItsFirstByteOnUntilTheConnectionEnds() {
+    void aPartialFrameCountsAgainstTheBudgetUntilTheConnectionEnds() {
         EmbeddedChannel channel = receiving();
         channel.writeInbound(Unpooled.buffer().writeInt(50).writeByte(1));
         channel.writeInbound(Unpooled.buffer().writeByte(1));
-        assertThat(one.take(1)).isFalse();
+        assertThat(one.tryAcquire(1)).isFalse();
         channel.finish();
-        assertThat(one.take(50)).isTrue();
+        assertThat(one.tryAcquire(50)).isTrue();
     }
 
     @Test
-    void whatWaitsToBeWrittenTakesUpRoom() {
+    void queuedFramesCountAgainstTheBudget() {
         EmbeddedChannel channel = new EmbeddedChannel();
         Outbox outbox = outbox(channel);
         assertThat(outbox.offer(Bytes.wrap(new byte[46]))).isTrue();
@@ -68,7 +68,7 @@ class ClientMemoryTest {
         assertThat(outbox.offer(Bytes.wrap(new byte[46]))).isTrue();
         outbox.close();
         assertThat(outbox.offer(Bytes.wrap(new byte[46]))).isTrue();
-        assertThat(one.take(50)).isTrue();
+        assertThat(one.tryAcquire(50)).isTrue();
     }
 
     private EmbeddedChannel receiving() {

@@ -68,7 +68,7 @@ class FrameDecoderTest {
         EmbeddedChannel channel = channel();
         channel.writeInbound(Unpooled.buffer().writeInt(LIMIT).writeBytes(new byte[LIMIT]));
         assertThat(received(channel)).hasSize(1);
-        channel.pipeline().get(FrameDecoder.class).allow(LIMIT + 1, LIMIT + 1, Room.BOUNDLESS);
+        channel.pipeline().get(FrameDecoder.class).allow(LIMIT + 1, LIMIT + 1, MemoryBudget.BOUNDLESS);
         channel.writeInbound(Unpooled.buffer().writeInt(LIMIT + 1).writeBytes(new byte[LIMIT + 1]));
         assertThat(received(channel)).hasSize(1);
         assertThat(refusals).isEmpty();
@@ -90,7 +90,7 @@ class FrameDecoderTest {
     @Test
     @DisplayName(
             "X1 A stream that ends inside a frame, or inside a length: a peer was killed, and is not blamed for it")
-    void x1TheStreamEndsInside() {
+    void x1TheStreamEndsInsideAFrame() {
         EmbeddedChannel insideFrame = channel();
         insideFrame.writeInbound(Unpooled.buffer().writeInt(10).writeByte(1));
         insideFrame.finish();

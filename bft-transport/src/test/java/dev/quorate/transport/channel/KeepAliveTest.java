@@ -26,7 +26,12 @@ class KeepAliveTest {
         channel.freezeTime();
         TransportLimits limits = TransportLimits.of(ClusterKeys.of(1, 1).config());
         Connection connection = new Connection(
-                channel, new Peer.OfReplica(new ReplicaId(0)), 0, limits.replica(), new Traffic(), Room.BOUNDLESS);
+                channel,
+                new Peer.OfReplica(new ReplicaId(0)),
+                0,
+                limits.replica(),
+                new Traffic(),
+                MemoryBudget.BOUNDLESS);
         channel.pipeline()
                 .addLast(new KeepAlive(
                         connection,
@@ -45,7 +50,7 @@ class KeepAliveTest {
     }
 
     @Test
-    void aPeerThatSaysNothingForSeveralPeriodsIsLetGo() {
+    void aPeerThatIsSilentForSeveralPeriodsIsDisconnected() {
         receive();
         for (int i = 0; i < 3; i++) {
             passPeriod();
@@ -69,7 +74,7 @@ class KeepAliveTest {
 
     /** A busy replica does not read for a while. What the peer says waits in the kernel meanwhile. */
     @Test
-    void timeWithoutReadingSaysNothingAboutThePeer() {
+    void aPauseInReadingDoesNotCountAsThePeersSilence() {
         channel.config().setAutoRead(false);
         for (int i = 0; i < 10; i++) {
             passPeriod();
@@ -81,7 +86,7 @@ class KeepAliveTest {
     }
 
     @Test
-    void whoeverHasNothingToSaySendsAnEmptyFrame() {
+    void anIdleSenderSendsAnEmptyFrame() {
         for (int i = 0; i < 10; i++) {
             receive();
             boolean busy = i % 2 == 0;

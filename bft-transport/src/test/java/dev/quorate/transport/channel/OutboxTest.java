@@ -14,7 +14,8 @@ class OutboxTest {
     private final Traffic traffic = new Traffic();
 
     private Outbox outbox(int frames, long bytes) {
-        return new Outbox(channel, new ChannelLimits(0, 0, 1 << 20, frames, bytes, 0, 0), traffic, Room.BOUNDLESS);
+        return new Outbox(
+                channel, new ChannelLimits(0, 0, 1 << 20, frames, bytes, 0, 0), traffic, MemoryBudget.BOUNDLESS);
     }
 
     private static Bytes frame(int length) {

@@ -28,7 +28,7 @@ class PiecesTest {
 
     private EmbeddedChannel receiver() {
         FrameDecoder decoder = new FrameDecoder(1);
-        decoder.allow(FRAME, MESSAGE, Room.BOUNDLESS);
+        decoder.allow(FRAME, MESSAGE, MemoryBudget.BOUNDLESS);
         return new EmbeddedChannel(decoder, new ChannelInboundHandlerAdapter() {
             @Override
             public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
@@ -49,7 +49,10 @@ class PiecesTest {
 
     private static Outbox outbox(EmbeddedChannel channel, Traffic traffic) {
         return new Outbox(
-                channel, new ChannelLimits(FRAME, MESSAGE, FRAME, 1000, 1 << 20, 0, 0), traffic, Room.BOUNDLESS);
+                channel,
+                new ChannelLimits(FRAME, MESSAGE, FRAME, 1000, 1 << 20, 0, 0),
+                traffic,
+                MemoryBudget.BOUNDLESS);
     }
 
     private static Bytes message(int length) {
@@ -142,7 +145,7 @@ class PiecesTest {
 
     @Test
     @DisplayName("X2 Pieces that no correct peer sends")
-    void x2PiecesThatMakeNoSense() {
+    void x2MalformedPiecesAreRefused() {
         EmbeddedChannel small = receiver();
         small.writeInbound(piece(FRAME - 1, false));
         assertRefused(small, RejectionReason.MALFORMED);
@@ -166,9 +169,9 @@ class PiecesTest {
 
     @Test
     @DisplayName("X2 Where messages have to come whole, pieces are refused")
-    void x2PiecesWhereNoneMayBe() {
+    void x2PiecesAreRefusedIfReassemblyIsDisabled() {
         EmbeddedChannel receiver = receiver();
-        receiver.pipeline().get(FrameDecoder.class).allow(FRAME, FRAME, Room.BOUNDLESS);
+        receiver.pipeline().get(FrameDecoder.class).allow(FRAME, FRAME, MemoryBudget.BOUNDLESS);
         receiver.writeInbound(piece(FRAME, false));
         assertRefused(receiver, RejectionReason.OVERSIZE);
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ResolverTest {
     @Test
-    void aNameForWhichNobodyAnswersHoldsUpNoOther() {
+    void aStuckLookupDoesNotBlockOthers() {
         InetAddress here = InetAddress.getLoopbackAddress();
         CompletableFuture<InetAddress> answer = new CompletableFuture<>();
         Resolver resolver =

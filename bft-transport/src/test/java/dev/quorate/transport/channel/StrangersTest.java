@@ -40,7 +40,7 @@ class StrangersTest {
 
     /** Else a replica that dials another one at the end of an epoch waits until its handshake has taken too long. */
     @Test
-    void theyLearnThatNobodyListensAnyMore() throws Exception {
+    void unauthenticatedConnectionsCloseWhenListeningStops() throws Exception {
         ClusterKeys cluster = ClusterKeys.of(1, 1);
         CountDownLatch accepted = new CountDownLatch(1);
         Listener listener = new Listener(
