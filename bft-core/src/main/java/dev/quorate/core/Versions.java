@@ -102,7 +102,9 @@ public record Versions(int level, int service) {
         /** Level 6: the timers of a revoked client keep its name. */
         LASTING_NAMES(6),
         /** Level 6: a signature may cover the tagged digest of a long message, so that an external signer sees at most 1 KiB. */
-        PREHASHED_SIGNATURES(6);
+        PREHASHED_SIGNATURES(6),
+        /** Level 6: the refusal of a call with mismatched types begins with the likely remedy. */
+        LEADING_REMEDIES(6);
 
         private final int level;
 

@@ -41,6 +41,8 @@ final class Methods {
 
     private static final String TOO_EARLY =
             ". If the call uses something marked with @SinceVersion, raise the service version first";
+    private static final String RAISE_FIRST =
+            "if the client is newer, upgrade the replicas and raise the service version first. The mismatch: ";
 
     private final IntFunction<List<String>> objects;
     private final int version;
@@ -71,7 +73,7 @@ final class Methods {
     /** A call whose method is known, and whose arguments have not been read. So none of the service's code has run yet. */
     record Found(Signature signature, CallRules rules, Step<Call> arguments) {
         Call read() throws OperationRefusedException {
-            return refusingMistakes(rules, "", arguments);
+            return refusingMistakes(rules, false, arguments);
         }
     }
 
@@ -176,7 +178,7 @@ final class Methods {
                 rules.has(Versions.Feature.CONTAINED_CALLS),
                 false,
                 new DefaultsBudget(version));
-        return refusingMistakes(rules, TOO_EARLY, () -> {
+        return refusingMistakes(rules, true, () -> {
             long id = operation.length() < Long.BYTES ? 0 : in.in().readFixed64();
             return id == ObjectFormat.DESCRIBED
                     ? described(in.in().readString(), operation, in, rules)
@@ -204,24 +206,27 @@ final class Methods {
     }
 
     /** A refusal cannot say which version a call needs, because replicas with earlier code must give the same one. */
-    private static <T> T refusingMistakes(CallRules rules, String advice, Step<T> step)
+    private static <T> T refusingMistakes(CallRules rules, boolean mayBeEarly, Step<T> step)
             throws OperationRefusedException {
         boolean explains = rules.has(Versions.Feature.EXPLAINED_MISMATCHES);
         try {
             return step.take();
         } catch (UnfitException e) {
-            throw cannotServe(e.getMessage(), explains ? advice : "");
+            throw cannotServe(e.getMessage(), explains && mayBeEarly, rules);
         } catch (IOException | RuntimeException e) {
             throw explains && e instanceof UnknownCaseException
-                    ? cannotServe(e.getMessage(), TOO_EARLY)
+                    ? cannotServe(e.getMessage(), true, rules)
                     : new OperationRefusedException(
                             "The arguments of the call are malformed, or their types refuse them");
         }
     }
 
-    private static OperationRefusedException cannotServe(String reason, String advice) {
-        return new OperationRefusedException("The replicas cannot serve this client's call: "
-                + (reason.length() > MAX_REASON ? reason.substring(0, MAX_REASON) + "..." : reason) + advice);
+    private static OperationRefusedException cannotServe(String reason, boolean mayBeEarly, CallRules rules) {
+        String text = reason.length() > MAX_REASON ? reason.substring(0, MAX_REASON) + "..." : reason;
+        if (mayBeEarly) {
+            text = rules.has(Versions.Feature.LEADING_REMEDIES) ? RAISE_FIRST + text : text + TOO_EARLY;
+        }
+        return new OperationRefusedException("The replicas cannot serve this client's call: " + text);
     }
 
     /** The reasons must stay as they are: a replica that replays a stored log compares its results with those in the log. */

@@ -3,7 +3,9 @@ package dev.quorate.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.Limits;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.objects.codec.UnfitException;
@@ -164,6 +166,26 @@ class NewVersionsTest {
         assertThatThrownBy(() -> payments.pay(new Payment("rent", "bob", 1, Kind.CASH)))
                 .hasMessageContaining("Order has no component note");
         assertThatThrownBy(payments::audit).hasMessageContaining("no such method");
+    }
+
+    @Test
+    void aRefusalLeadsWithTheRemedyOnlyFromLevel6() {
+        String start = "The replicas cannot serve this client's call: ";
+        String mismatch =
+                "parameter 1: Order has no component note any more: rename it with @KnownAs, or name it in @Dropped";
+
+        assertThatThrownBy(() -> payTooEarlyAt(5))
+                .hasMessageEndingWith(start + mismatch
+                        + ". If the call uses something marked with @SinceVersion, raise the service version first");
+        assertThatThrownBy(() -> payTooEarlyAt(6))
+                .hasMessageEndingWith(start
+                        + "if the client is newer, upgrade the replicas and raise the service version first. The mismatch: "
+                        + mismatch);
+    }
+
+    private void payTooEarlyAt(int level) throws Exception {
+        CallRules rules = new CallRules(level, Limits.defaults());
+        ObjectClient.of(Payments.class, LocalClient.of(first, rules)).pay(new Payment("rent", "bob", 1, Kind.CASH));
     }
 
     @Test
