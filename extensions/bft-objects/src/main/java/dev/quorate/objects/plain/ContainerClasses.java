@@ -80,7 +80,7 @@ final class ContainerClasses {
     static void requireOrder(Object container) {
         if (Order.of(container) == Order.NONE) {
             throw new UnfitException("a " + container.getClass().getSimpleName()
-                    + ", whose order may differ from machine to machine: use one with Tree or Linked in its name");
+                    + ", whose order may differ between machines: use a class with Tree or Linked in its name");
         }
     }
 
@@ -88,23 +88,25 @@ final class ContainerClasses {
     static void requireRestorable(Object container) {
         Class<?> type = container.getClass();
         if (isUnmodifiable(container)) {
-            throw new UnfitException("unmodifiable, so a restore cannot put its elements back, which can change: use an"
+            throw new UnfitException("unmodifiable, so its mutable elements cannot be restored: use an"
                     + " ArrayList or a TreeMap, or make it transient if it is a view of another field");
         } else if (Order.ofClass(container) == Order.NONE
                 || (isJdk(type)
                         && type.getEnclosingClass() != null
                         && !FILLABLE.matcher(type.getName()).matches())) {
-            throw new UnfitException("a view, or a collection that cannot be filled: use a collection of its own, such"
-                    + " as an ArrayList or a TreeMap, and make views where they are used");
+            throw new UnfitException(
+                    "a view, or a collection that a restore cannot refill: use an independent collection, such"
+                            + " as an ArrayList or a TreeMap, and make views where they are used");
         } else if (container instanceof DelayQueue) {
             throw new UnfitException(
-                    "a DelayQueue, which reads the machine's clock: use a PriorityQueue and the time of Agreed");
+                    "a DelayQueue, which reads the machine's clock: use a PriorityQueue and Agreed.time()");
         }
         for (; !isJdk(type); type = type.getSuperclass()) {
             for (Field field : type.getDeclaredFields()) {
                 if (isState(field)) {
-                    throw new UnfitException("its class has the field " + field.getName()
-                            + ", which is in no snapshot: move that to the object, and use a collection of the JDK");
+                    throw new UnfitException(
+                            "its class has the field " + field.getName()
+                                    + ", which would not be replicated: move that field to the object, and use a JDK collection");
                 }
             }
         }

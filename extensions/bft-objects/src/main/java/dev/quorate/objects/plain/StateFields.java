@@ -126,8 +126,7 @@ public final class StateFields {
                 warnIfMutable(field);
                 return Optional.empty();
             }
-            throw new UnfitException(
-                    "static, so it is shared by all objects and in no snapshot: make it final, or not static");
+            throw new UnfitException("static, so it would not be replicated: make it final, or an instance field");
         } else if (isProvided) {
             return Optional.empty();
         } else if (Modifier.isTransient(modifiers)) {
@@ -151,7 +150,7 @@ public final class StateFields {
         } else if (codec.isConstant()) {
             return Optional.empty();
         }
-        throw new UnfitException("final, but what it holds may change: make it not final");
+        throw new UnfitException("final, but its value is mutable and a restore must replace it: remove final");
     }
 
     /** Earlier releases accepted such a field, and one that only counts for a metric does no harm. So it is not refused. */
@@ -160,7 +159,7 @@ public final class StateFields {
         if (kind.startsWith("java.util.concurrent.") || RandomGenerator.class.isAssignableFrom(field.getType())) {
             Warnings.logOnce(
                     field.getDeclaringClass().getSimpleName() + "." + field.getName()
-                            + " is static and can change, but is in no snapshot. If a result depends on it, replicas will differ: make it a plain field");
+                            + " is static and can change, but is not replicated. If a result depends on it, replicas will differ: make it a plain field");
         }
     }
 
@@ -191,7 +190,7 @@ public final class StateFields {
 
     private static Optional<StateField> container(Field field, Object value) {
         if (value == null) {
-            throw new UnfitException("null: create the collection where the field is declared");
+            throw new UnfitException("null after construction: create the collection where the field is declared");
         }
         ContainerClasses.requireOrder(value);
         Codec<Object> elements = Codecs.ofElements(field, new Version(Version.NEWEST));
