@@ -35,6 +35,9 @@ final class Scalars {
     /** Parsing takes quadratic time. The replicas accept no longer number. */
     private static final int MAX_DIGITS = 10_000;
 
+    /** JavaScript may already have rounded a larger number. */
+    private static final long MAX_SAFE_INTEGER = (1L << 53) - 1;
+
     private static final String INTEGER = "^-?[0-9]+$";
     private static final List<String> NOT_FINITE = List.of("NaN", "Infinity", "-Infinity");
     private static final Map<Class<?>, Mapping> ALL = new HashMap<>();
@@ -55,7 +58,7 @@ final class Scalars {
         text(Character.class, "a string of one UTF-16 character", Scalars::character);
         text(byte[].class, "a string of bytes in Base64", Base64.getDecoder()::decode)
                 .put("contentEncoding", "base64");
-        matching(Long.class, "an integer of 64 bits in a string, such as \"12\"", INTEGER, Long::valueOf);
+        longs();
         matching(BigInteger.class, "an integer in a string, such as \"12\"", INTEGER, BigInteger::new);
         matching(
                 BigDecimal.class,
@@ -138,6 +141,25 @@ final class Scalars {
                             return narrow.apply(json.intValue());
                         },
                         (value, out) -> out.writeNumber(((Number) value).intValue())));
+    }
+
+    /** The schema's type stays a string, since results share it and generated clients would otherwise get a union. */
+    private static void longs() {
+        String expected =
+                "an integer of 64 bits in a string, such as \"12\"; a request may omit the quotes up to a magnitude of 2^53-1";
+        matching(Long.class, expected, INTEGER, Long::valueOf);
+        Mapping quoted = ALL.get(Long.class);
+        Function<JsonNode, Object> reader =
+                json -> isSafeInteger(json) ? json.longValue() : quoted.reader().apply(json);
+        ALL.put(Long.class, new Mapping(quoted.schema(), reader, quoted.writer()));
+    }
+
+    /** Excludes a number with a decimal point or an exponent, whose fraction the parser may have rounded away. */
+    private static boolean isSafeInteger(JsonNode json) {
+        return json.isIntegralNumber()
+                && json.canConvertToLong()
+                && json.longValue() >= -MAX_SAFE_INTEGER
+                && json.longValue() <= MAX_SAFE_INTEGER;
     }
 
     private static <T extends Number> void floating(Class<T> type, Function<String, T> parse, Mapping.Writer writer) {

@@ -163,6 +163,13 @@ class MappingsTest {
     }
 
     @Test
+    void aLongMayBeASafeIntegerWithoutQuotes() throws Exception {
+        for (String number : List.of("0", "9007199254740991", "-9007199254740991")) {
+            assertThat(again("wide", number)).isEqualTo('"' + number + '"');
+        }
+    }
+
+    @Test
     void otherCommonSpellingsMeanTheSame() throws Exception {
         assertThat(again("integer", "1200.0")).isEqualTo("1200");
         assertThat(again("instant", "\"2030-01-31 13:00:00+01:00\"")).isEqualTo("\"2030-01-31T12:00:00Z\"");
@@ -181,7 +188,11 @@ class MappingsTest {
         integer  | 1.5                            | an integer
         integer  | 4294967297                     | an integer
         integer  | null                           | not null
-        wide     | 9007199254740993               | in a string
+        wide     | 9007199254740992               | in a string
+        wide     | -9007199254740992              | in a string
+        wide     | -9223372036854775808           | in a string
+        wide     | 18446744073709551617           | in a string
+        wide     | 9007199254740990.5             | in a string
         wide     | "9223372036854775808"          | 64 bits
         wide     | "١"                            | 64 bits
         single   | 1e39                           | a smaller number
@@ -199,7 +210,7 @@ class MappingsTest {
         box      | {"side":1,"side":2}            | Duplicate
         box      | {"side":1} {}                  | exactly one
         shape    | {"Box":{"side":1},"Plain":"DOT"} | one of the members
-        result   | {"Ok":{"value":["1",2]}}       | /Ok/value/1: expected an integer
+        result   | {"Ok":{"value":["1",2.5]}}     | /Ok/value/1: expected an integer
         set      | ["a","a"]                      | only once
         set      | [null]                         | no null
         prices   | [{"key":"1","value":"RED"},{"key":"1.0","value":"RED"}] | only once
