@@ -6,6 +6,8 @@ import dev.quorate.core.HostNames;
 import dev.quorate.objects.ObjectClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.SortedMap;
 
 /** Books a seat, or lists those that are booked: {@code Client DIR [SEAT NAME]} */
 public final class Client {
@@ -19,7 +21,11 @@ public final class Client {
             if (args.length == 3) {
                 System.out.println(seats.book(args[1], args[2]) ? args[2] + " has " + args[1] : args[1] + " is taken");
             } else {
-                seats.booked().forEach((seat, name) -> System.out.println(seat + " " + name));
+                SortedMap<String, String> page = seats.page(Optional.empty());
+                while (!page.isEmpty()) {
+                    page.forEach((seat, name) -> System.out.println(seat + " " + name));
+                    page = seats.page(Optional.of(page.lastKey()));
+                }
             }
         }
     }

@@ -2,6 +2,7 @@ package com.example.seats;
 
 import dev.quorate.objects.Entries;
 import dev.quorate.objects.ReadOnly;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /** What clients can ask the cluster for. */
@@ -12,7 +13,11 @@ public interface Seats {
     /** Books a seat; false if somebody has it already. */
     boolean book(String seat, String name);
 
-    /** Who has which seat. A result has to fit into maxResultBytes, so a large plan needs a method that returns pages. */
+    /** One page of bookings: those after a seat, or else the first ones. An empty page marks the end. */
+    @ReadOnly
+    SortedMap<String, String> page(Optional<String> after);
+
+    /** All bookings at once. This fails once they exceed maxResultBytes, so model your own queries on {@link #page}. */
     @ReadOnly
     SortedMap<String, String> booked();
 }

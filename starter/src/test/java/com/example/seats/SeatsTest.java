@@ -9,6 +9,7 @@ import dev.quorate.core.InvocationException;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.ObjectClient;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -37,6 +38,18 @@ class SeatsTest {
         cluster.startAll();
 
         assertEquals(Map.of("12A", "ann"), seats.booked());
+    }
+
+    @Test
+    void eachPageContinuesAfterTheLastOne() {
+        Seats seats = ObjectClient.of(Seats.class, cluster.client(0));
+        for (int row = 100; row <= 200; row++) {
+            seats.book(row + "A", "ann");
+        }
+
+        assertEquals("199A", seats.page(Optional.empty()).lastKey());
+        assertEquals(Map.of("200A", "ann"), seats.page(Optional.of("199A")));
+        assertEquals(Map.of(), seats.page(Optional.of("200A")));
     }
 
     @Test
