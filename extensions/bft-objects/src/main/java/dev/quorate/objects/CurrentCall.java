@@ -23,6 +23,8 @@ final class CurrentCall implements Agreed {
     /** The version to which the service is migrating; 0 outside a migration. */
     private int migratingTo;
 
+    private long limitReads;
+
     /** @param isOrdered whether anything was agreed on: not for fast reads */
     void begin(Operation operation, boolean isOrdered) {
         this.operation = operation;
@@ -74,7 +76,13 @@ final class CurrentCall implements Agreed {
 
     @Override
     public Limits limits() {
+        limitReads++;
         return present().rules().limits();
+    }
+
+    /** Shows a replay whether a call depends on the limits, which the journal lacks. */
+    long limitReads() {
+        return limitReads;
     }
 
     /** Empty in a migration. */

@@ -1,6 +1,7 @@
 package dev.quorate.objects;
 
 import dev.quorate.core.AgreedValues;
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Operation;
 import dev.quorate.core.map.FailedAssertionException;
 import dev.quorate.core.service.LogText;
@@ -46,13 +47,18 @@ public final class JournalReplay implements Closeable {
     private final ObjectService service;
     private final ProgressLog progress = new ProgressLog();
     private final ExportFormat.Cursor export;
+    private final boolean isReconfigured;
+
+    /** The end of the backup's own journal. Only a test's call moves that, even if it is sent as a read. */
+    private final long first;
+
     private long next;
     private Digest link;
 
     /** Null until the replay has stopped. */
     private ReplayException stop;
 
-    JournalReplay(LocalHost host, Bytes clusterId, Path file) throws IOException {
+    JournalReplay(LocalHost host, ClusterConfig config, Path file) throws IOException {
         if (!(ForwardingService.unwrap(host.service) instanceof ObjectService objects)
                 || objects.objects().recorder().rules().in(host.version).isEmpty()) {
             throw new IllegalStateException(
@@ -62,13 +68,15 @@ public final class JournalReplay implements Closeable {
         JournalHead head = new JournalStore(objects.state()).head();
         this.host = host;
         this.service = objects;
-        this.next = head.end();
+        this.first = head.end();
+        this.next = first;
         this.link = head.link();
         this.export = Plugins.of(ExportFormat.class)
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalStateException("add bft-operator to the test's dependencies, which reads exports"))
-                .open(file, clusterId, progress);
+                .open(file, config.clusterId(), progress);
+        this.isReconfigured = export.epoch() > config.epoch().number();
     }
 
     /** Returns the number of the entry that {@link #step} applies next. */
@@ -123,9 +131,11 @@ public final class JournalReplay implements Closeable {
     }
 
     private StoredEntry read() {
+        host.requireOpen();
         if (stop != null) {
             throw stop;
-        } else if (host.hasLeftJournal) {
+        } else if (host.hasLeftJournal
+                || new JournalStore(service.state()).head().end() != first) {
             throw stopped(
                     "the test has changed the state or the time. Between steps, call only @ReadOnly methods", null);
         } else if (!hasNext()) {
@@ -181,6 +191,7 @@ public final class JournalReplay implements Closeable {
     private void execute(JournalEntry recorded, Operation operation, long seed) throws StoreException {
         List<EntryBytes> made = new ArrayList<>();
         Throwable thrown = null;
+        long limitReads = service.objects().agreed().limitReads();
         service.objects().recorder().divert(Optional.of(made::add));
         service.objects().agreed().useSeed(OptionalLong.of(seed));
         try {
@@ -194,6 +205,13 @@ public final class JournalReplay implements Closeable {
         service.serviceMap().store().check();
         if (made.isEmpty()) {
             throw stopped(describe(recorded) + " is @ReadOnly in this code", thrown);
+        } else if (isReconfigured
+                && !host.hasStatedLimits
+                && service.objects().agreed().limitReads() > limitReads) {
+            throw stopped(
+                    "call client.setLimit first, to repeat a change or to confirm a value: " + describe(recorded)
+                            + " reads the limits, and the cluster was reconfigured after the backup",
+                    thrown);
         }
         Map<String, Object> before = resultOf(recorded);
         Map<String, Object> now = resultOf(made.get(0).decode(next).content());

@@ -108,11 +108,11 @@ public final class LocalClient implements BftClient {
      */
     public JournalReplay replay(Path export) throws IOException {
         synchronized (host) {
+            host.requireOpen();
             if (host.backup.isEmpty() || host.hasReplay) {
                 throw new IllegalStateException("open a backup for each replay, with LocalClient.open");
             }
-            JournalReplay replay =
-                    new JournalReplay(host, host.backup.get().config().clusterId(), export);
+            JournalReplay replay = new JournalReplay(host, host.backup.get().config(), export);
             host.hasReplay = true;
             return replay;
         }
@@ -131,10 +131,11 @@ public final class LocalClient implements BftClient {
         wakeWatches();
     }
 
-    /** Changes a limit for later calls, as a reconfiguration does. The journal does not record limits, so a replay may need this. */
+    /** Changes a limit for later calls, as a reconfiguration does. The journal does not record limits, so a replay may need this. It then trusts all limits. */
     public void setLimit(Limit limit, int value) {
         synchronized (host) {
             host.rules = new CallRules(host.rules.level(), host.rules.limits().with(limit, value));
+            host.hasStatedLimits = true;
         }
     }
 
@@ -172,6 +173,7 @@ public final class LocalClient implements BftClient {
 
     /** Each timer gets a position of its own. */
     private void fireDueTimers() {
+        host.requireOpen();
         host.hasLeftJournal = true;
         host.afterOperation();
         for (Optional<Operation> due = nextDue(); due.isPresent(); due = nextDue()) {
@@ -276,6 +278,7 @@ public final class LocalClient implements BftClient {
             return invoke(operation);
         }
         synchronized (host) {
+            host.requireOpen();
             return answer(() -> host.service.execute(agree(Bytes.copyOf(operation))));
         }
     }
@@ -319,6 +322,7 @@ public final class LocalClient implements BftClient {
 
     private CompletableFuture<MapChanges> changes(KeyRange range, SequenceNumber after) {
         return answer(() -> {
+            host.requireOpen();
             if (!(ForwardingService.unwrap(host.service) instanceof MapService service)) {
                 throw new OperationRefusedException("the service has no map");
             }
@@ -357,6 +361,7 @@ public final class LocalClient implements BftClient {
         synchronized (host) {
             try {
                 if (ownsBackup) {
+                    host.isClosed = true;
                     host.backup.orElseThrow().close();
                 }
             } catch (IOException e) {

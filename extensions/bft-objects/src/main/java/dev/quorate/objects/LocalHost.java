@@ -34,6 +34,8 @@ final class LocalHost {
     Instant now;
     CompletableFuture<Void> nextCall = new CompletableFuture<>();
     boolean hasReplay;
+    boolean hasStatedLimits;
+    boolean isClosed;
 
     /** Whether the test has written, moved the time or migrated, so that no journal continues this state. */
     boolean hasLeftJournal;
@@ -58,6 +60,12 @@ final class LocalHost {
                 : Optional.empty();
     }
 
+    void requireOpen() {
+        if (isClosed) {
+            throw new IllegalStateException("open the backup again: its LocalClient is closed");
+        }
+    }
+
     Operation asServiceSees(Operation operation) {
         return operation
                 .withRules(rules)
@@ -77,6 +85,7 @@ final class LocalHost {
     }
 
     void migrateTo(int wanted) {
+        requireOpen();
         if (wanted < version || wanted > service.newestServiceVersion()) {
             throw new IllegalArgumentException(
                     "use code for service version " + wanted + ", and a backup that is no newer. The state has version "

@@ -25,7 +25,12 @@ public final class ReplayedExport implements ExportFormat {
                 throw new IOException("export the journal again: a run in " + file + " was cut short");
             }
             InputStream again = Files.newInputStream(file);
-            return new Lines(again, reader(file, again, clusterId), all.next(), progress);
+            return new Lines(
+                    again,
+                    reader(file, again, clusterId),
+                    all.next(),
+                    all.head().get().epoch(),
+                    progress);
         } catch (CliException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -35,7 +40,8 @@ public final class ReplayedExport implements ExportFormat {
         return new ExportReader(new LineSource(file, in), Optional.of(clusterId), new ExportReader.Checker() {});
     }
 
-    private record Lines(InputStream in, ExportReader reader, long end, Consumer<String> progress) implements Cursor {
+    private record Lines(InputStream in, ExportReader reader, long end, long epoch, Consumer<String> progress)
+            implements Cursor {
         @Override
         public StoredEntry read(long number) throws IOException {
             ExportLine line = reader.read();

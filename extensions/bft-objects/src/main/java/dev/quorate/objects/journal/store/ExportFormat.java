@@ -13,6 +13,9 @@ public interface ExportFormat {
         /** Returns the number after the file's last entry. */
         long end();
 
+        /** Returns the epoch of the file's last head. No entry is from a later one. */
+        long epoch();
+
         /** Skips to an entry after the last one read. Throws an exception that names a remedy if the file lacks its content. */
         StoredEntry read(long number) throws IOException;
     }
