@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Checks a chained export of a Quorate journal, as docs/internals/journal-format.md describes. Needs check_receipt.py beside it.
+"""Checks a chained export of a Quorate journal, as docs/internals/journal-format.md describes. Needs check_receipt.py beside it,
+and the packages ecdsa and PyYAML.
 
 The exit code is 0 if the file has every entry of the period, 2 if it is refused, 3 if entries are unsigned (2 with --strict),
 4 if entries of the period may have expired, and 5 if they are withheld.
@@ -245,8 +246,8 @@ class Export:
     def __init__(self, cluster, verify, start, until):
         self.cluster, self.verify, self.start, self.until, self.warnings = cluster.id.hex(), verify, start, until, {}
         self.head = self.reached = self.link = self.first = self.next = None
-        self.pending = self.unsigned = self.withheld = self.expired = self.expired_end = 0
-        self.follows_entry = self.has_earlier = self.is_over = self.lacks_expired = self.lacks_withheld = False
+        self.pending = self.unsigned = self.withheld = self.withheld_in_period = self.expired = self.expired_end = 0
+        self.follows_entry = self.has_earlier = self.is_over = self.lacks_expired = False
 
     def read(self, line):
         number, missed, is_entry = whole(line["number"]), whole(line.get("missed", "1")), "missed" not in line
@@ -283,7 +284,7 @@ class Export:
         if time < self.start:  # Agreed time never decreases, so any gap so far is before the period, too.
             self.has_earlier, self.lacks_expired = True, False
         elif is_withheld and not self.is_over:
-            self.lacks_withheld = True
+            self.withheld_in_period += 1
         return shown | ({"previous": previous.hex()} if has_previous else {})
 
     def marker(self, number, missed):
@@ -313,7 +314,7 @@ class Export:
             self.warnings[f"{self.unsigned} entries are unsigned. Export the journal to a new file"] = None
             return UNSIGNED, "UNSIGNED: anyone could have written some entries"
         expired_earlier = head.expired_until < self.start
-        if self.lacks_withheld or (not self.has_earlier and self.first > (head.first if expired_earlier else 0)):
+        if self.withheld_in_period or (not self.has_earlier and self.first > (head.first if expired_earlier else 0)):
             return WITHHELD, "INCOMPLETE: entries of the period are withheld"
         if self.lacks_expired and not expired_earlier:
             return EXPIRED, "INCOMPLETE: entries of the period may have expired"
@@ -344,7 +345,7 @@ def check(options):
     require(not (options.strict and warnings), "; ".join(warnings))
     print(*(f"warning: {each}" for each in warnings), verdict, sep="\n")
     print(f"verified: {max(0, export.next - export.first - export.expired - export.unsigned - export.withheld)}")
-    print(f"expired: {export.expired}\nwithheld: {export.withheld}\nfirst number: {export.first}")
+    print(f"expired: {export.expired}\nwithheld: {export.withheld}\nwithheld in the period: {export.withheld_in_period}\nfirst number: {export.first}")
     print(f"complete at: {time_text(export.head.time)}, position {export.head.position} in epoch {export.head.epoch}")
     return code
 

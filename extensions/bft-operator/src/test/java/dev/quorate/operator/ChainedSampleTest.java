@@ -58,9 +58,15 @@ class ChainedSampleTest {
 
         assertThat(copy).content().doesNotContain("milk", "entryBytes");
         assertThat(check(0, copy, "--from", timeOf(3), "--until", timeOf(5)))
-                .contains("'verified': '2'", "'withheld': '2'", "'firstNumber': '2'");
+                .contains(
+                        "'verified': '2'",
+                        "'withheld': '2'",
+                        "'firstNumber': '2'",
+                        "'withheldInPeriod': '0'",
+                        "'periodIsComplete': true");
         check(5, copy, "--from", timeOf(2), "--until", timeOf(5));
-        check(5, copy, "--from", timeOf(3));
+        assertThat(check(5, copy, "--from", timeOf(3)))
+                .contains("'withheldInPeriod': '1'", "'periodIsComplete': false");
         check(2, edited(copy, timeOf(2), timeOf(0)));
     }
 

@@ -35,6 +35,7 @@ record ChangeOutcome(ClusterConfig before, ClusterConfig next, Set<ReplicaId> an
                             + " with the new cluster.yaml before the next reconfiguration");
                 }
             }
+            waiting.succeeded("the awaited replicas answer in the new epoch");
         } finally {
             waiting.end();
         }

@@ -29,6 +29,13 @@ public final class Waiting {
         return true;
     }
 
+    /** Says how the wait has ended, if its reason was shown. */
+    public void succeeded(String outcome) {
+        if (!shown.isEmpty()) {
+            progress.say("done: " + outcome);
+        }
+    }
+
     public void end() {
         shown = "";
         progress.end();

@@ -34,13 +34,14 @@ final class ExportCheck implements ExportReader.Checker {
     private long expired;
     private long unsigned;
     private long withheld;
+    private long withheldInPeriod;
 
     /** The number after the last gap. */
     private long expiredEnd;
 
-    // Whether such entries may lie in the period.
+    // Whether missing entries may lie in the period.
     private boolean lacksExpired;
-    private boolean lacksWithheld;
+    private boolean lacksBeginning;
 
     private boolean hasEntryBeforePeriod;
     private boolean isPeriodOver;
@@ -92,7 +93,7 @@ final class ExportCheck implements ExportReader.Checker {
                 hasEntryBeforePeriod = true;
                 lacksExpired = false;
             } else {
-                lacksWithheld |= isWithheld && !isPeriodOver;
+                withheldInPeriod += isWithheld && !isPeriodOver ? 1 : 0;
             }
         } else if (line instanceof ExportLine.Marker marker && marker.missed() > 0) {
             expired += marker.missed();
@@ -107,7 +108,7 @@ final class ExportCheck implements ExportReader.Checker {
         }
         boolean expiredBeforePeriod = period.startsAfter(head.expiredUntil());
         lacksExpired &= !expiredBeforePeriod;
-        lacksWithheld |= !hasEntryBeforePeriod && reader.first() > (expiredBeforePeriod ? head.first() : 0);
+        lacksBeginning = !hasEntryBeforePeriod && reader.first() > (expiredBeforePeriod ? head.first() : 0);
     }
 
     @Override
@@ -157,7 +158,9 @@ final class ExportCheck implements ExportReader.Checker {
         Map<String, Object> shown = Untyped.object("verified", verified, "expired", expired, "unsigned", unsigned);
         if (reader.first() + withheld > 0) {
             shown.put("withheld", withheld);
+            shown.put("withheldInPeriod", withheldInPeriod);
             shown.put("firstNumber", reader.first());
+            shown.put("periodIsComplete", exitCode() == 0);
         }
         Map<String, Object> last = Untyped.object(
                 "epoch", lastRead.epoch(), "position", lastRead.position().value(), "time", lastRead.time());
@@ -173,7 +176,7 @@ final class ExportCheck implements ExportReader.Checker {
     int exitCode() {
         if (hasUnsigned()) {
             return UNSIGNED;
-        } else if (lacksWithheld) {
+        } else if (withheldInPeriod > 0 || lacksBeginning) {
             return WITHHELD;
         }
         return lacksExpired ? ExportJournalCommand.MISSED : 0;
