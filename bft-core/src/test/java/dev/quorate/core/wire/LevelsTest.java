@@ -80,7 +80,8 @@ class LevelsTest {
             "77c0ed88504c85fe471d0a0175eab9f8f25ee09892e24cc3ce378626474f1f52",
             "8d1208a689028bec7f535b23ef20c2a5a5c5401a96b48c5a2e2431a2525c7406",
             "5a4bc37573d4f30576f967fc10ad4ec848b6f4f00915d5135038691f9e98733e",
-            "07e3b76c82f5951e60b624a34fed761a69d8efdb113b1d9bb28164db998ddac1");
+            "07e3b76c82f5951e60b624a34fed761a69d8efdb113b1d9bb28164db998ddac1",
+            "ab5fdb1af622832ee7836e5b78e7a7e1240b20f70b65c6facbf48ea6f6540310");
 
     private static final String ADVICE =
             "A format has changed, and a cluster of two releases would break. Keep the old format,"

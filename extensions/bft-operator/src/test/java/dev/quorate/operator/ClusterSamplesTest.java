@@ -10,6 +10,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Epoch;
+import dev.quorate.core.Limit;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.core.receipt.Receipt;
@@ -50,7 +51,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /**
- * Clusters that were stored at levels 4 and 5 open whole. Never write these samples again.
+ * Clusters that were stored at levels 4 to 6 open whole. Never write these samples again.
  *
  * <p>Each sample is the folder of a cluster of {@link Reminders}. Client 1, named acme, had two sessions. In each session it set a timer
  * that a pulse fired; set two timers for a century, in a call with a call key and a receipt; and closed the session. The session
@@ -61,6 +62,10 @@ import picocli.CommandLine;
  * stored the parcel "early", raised the version, began the export, and rotated the keys of all clients and replicas. Each session then
  * replaced a parcel of client 0, caught a subclass of a declared exception, and sent a long unreadable call. The log also holds refusals
  * of mismatched types and of an oversized exception, and in {@code level-5-pbft} a short NEW-VIEW.
+ *
+ * <p>A sample of level 6 also has {@link Claims}. It began with {@code first.yaml}, and client 2, named delta, made a claim. A recovery
+ * revoked that client, and a change signed by its prehash set {@code keptResultSeconds}. The log also holds requests with spans, a long
+ * request signed by its prehash, and the refusal of a newer client's call.
  */
 @Tag("long")
 class ClusterSamplesTest {
@@ -75,9 +80,13 @@ class ClusterSamplesTest {
         return List.of("level-5-pbft", "level-5-minbft", "52317ae7-pbft", "52317ae7-minbft");
     }
 
+    static List<String> level6() {
+        return List.of("level-6-pbft", "level-6-minbft");
+    }
+
     static Stream<String> samples() {
-        return Stream.concat(
-                Stream.of("level-4-pbft", "level-4-minbft", "84570080-pbft", "84570080-minbft"), level5().stream());
+        List<String> level4 = List.of("level-4-pbft", "level-4-minbft", "84570080-pbft", "84570080-minbft");
+        return Stream.of(level4, level5(), level6()).flatMap(List::stream);
     }
 
     @ParameterizedTest
@@ -205,6 +214,38 @@ class ClusterSamplesTest {
         assertThat(config.replicas()).isEqualTo(folder.config().replicas());
     }
 
+    @ParameterizedTest
+    @MethodSource("level6")
+    void aRevokedClientsTimerKeepsItsName(String sample) throws Exception {
+        unpack(sample);
+        try (TestCluster cluster = open(directory)) {
+            assertThat(cluster.config().clientNamed("delta")).isEmpty();
+            fireAll(cluster);
+            assertThat(ObjectClient.of(Claims.class, cluster.client(0)).owner()).isEqualTo("delta");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("level6")
+    void theChainTheRecoveryAndAPrehashedChangeVerify(String sample) throws Exception {
+        unpack(sample);
+        ClusterFolder folder = new ClusterFolder(directory);
+        Path export = directory.resolve("journal.jsonl");
+        assertThat(folder.configFile()).content().contains("recoveries:");
+        assertThat(run("check-journal", directory, export)).contains("\"recoveredEpochs\": [\"0\"]");
+        assertThat(run("check-receipt", directory, directory.resolve("log.receipt"), "--journal", export))
+                .contains("log aa");
+
+        ClusterConfig recovered =
+                ClusterConfig.load(folder.configurationsDirectory().resolve("epoch-1.yaml"));
+        SignedChange change = SignedChange.decode(
+                Bytes.wrap(Files.readAllBytes(folder.historyDirectory().resolve("epoch-2.change"))));
+        assertThat(change.bytesToSign(recovered).length())
+                .isLessThan(change.configuration().length());
+        assertThat(change.verify(recovered).limits().get(Limit.KEPT_RESULT_SECONDS))
+                .isEqualTo(3600);
+    }
+
     private static Parcels repeating(TestCluster cluster, String key) {
         return ObjectClient.of(Parcels.class, new CallKey(key).on(cluster.client(1)));
     }
@@ -251,7 +292,11 @@ class ClusterSamplesTest {
     }
 
     private void unpack(String sample) throws IOException {
-        service = level5().contains(sample) ? Parcels::service : Reminders::service;
+        if (level6().contains(sample)) {
+            service = Claims::service;
+        } else {
+            service = level5().contains(sample) ? Parcels::service : Reminders::service;
+        }
         try (InputStream resource = getClass().getResourceAsStream("/clusters/" + sample + ".zip");
                 ZipInputStream in = new ZipInputStream(resource)) {
             for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
