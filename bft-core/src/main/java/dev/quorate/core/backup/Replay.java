@@ -19,6 +19,7 @@ import dev.quorate.core.message.Result;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.Statement;
 import dev.quorate.core.runtime.OfflineParts;
+import dev.quorate.core.service.Refusals;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
@@ -64,6 +65,22 @@ final class Replay {
             ChangedResults changes,
             NumberRanges unrecorded) {}
 
+    /** Refuses nothing until {@link Replay#refuse} is called. */
+    private static final class DecidedRefusals implements Refusals {
+        private BiPredicate<ClientId, SequenceNumber> requests = (client, at) -> false;
+        private boolean keepsOutcomes;
+
+        @Override
+        public boolean covers(ClientId client, SequenceNumber at) {
+            return requests.test(client, at);
+        }
+
+        @Override
+        public boolean tellsService() {
+            return keepsOutcomes;
+        }
+    }
+
     private final ClusterConfig config;
     private final Tail tail;
     private final OfflineParts.Executing parts;
@@ -77,7 +94,7 @@ final class Replay {
     private final NavigableSet<SequenceNumber> unrecorded = new TreeSet<>();
     private final List<NamedCall> refused = new ArrayList<>();
     private final List<NamedCall> repeated = new ArrayList<>();
-    private BiPredicate<ClientId, SequenceNumber> refusals = (client, at) -> false;
+    private final DecidedRefusals refusals = new DecidedRefusals();
 
     /** Those of the batch that is being executed. */
     private final List<NamedCall> timers = new ArrayList<>();
@@ -104,21 +121,21 @@ final class Replay {
         this.config = config;
         this.tail = tail;
         this.parts = OfflineParts.execution(config);
-        this.service = new ServiceRunner(service, config);
+        this.service = new ServiceRunner(service, config, refusals);
         this.service.whenTimerIsDue(this::noteTimer);
     }
 
     private void noteTimer(Operation timer) {
         timers.add(service.named(timer, false));
-        if (refusals.test(timer.client(), timer.sequenceNumber())) {
+        if (refusals.covers(timer.client(), timer.sequenceNumber())) {
             refused.add(new NamedCall(timer.sequenceNumber(), timer.client(), service.describeTimer(timer), false));
         }
     }
 
     /** See {@link Execution#refuse}. */
     void refuse(BiPredicate<ClientId, SequenceNumber> requests, boolean keepsOutcomes) {
-        refusals = requests;
-        service.refuse(requests, keepsOutcomes);
+        refusals.requests = requests;
+        refusals.keepsOutcomes = keepsOutcomes;
 
         parts.execution().refuse((request, at) -> {
             // A session that stayed open could evict another one, whose calls were acknowledged.
@@ -141,7 +158,7 @@ final class Replay {
     }
 
     private void noteIfRepeated(Operation call, Result result) {
-        if (refusals.test(call.client(), call.sequenceNumber())
+        if (refusals.covers(call.client(), call.sequenceNumber())
                 && !Statement.plain(result)
                         .equals(Result.refusedByDecision(call.rules().maxResultBytes()))) {
             repeated.add(service.named(call, false));

@@ -22,7 +22,6 @@ import dev.quorate.core.map.MapDamagedException;
 import dev.quorate.core.map.QuotaGauges;
 import dev.quorate.core.map.ServiceMap;
 import dev.quorate.core.map.SharedWarnings;
-import dev.quorate.core.map.UncontainedError;
 import dev.quorate.core.message.Origin;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
@@ -30,25 +29,20 @@ import dev.quorate.core.message.Statement;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.execution.ReplayCheck;
-import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.timer.TimerSource;
 import dev.quorate.core.wrapper.ForwardingService;
-import dev.quorate.core.wrapper.ServiceWrapper;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,12 +57,13 @@ public final class ServiceRunner {
      */
     public static final int PORTION_BYTES = 4 << 20;
 
-    private static final int BATCHES_PER_GAUGE_TURN = 4;
-
     private record RunningCall(Operation operation, boolean isFastRead) {}
 
     private final ReplicatedService service;
-    private final Optional<PredictingService> predictor;
+    private final Predictions predictions;
+    private final Migrator migrator;
+    private final FailureLog failures;
+    private final Refusals refusals;
 
     /** Empty unless the service is a {@link MapService}. */
     private final Optional<ServiceMap> map;
@@ -77,57 +72,51 @@ public final class ServiceRunner {
     private final MapRunner maps;
     private final ServiceStates states;
     private final CallLog calls = new CallLog();
-    private final QuotaGauges quotas;
+    private final QuotaSampler quotas;
     private final AtomicLong failedTimers = new AtomicLong();
-
-    /** The clients whose calls or timers have run since their quotas were measured, in the order of arrival. */
-    private final Set<ClientId> unmeasured = new LinkedHashSet<>();
-
-    private volatile List<ClientId> clients = List.of();
 
     /** Those of the present epoch. An ordered operation brings its own. */
     private volatile CallRules rules;
 
     private volatile Map<ClientId, String> clientNames = Map.of();
 
-    /** How many exceptions of each type the service has thrown, by kind of call. */
-    private final Map<String, Long> failures = new TreeMap<>();
-
     private SequenceNumber executed = SequenceNumber.ZERO;
 
     /** Null between operations. An {@code Error} leaves it set. */
     private volatile RunningCall running;
 
-    /** The version of the service's present state. */
-    private int version;
-
-    /** Only a replay outside of a replica refuses calls. */
-    private BiPredicate<ClientId, SequenceNumber> isRefused = (client, at) -> false;
-
-    private boolean tellsOfRefusals;
     private Consumer<Operation> onTimer = timer -> {};
 
     /** For a service that is in its initial state under this configuration. */
     public ServiceRunner(ReplicatedService service, ClusterConfig config) {
-        this(service, CallRules.of(config), config.versions().service());
+        this(service, config, Refusals.NONE);
+    }
+
+    /** For a replay that may carry out a recovery's decision. */
+    public ServiceRunner(ReplicatedService service, ClusterConfig config, Refusals refusals) {
+        this(service, CallRules.of(config), config.versions().service(), refusals);
         use(config);
     }
 
     /** For a service outside a cluster, whose state is in the given service version. */
     public ServiceRunner(ReplicatedService service, CallRules rules, int version) {
+        this(service, rules, version, Refusals.NONE);
+    }
+
+    public ServiceRunner(ReplicatedService service, CallRules rules, int version, Refusals refusals) {
         this.service = service;
         this.rules = rules;
-        this.version = version;
+        this.refusals = refusals;
         map = ForwardingService.unwrap(service) instanceof MapService own
                 ? Optional.of(own.serviceMap())
                 : Optional.empty();
-        predictor = ServiceWrapper.find(service, PredictingService.class);
         timers = service.timerSource();
-        quotas = ServiceWrapper.find(service, MapService.class)
-                .map(own -> own.serviceMap().quotas())
-                .orElseGet(QuotaGauges::new);
+        quotas = new QuotaSampler(service, client -> fastRead(client, Bytes.EMPTY));
         maps = new MapRunner(map);
         states = new ServiceStates(service, map, maps);
+        failures = new FailureLog(maps);
+        predictions = new Predictions(service, maps, failures);
+        migrator = new Migrator(service, states, this::checkMap, version);
         map.ifPresent(own -> {
             own.markUnwrapped();
             own.nameCallsWith(operation -> named(operation, false));
@@ -144,21 +133,11 @@ public final class ServiceRunner {
         Map<ClientId, String> names = new TreeMap<>();
         next.clients().forEach(client -> client.name().ifPresent(name -> names.put(client.id(), name)));
         clientNames = names;
-        clients = next.clients().stream().map(ClusterConfig.ClientInfo::id).toList();
+        quotas.use(next);
         use(CallRules.of(next));
     }
 
-    /**
-     * From now on, the calls of these clients at these positions end without running, because administrators have decided so.
-     *
-     * @param tellsService whether they go to {@link ReplicatedService#answerRefused}
-     */
-    public void refuse(BiPredicate<ClientId, SequenceNumber> refused, boolean tellsService) {
-        isRefused = refused;
-        tellsOfRefusals = tellsService;
-    }
-
-    /** From now on, the listener gets each timer that fires or is {@linkplain #refuse refused}. */
+    /** From now on, the listener gets each timer that fires or is {@linkplain Refusals refused}. */
     public void whenTimerIsDue(Consumer<Operation> listener) {
         onTimer = listener;
     }
@@ -206,7 +185,7 @@ public final class ServiceRunner {
 
     /** Whether the service predicts: see {@link PredictingService}. */
     public boolean predicts() {
-        return predictor.isPresent();
+        return predictions.areSupported();
     }
 
     /** What carries out the effects for the map's store, on other threads. */
@@ -321,10 +300,11 @@ public final class ServiceRunner {
             bytes += result.value().length();
         }
         calls.add(effect.sequenceNumber(), logged);
-        boolean isUndone =
-                effect.migration().isPresent() && !migrate(effect.migration().getAsInt(), effect.sequenceNumber());
+        boolean isUndone = effect.migration().isPresent()
+                && !migrator.migrate(effect.migration().getAsInt(), effect.sequenceNumber(), rules);
         executed = effect.sequenceNumber();
-        measureQuotas(nextToMeasure());
+        quotas.afterBatch(executed);
+        rethrowMapFault();
         return new Event.Executed(
                 executed,
                 results,
@@ -334,23 +314,8 @@ public final class ServiceRunner {
                 deadlineMillis());
     }
 
-    /**
-     * Picks the clients whose quotas are measured after a batch. To bound the cost, it takes only the caller that has waited
-     * longest. Every few batches it adds one of all clients, round-robin, because others' calls may free an idle client's quota.
-     */
-    private List<ClientId> nextToMeasure() {
-        List<ClientId> next = new ArrayList<>();
-        unmeasured.stream().findFirst().ifPresent(next::add);
-        List<ClientId> all = clients;
-        if (!all.isEmpty() && executed.value() % BATCHES_PER_GAUGE_TURN == 0) {
-            next.add(all.get(Math.floorMod(executed.value() / BATCHES_PER_GAUGE_TURN, all.size())));
-        }
-        next.forEach(unmeasured::remove);
-        return next;
-    }
-
-    private void measureQuotas(List<ClientId> of) {
-        of.forEach(client -> quotas.measure(fastRead(client, Bytes.EMPTY)));
+    /** Measuring a quota reads the map, and may be the first to find it damaged. */
+    private void rethrowMapFault() {
         if (maps.hasFault()) {
             checkMap(executed);
         }
@@ -379,7 +344,7 @@ public final class ServiceRunner {
     /** Runs a call or a timer. */
     private Result run(Operation given, CallLog.Entry logged) {
         Operation operation = asServiceSees(given);
-        unmeasured.add(operation.client());
+        quotas.onCall(operation.client());
         running = new RunningCall(operation, false);
         Result result;
         if (operation.isTimer()) {
@@ -399,7 +364,7 @@ public final class ServiceRunner {
     /** The timer of a revoked client brings its name. */
     private Operation asServiceSees(Operation operation) {
         return operation
-                .withServiceVersion(version)
+                .withServiceVersion(migrator.version())
                 .withClientName(
                         Optional.ofNullable(clientNames.get(operation.client())).or(operation::clientName));
     }
@@ -414,7 +379,7 @@ public final class ServiceRunner {
                     "the service cannot remove a timer, which would fire again and again: fix its TimerSource", e);
         }
         try {
-            if (isRefused.test(timer.client(), timer.sequenceNumber())) {
+            if (refusals.covers(timer.client(), timer.sequenceNumber())) {
                 Result refusal = Result.refusedByDecision(rules.maxResultBytes());
 
                 timers.orElseThrow()
@@ -429,13 +394,13 @@ public final class ServiceRunner {
         } catch (Exception e) {
             // Nobody gets a timer's result, so a refusal is logged, too.
             Throwable cause = e instanceof FailedAssertionException failed ? failed.error() : e;
-            log("will not repeat its failed timer,", named(timer, false), cause);
+            failures.log("will not repeat its failed timer,", named(timer, false), cause);
             onTimerFailed(timer, cause.getClass().getName());
             return Result.error(Result.Outcome.SERVICE_FAILED);
         }
     }
 
-    /** Logs each one, unlike {@link #log}: without a journal, nothing else tells which work was left undone. */
+    /** Logs each one, unlike {@link FailureLog}: without a journal, nothing else tells which work was left undone. */
     private void onTimerFailed(Operation timer, String cause) {
         if (!maps.hasFault()) {
             long number = failedTimers.incrementAndGet();
@@ -467,50 +432,15 @@ public final class ServiceRunner {
                 .orElse(result);
     }
 
-    /** Returns false if the migration has failed and is undone. Below level 3, a failure stops the replica. */
-    private boolean migrate(int next, SequenceNumber at) {
-        requireCodeFor(next);
-        LOG.info("The service is migrating to version {} at {}", next, at);
-        try {
-            Optional<StateImage> before = rules.has(Versions.Feature.CONTAINED_CALLS)
-                    ? Optional.of(states.copyFields(version))
-                    : Optional.empty();
-            try {
-                service.migrateToVersion(next);
-                version = next;
-            } catch (Exception | AssertionError e) {
-                checkMap(at);
-                if (before.isEmpty() || e instanceof UncontainedError) {
-                    throw new IllegalStateException(
-                            "the migration to service version " + next + " failed: fix it and restart this replica", e);
-                }
-                LOG.error(
-                        "The migration to service version {} has failed and was rolled back. Fix it, and raise the version again",
-                        next,
-                        LogText.of(e));
-                states.restoreFields(before.get(), version);
-            }
-        } catch (IOException e) {
-            checkMap(at);
-            throw new UncheckedIOException(e);
-        }
-        checkMap(at);
-        return version == next;
-    }
-
-    private void requireCodeFor(int serviceVersion) {
-        new Versions(Versions.newestLevel(), serviceVersion).requireSupportedBy(service);
-    }
-
     private List<Operation> inVersion(List<Operation> operations) {
         return operations.stream().map(this::asServiceSees).toList();
     }
 
     private Result execute(Operation operation) {
         try {
-            if (isRefused.test(operation.client(), operation.sequenceNumber())) {
+            if (refusals.covers(operation.client(), operation.sequenceNumber())) {
                 Result refusal = Result.refusedByDecision(rules.maxResultBytes());
-                return tellsOfRefusals
+                return refusals.tellsService()
                         ? result(
                                 service.answerRefused(
                                         operation,
@@ -521,7 +451,7 @@ public final class ServiceRunner {
             }
             return result(service.execute(operation), operation);
         } catch (FailedAssertionException e) {
-            log("failed an assertion in", named(operation, false), e.error());
+            failures.log("failed an assertion in", named(operation, false), e.error());
             return refused(e);
         } catch (OperationRefusedException e) {
             return refused(e);
@@ -577,62 +507,22 @@ public final class ServiceRunner {
 
     private Result failed(Operation operation, Exception e) {
         // The message stays here: it may differ between machines, and a reply must not.
-        log("failed at", named(operation, running.isFastRead()), e);
+        failures.log("failed at", named(operation, running.isFastRead()), e);
         return Result.error(Result.Outcome.SERVICE_FAILED);
-    }
-
-    /** Logs the 1st, 2nd, 4th, 8th and so on of each type: clients can cause any number of them. */
-    private void log(String what, Object where, Throwable e) {
-        if (maps.hasFault()) {
-            return; // The service is not to blame.
-        }
-        long times = failures.merge(what + " " + e.getClass().getName(), 1L, Long::sum);
-        if (SharedWarnings.areShared()) {
-            String kind = LogText.origin(e);
-            if (SharedWarnings.isNew(kind)) {
-                LOG.warn("The service {} {}: {}. A simulation logs this once", what, where, kind);
-                LOG.debug("Its stack trace", LogText.of(e));
-            }
-        } else if (Long.bitCount(times) == 1) {
-            LOG.warn("The service {} {}. This is exception number {} of its type", what, where, times, LogText.of(e));
-        }
     }
 
     // --- predictions
 
     public Event.Predicted predict(Effect.Predict effect) {
-        Bytes prediction = prediction(effect);
-        return new Event.Predicted(effect.sequenceNumber(), effect.view(), maps.hasFault() ? Bytes.EMPTY : prediction);
-    }
-
-    private Bytes prediction(Effect.Predict effect) {
-        try {
-            byte[] prediction = predictor.orElseThrow().predict(inVersion(effect.operations()));
-            if (prediction == null) {
-                throw new NullPointerException("the service returned null");
-            }
-            int maxPredictionBytes = rules.limits().get(Limit.MAX_PREDICTION_BYTES);
-            if (prediction.length > maxPredictionBytes) {
-                throw new IllegalStateException("a prediction of " + prediction.length
-                        + " bytes exceeds the limit maxPredictionBytes, " + maxPredictionBytes);
-            }
-            return Bytes.copyOf(prediction);
-        } catch (Exception e) {
-            log("could not predict the batch at", effect.sequenceNumber(), e);
-            return Bytes.EMPTY;
-        }
+        int maxBytes = rules.limits().get(Limit.MAX_PREDICTION_BYTES);
+        Bytes prediction = predictions.predict(effect.sequenceNumber(), inVersion(effect.operations()), maxBytes);
+        return new Event.Predicted(effect.sequenceNumber(), effect.view(), prediction);
     }
 
     public Event.Judged judge(Effect.Judge effect) {
-        boolean accepted = false;
-        try {
-            accepted = predictor
-                    .orElseThrow()
-                    .accepts(inVersion(effect.operations()), effect.prediction().toArray());
-        } catch (Exception e) {
-            log("could not check the prediction for", effect.sequenceNumber(), e);
-        }
-        return new Event.Judged(effect.sequenceNumber(), effect.batch(), accepted && !maps.hasFault());
+        boolean accepted =
+                predictions.accepts(effect.sequenceNumber(), inVersion(effect.operations()), effect.prediction());
+        return new Event.Judged(effect.sequenceNumber(), effect.batch(), accepted);
     }
 
     // --- states
@@ -651,7 +541,7 @@ public final class ServiceRunner {
 
     /** The state at this moment; throws if the service cannot write it. */
     public PendingSnapshot takeSnapshot(Effect.TakeSnapshot effect) throws IOException {
-        return states.take(effect, version);
+        return states.take(effect, migrator.version());
     }
 
     /**
@@ -661,15 +551,14 @@ public final class ServiceRunner {
      * @throws MapDamagedException if the state's map is damaged or missing
      */
     public Event.StateInstalled install(Effect.InstallState effect) throws IOException {
-        requireCodeFor(effect.serviceVersion());
+        migrator.requireCodeFor(effect.serviceVersion());
         states.install(effect, executed);
         calls.clear();
-        version = effect.serviceVersion();
+        migrator.onInstalled(effect.serviceVersion());
         executed = effect.sequenceNumber();
-        quotas.clear();
-        unmeasured.clear();
         try {
-            measureQuotas(clients);
+            quotas.onInstalled();
+            rethrowMapFault();
             return new Event.StateInstalled(
                     executed, map.isPresent() && map.get().store().hasTrees(), deadlineMillis());
         } catch (UncheckedIOException e) {

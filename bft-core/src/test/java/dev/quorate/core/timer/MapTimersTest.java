@@ -48,7 +48,9 @@ class MapTimersTest {
 
     private final List<String> fired = new ArrayList<>();
     private final Reminders service = new Reminders();
-    private final ServiceRunner runner = new ServiceRunner(service, RULES, 0);
+    private boolean refusesSetter;
+    private final ServiceRunner runner =
+            new ServiceRunner(service, RULES, 0, (client, any) -> refusesSetter && client.equals(SETTER));
     private SequenceNumber position = SequenceNumber.ZERO;
     private CallRules rules = RULES;
     private ClientId caller = SETTER;
@@ -273,7 +275,7 @@ class MapTimersTest {
         useLevel(level);
         at(0, "halt 1");
         List<NamedCall> refused = new ArrayList<>();
-        runner.refuse((client, any) -> client.equals(SETTER), true);
+        refusesSetter = true;
         runner.whenTimerIsDue(timer -> refused.add(runner.named(timer, false)));
         assertThat(at(1).deadlineMillis()).isEqualTo(Event.NO_DEADLINE);
         assertThat(runner.failedTimers()).isOne();
