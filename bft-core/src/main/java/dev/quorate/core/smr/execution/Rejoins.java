@@ -108,7 +108,7 @@ public final class Rejoins {
     }
 
     /** A status interval has passed: a REJOIN may have been lost. */
-    public void onTick() {
+    public void repeatOwn() {
         if (ownNonce.isEmpty()) {
             return;
         }
@@ -200,7 +200,7 @@ public final class Rejoins {
     }
 
     /** A status interval has passed: what the primary could order waits longer. */
-    public void tick() {
+    public void agePending() {
         delay.onTick();
         pending.values().stream().filter(this::isOpen).forEach(waiting -> waiting.ticks++);
     }

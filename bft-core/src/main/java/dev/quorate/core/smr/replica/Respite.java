@@ -3,6 +3,7 @@ package dev.quorate.core.smr.replica;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.smr.Readings;
 import dev.quorate.core.smr.Recent;
 
 /**
@@ -21,15 +22,16 @@ final class Respite {
     private final Recent executedBefore = Recent.lowest(TICKS_OF_REPORT);
 
     private final Pipeline pipeline;
+    private final Readings readings;
     private final long pauseTicks;
     private final long mostTicksToWork;
-    private long tick;
     private boolean isRunning;
     private long idleTicks;
     private long ticksToWork;
 
-    Respite(Limits limits, Pipeline pipeline) {
+    Respite(Limits limits, Pipeline pipeline, Readings readings) {
         this.pipeline = pipeline;
+        this.readings = readings;
         long timeoutTicks = Math.max(1, limits.ticks(Limit.VIEW_TIMEOUT));
         pauseTicks = timeoutTicks / 4;
         mostTicksToWork = MOST_TIMEOUTS_OF_WORK * timeoutTicks;
@@ -37,13 +39,13 @@ final class Respite {
 
     /** A backup has reported its position. */
     void onPeerExecuted(SequenceNumber executed) {
-        long lag = executedBefore.value(tick).orElse(0) - executed.value();
+        long lag = executedBefore.value(readings.ticks()).orElse(0) - executed.value();
         isRunning |= ticksToWork == 0 && !pipeline.hasRoom() && lag > pipeline.open();
     }
 
     /** A status interval has passed. */
     void onTick(SequenceNumber executed) {
-        executedBefore.add(executed.value(), ++tick);
+        executedBefore.add(executed.value(), readings.ticks());
         ticksToWork = isRunning ? Math.min(mostTicksToWork, ticksToWork + WORK_FACTOR) : Math.max(0, ticksToWork - 1);
         if (isRunning && pipeline.open() == 0 && ++idleTicks > pauseTicks) {
             isRunning = false;

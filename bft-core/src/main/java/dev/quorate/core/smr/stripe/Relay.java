@@ -11,6 +11,7 @@ import dev.quorate.core.message.Stripe;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.InTransit;
+import dev.quorate.core.smr.Readings;
 import dev.quorate.core.smr.Throughput;
 import dev.quorate.core.smr.fetch.Sources;
 import dev.quorate.core.wire.Verified;
@@ -73,6 +74,7 @@ public final class Relay {
 
     private final ClusterConfig config;
     private final ReplicaId self;
+    private final Readings readings;
     private final Sources peers;
     private final Supplier<View> presentView;
     private final Effects effects;
@@ -83,12 +85,18 @@ public final class Relay {
     private final Map<ReplicaId, Link> links = new TreeMap<>();
 
     private View view = View.ZERO;
-    private long tick;
 
-    public Relay(ClusterConfig config, ReplicaId self, Sources peers, Supplier<View> presentView, Effects effects) {
+    public Relay(
+            ClusterConfig config,
+            ReplicaId self,
+            Readings readings,
+            Sources peers,
+            Supplier<View> presentView,
+            Effects effects) {
         Limits limits = config.limits();
         this.config = config;
         this.self = self;
+        this.readings = readings;
         this.peers = peers;
         this.presentView = presentView;
         this.effects = effects;
@@ -105,7 +113,7 @@ public final class Relay {
         }
         if (stripe.view().equals(presentView.get())
                 || stripe.view().equals(presentView.get().next())) {
-            kept.putIfAbsent(ProposalId.of(stripe), new Kept(received, tick));
+            kept.putIfAbsent(ProposalId.of(stripe), new Kept(received, readings.ticks()));
             peers.all().forEach(peer -> serve(links.computeIfAbsent(peer, Link::new)));
         } else {
             effects.reject(RejectionReason.WRONG_VIEW, received);
@@ -119,8 +127,7 @@ public final class Relay {
 
     /** A status interval has passed. */
     public void onTick() {
-        tick++;
-        kept.in(view).values().removeIf(held -> tick - held.sinceTick() > ticksToKeep);
+        kept.in(view).values().removeIf(held -> readings.ticks() - held.sinceTick() > ticksToKeep);
         for (Link link : links.values()) {
             link.delivered.onTick();
             serve(link);

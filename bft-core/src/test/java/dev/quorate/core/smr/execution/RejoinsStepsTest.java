@@ -58,13 +58,13 @@ class RejoinsStepsTest extends TestParts {
 
     @Test
     void c6OnlyAReplicaThatHasLostItsStoreSendsARejoinInEachInterval() {
-        assertThat(step(parts.rejoins::onTick).effects()).isEmpty();
+        assertThat(step(parts.rejoins::repeatOwn).effects()).isEmpty();
 
         parts.rejoins.begin(NONCE, parts.sealer);
 
         repeat(
                 2,
-                () -> assertThat(step(parts.rejoins::onTick).sent(Rejoin.class))
+                () -> assertThat(step(parts.rejoins::repeatOwn).sent(Rejoin.class))
                         .containsExactly(rejoin(1, NONCE).message()));
         assertThat(parts.rejoins.orderable()).containsExactly(rejoin(1, NONCE));
     }
@@ -73,12 +73,12 @@ class RejoinsStepsTest extends TestParts {
     void c6InMinBftItFirstAsksOnceForTheNextGenerationOfItsUsig() {
         use(TestCluster.of(Protocol.MINBFT, 3, 1, SMALL), new CommonParts());
         parts.rejoins.begin(NONCE, parts.sealer);
-        assertThat(step(() -> repeat(2, parts.rejoins::onTick)).effects()).containsExactly(new Effect.RenewUsig(1));
+        assertThat(step(() -> repeat(2, parts.rejoins::repeatOwn)).effects()).containsExactly(new Effect.RenewUsig(1));
         UsigIdentity renewed = TestUsigs.of(1, 3).identity();
 
         parts.rejoins.onUsigRenewed(new Event.UsigRenewed(renewed));
 
-        assertThat(step(parts.rejoins::onTick).sent(Rejoin.class))
+        assertThat(step(parts.rejoins::repeatOwn).sent(Rejoin.class))
                 .containsExactly(new Rejoin(SELF, 3, 0, NONCE, renewed.encode()));
     }
 
@@ -94,12 +94,12 @@ class RejoinsStepsTest extends TestParts {
     @Test
     void c7ItSaysOnceThatTooManyRejoin() {
         parts.rejoins.begin(NONCE, parts.sealer);
-        assertThat(step(parts.rejoins::onTick).notices(Notice.TooManyRejoin.class))
+        assertThat(step(parts.rejoins::repeatOwn).notices(Notice.TooManyRejoin.class))
                 .isEmpty();
 
         parts.rejoins.onRejoin(rejoin(2, NONCE));
 
-        assertThat(step(() -> repeat(2, parts.rejoins::onTick)).notices(Notice.TooManyRejoin.class))
+        assertThat(step(() -> repeat(2, parts.rejoins::repeatOwn)).notices(Notice.TooManyRejoin.class))
                 .containsExactly(new Notice.TooManyRejoin(Set.of(SELF, id(2))));
     }
 
@@ -149,7 +149,7 @@ class RejoinsStepsTest extends TestParts {
                 .containsExactly(new Notice.RejoinExecuted(id(2), seq(1)));
 
         parts.rejoins.onRejoin(rejoin(2, OTHER.toBytes()));
-        parts.rejoins.tick();
+        parts.rejoins.agePending();
         assertThat(parts.rejoins.orderable()).isEmpty();
         assertThat(parts.rejoins.waiting()).isEmpty();
         assertThat(step(() -> schedule(Batches.of(rejoin(2, NONCE)))).notices(Notice.RejoinExecuted.class))
@@ -205,11 +205,11 @@ class RejoinsStepsTest extends TestParts {
         parts.rejoins.onRejoin(rejoin(2, NONCE));
 
         inherit(AFTER_REJOIN_OF_2);
-        repeat(14, parts.rejoins::tick);
+        repeat(14, parts.rejoins::agePending);
         assertThat(parts.rejoins.orderable()).isEmpty();
         assertThat(parts.rejoins.waiting()).isEmpty();
 
-        parts.rejoins.tick();
+        parts.rejoins.agePending();
         assertThat(parts.rejoins.orderable()).containsExactly(rejoin(2, NONCE));
     }
 
@@ -284,14 +284,14 @@ class RejoinsStepsTest extends TestParts {
         parts.rejoins.restore(new TreeMap<>(Map.of(2, seq(4))));
         parts.rejoins.onRejoin(rejoin(2, NONCE));
 
-        repeat(15 + 3 * 2 - 1, parts.rejoins::tick);
+        repeat(15 + 3 * 2 - 1, parts.rejoins::agePending);
         assertThat(parts.rejoins.orderable()).isEmpty();
-        parts.rejoins.tick();
+        parts.rejoins.agePending();
         assertThat(parts.rejoins.orderable()).containsExactly(rejoin(2, NONCE));
 
-        repeat(3 * (4 - 2) - 1, parts.rejoins::tick);
+        repeat(3 * (4 - 2) - 1, parts.rejoins::agePending);
         assertThat(parts.rejoins.waiting()).isEmpty();
-        parts.rejoins.tick();
+        parts.rejoins.agePending();
         assertThat(parts.rejoins.waiting()).containsExactly(id(2));
     }
 
@@ -301,7 +301,7 @@ class RejoinsStepsTest extends TestParts {
         parts.rejoins.restore(new TreeMap<>(Map.of(2, seq(8), 3, seq(4))));
         parts.rejoins.onRejoin(rejoin(2, NONCE));
         parts.rejoins.onRejoin(rejoin(3, NONCE));
-        repeat(100, parts.rejoins::tick);
+        repeat(100, parts.rejoins::agePending);
 
         assertThat(parts.rejoins.orderable()).containsExactly(rejoin(3, NONCE), rejoin(2, NONCE));
     }

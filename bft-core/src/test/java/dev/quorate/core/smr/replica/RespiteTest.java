@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.smr.Readings;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -15,10 +16,16 @@ class RespiteTest {
     private static final SequenceNumber EXECUTED = new SequenceNumber(100);
 
     private final Pipeline pipeline = new Pipeline(8, Duration.ofSeconds(1), false);
-    private Respite respite = new Respite(Limits.defaults(), pipeline);
+    private final Readings readings = new Readings(Limits.defaults());
+    private Respite respite = new Respite(Limits.defaults(), pipeline, readings);
 
     private void pass(int ticks) {
-        IntStream.range(0, ticks).forEach(tick -> respite.onTick(EXECUTED));
+        IntStream.range(0, ticks).forEach(tick -> tickAt(EXECUTED));
+    }
+
+    private void tickAt(SequenceNumber executed) {
+        readings.onTick();
+        respite.onTick(executed);
     }
 
     private void reportLagOnFullWindow() {
@@ -29,7 +36,7 @@ class RespiteTest {
 
     @Test
     void aReportFromJustBeforeAMarkerCausesNoPause() {
-        respite.onTick(SequenceNumber.ZERO);
+        tickAt(SequenceNumber.ZERO);
         pass(2);
         reportLagOnFullWindow();
 
@@ -52,7 +59,7 @@ class RespiteTest {
     @ParameterizedTest
     @ValueSource(ints = {50, 1_000})
     void aBackupThatAlwaysClaimsToLagTakesAThirdOfTheTime(int viewTimeoutMillis) {
-        respite = new Respite(Limits.defaults().with(Limit.VIEW_TIMEOUT, viewTimeoutMillis), pipeline);
+        respite = new Respite(Limits.defaults().with(Limit.VIEW_TIMEOUT, viewTimeoutMillis), pipeline, readings);
         int paused = 0;
         for (int tick = 0; tick < 90; tick++) {
             pass(1);

@@ -2,6 +2,7 @@ package dev.quorate.core.smr.stripe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
@@ -11,6 +12,7 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.InTransit;
 import dev.quorate.core.smr.Notice;
+import dev.quorate.core.smr.Readings;
 import dev.quorate.core.smr.fetch.Sources;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
@@ -33,9 +35,11 @@ class RelayTest {
     private boolean isConnected = true;
     private final Effects effects = new Effects();
     private final InTransit inTransit = new InTransit(() -> tick, 10);
+    private final Readings readings = new Readings(Limits.defaults());
     private final Relay relay = new Relay(
             CLUSTER.config,
             SELF,
+            readings,
             Sources.ofReplica(
                     CLUSTER.config,
                     SELF,
@@ -170,6 +174,7 @@ class RelayTest {
     private void pass(int ticks) {
         for (int i = 0; i < ticks; i++) {
             tick++;
+            readings.onTick();
             relay.onTick();
             inTransit.probe((peer, name) -> {});
         }
