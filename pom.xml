@@ -87,6 +87,8 @@
     <!-- For tests. Empty here: profiles and the command line set it. -->
     <test.jvmArguments/>
     <test.agent/>
+    <!-- As deployed: before Java 25, native signatures stay off without this. Later versions lack the option. -->
+    <test.gcLocker>-XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:GCLockerRetryAllocationCount=1000</test.gcLocker>
     <!-- The profiles of the same names run these tests, too. -->
     <excludedGroups>long,lint</excludedGroups>
     <!-- What test JVMs see on every machine. From four on, a replica has several event loops. -->
@@ -673,7 +675,7 @@
           <version>3.6.1</version>
           <configuration>
             <!-- A larger young generation only costs page faults, and more compiler threads only compete. -->
-            <argLine>-XX:ActiveProcessorCount=${test.processors} -XX:CICompilerCount=2 ${test.collector} -XX:MaxNewSize=192m ${test.compiler} ${test.jvmArguments} @{test.agent}</argLine>
+            <argLine>-XX:ActiveProcessorCount=${test.processors} -XX:CICompilerCount=2 ${test.collector} -XX:MaxNewSize=192m ${test.compiler} ${test.gcLocker} ${test.jvmArguments} @{test.agent}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- What tests print is in target/surefire-reports/*-output.txt. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
