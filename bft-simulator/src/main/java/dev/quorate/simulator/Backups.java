@@ -111,9 +111,9 @@ final class Backups {
         byte[] file = client.take(stepper, deadlineNanos, listener);
         world.note(Situation.BACKUP_COMPLETED, client.peer(), "has taken a backup of " + file.length + " bytes");
         if (!client.attempted().epoch().equals(client.cluster().epoch())) {
-            world.coverage().count("backup outlasts its epoch");
+            world.situations().reached(Situation.BACKUP_OUTLASTS_EPOCH);
             if (checker.judge(file, client.cluster(), acknowledged).isPresent()) {
-                world.coverage().count("next configuration cannot prove a backup");
+                world.situations().reached(Situation.BACKUP_UNPROVABLE);
             }
         }
         world.judged(Invariant.TRUE_BACKUPS);

@@ -151,7 +151,7 @@ final class IncidentRun {
                 exchange.addLie(liar);
             }
             if (code.hasSplit(exchange.merged().stable())) {
-                world.note("split has ended", "operator", "finds one side of the split in a stable checkpoint");
+                world.note(Situation.SPLIT_ENDED, "operator", "finds one side of the split in a stable checkpoint");
                 if (!exchange.findStateOfSplit(code, honest, this::isFaulty)) {
                     world.exempt(Exemption.SPLIT_STATE_LOST);
                     return false;

@@ -71,15 +71,7 @@ public record Reduction(
     }
 
     private ClientPlan apply(ClientPlan plan) {
-        return new ClientPlan(
-                Math.min(plan.operations(), operations.orElse(Integer.MAX_VALUE)),
-                plan.operationsPerSession(),
-                plan.concurrentSessions(),
-                plan.pipeline(),
-                plan.maxThinkNanos(),
-                plan.abandonment(),
-                plan.callsAtEpochEnds(),
-                plan.attentive());
+        return plan.withOperations(Math.min(plan.operations(), operations.orElse(Integer.MAX_VALUE)));
     }
 
     /** A faulty replica stays one of the faulty, even if it does nothing wrong any more. */

@@ -35,6 +35,7 @@ import dev.quorate.simulator.node.Places;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.node.client.SimClient;
+import dev.quorate.simulator.situation.Situation;
 import dev.quorate.usig.UsigDurability;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -231,8 +232,8 @@ final class SimCluster implements Operator.Machines {
                         .filter(known -> leadsNowhere(known, guide -> !isStranded(guide)))
                         .isPresent())
                 .toList();
-        stranded.forEach(client ->
-                world.note("client needs the current configuration", client.id(), "knows no correct member any more"));
+        stranded.forEach(
+                client -> world.note(Situation.CLIENT_STRANDED, client.id(), "knows no correct member any more"));
         return activeClients.removeAll(stranded);
     }
 
@@ -244,7 +245,7 @@ final class SimCluster implements Operator.Machines {
         List<SimReplica> stranded =
                 correctReplicas().stream().filter(this::isStranded).toList();
         for (SimReplica replica : stranded) {
-            world.note("replica needs the current configuration", replica.id(), "knows no correct member any more");
+            world.note(Situation.REPLICA_STRANDED, replica.id(), "knows no correct member any more");
             replica.crash(Ending.KILLED);
             replica.give(config());
             replica.restart(true);

@@ -76,7 +76,7 @@ final class TimerWatch {
             long before = firedNanos;
             BooleanSupplier hasFired = () -> isDone.getAsBoolean() || firedNanos > before;
             if (!time.runUntil(world.now() + idleNanos, hasFired) && idleNanos < skewNanos) {
-                world.coverage().count("skipped wait for the clocks");
+                world.situations().reached(Situation.CLOCK_WAIT_SKIPPED);
                 world.advanceWallClocks(skewNanos - idleNanos);
             }
             if (!time.runUntil(world.now() + timeoutNanos, hasFired)) {

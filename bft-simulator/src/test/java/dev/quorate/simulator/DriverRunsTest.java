@@ -57,7 +57,7 @@ final class DriverRunsTest {
         Seeds.of(only(PBFT, Feature.MAP, Feature.CALL_BUDGETS, Feature.WRAPPED_MAP))
                 .where(plan -> plan.limits().get(Limit.CHECKPOINT_INTERVAL) <= 4
                         && plan.limits().get(Limit.MAX_CALL_READS) == 4)
-                .firstCounting(Situation.CALL_OVER_BUDGET.description(), Situation.WRAPPED_MAP_RESTORED.description());
+                .firstReaching(Situation.CALL_OVER_BUDGET, Situation.WRAPPED_MAP_RESTORED);
     }
 
     @Test
@@ -97,7 +97,7 @@ final class DriverRunsTest {
                 .timely(SECOND)
                 .withLiar(0, ByzantineKind.IGNORES_TIMERS)
                 .edited(draft -> draft.limits = draft.limits.with(Limit.MAX_CLOCK_SKEW, 3_600_000))
-                .firstCounting("skipped wait for the clocks");
+                .firstReaching(Situation.CLOCK_WAIT_SKIPPED);
 
         assertThat(run.virtualSeconds()).isLessThan(3_600);
     }
@@ -116,7 +116,7 @@ final class DriverRunsTest {
         Seeds seeds = Seeds.of(only(PBFT, feature).mild())
                 .where(plan -> plan.faults().get(0).group().size() == 4)
                 .timely(0)
-                .edited(draft -> draft.clients = List.of(new ClientPlan(0, 1, 1, 1, 0, 0, false, false)));
+                .edited(draft -> draft.clients = List.of(ClientPlan.of(0)));
         double limited = seeds.firstCounting("invocation completes: OK").virtualSeconds();
 
         assertThat(seeds.withFaults().firstCounting("invocation completes: OK").virtualSeconds())

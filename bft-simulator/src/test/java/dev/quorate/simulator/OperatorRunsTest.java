@@ -34,7 +34,7 @@ final class OperatorRunsTest {
     void theRemedyHoldsAfterALiarHasEndedTheSplit() {
         Seeds.of(Seeds.only(Protocol.MINBFT, Feature.MAP, Feature.OPERATORS))
                 .withLiar(0, ByzantineKind.KEEPS_ALL_STARTS)
-                .firstCounting("split has ended");
+                .firstReaching(Situation.SPLIT_ENDED);
     }
 
     @ParameterizedTest

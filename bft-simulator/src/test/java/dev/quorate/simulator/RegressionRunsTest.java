@@ -30,6 +30,7 @@ import dev.quorate.simulator.node.Places;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.node.client.ClientPlan;
+import dev.quorate.simulator.situation.Situation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -161,7 +162,7 @@ final class RegressionRunsTest {
                 .timely(0)
                 .edited(draft -> {
                     draft.limits = Limits.defaults();
-                    draft.clients = List.of(new ClientPlan(0, 1, 1, 12, 0, 0, false, false));
+                    draft.clients = List.of(ClientPlan.of(0).withPipeline(12));
                     draft.healed = new LinkConditions(100 * MILLI, 0, 0, 1, 0, 0, 0);
                     draft.changes = List.of(change(asked.addAndGet(-50 * MILLI), PlannedChange.Kind.ADD, 0));
                 })
@@ -240,7 +241,7 @@ final class RegressionRunsTest {
     @Test
     @Tag("long")
     void nobodyWaitsForAClientThatSleptUntilAllReplicasWereReplaced() {
-        replacing(3, client(0)).firstCounting("client needs the current configuration");
+        replacing(3, client(0)).firstReaching(Situation.CLIENT_STRANDED);
     }
 
     /** Two of five have wrong clocks, and two others are removed. The two vote for a time that is years away, and no later primary can propose those batches again. */
@@ -251,7 +252,7 @@ final class RegressionRunsTest {
         watched(only(MINBFT).replicas(5))
                 .timely(6 * SECOND)
                 .edited(draft -> draft.limits = Limits.defaults())
-                .edited(draft -> draft.clients = List.of(new ClientPlan(60, 60, 1, 1, 200 * MILLI, 0, false, false)))
+                .edited(draft -> draft.clients = List.of(ClientPlan.of(60).withMaxThinkNanos(200 * MILLI)))
                 .withChanges(change(0, PlannedChange.Kind.REMOVE, 4), change(0, PlannedChange.Kind.REMOVE, 3))
                 .withFaults(
                         new Fault(0, Fault.Kind.WRONG_CLOCK, SECOND, 2 * SECOND, Seeds.replicas(0, 1), 50_000),
@@ -271,14 +272,14 @@ final class RegressionRunsTest {
                         .mapToObj(i -> change(i * SECOND / 2, PlannedChange.Kind.REPLICA_KEYS, 7))
                         .toArray(PlannedChange[]::new))
                 .maxRuns(100)
-                .firstCounting("backup outlasts its epoch", "next configuration cannot prove a backup");
+                .firstReaching(Situation.BACKUP_OUTLASTS_EPOCH, Situation.BACKUP_UNPROVABLE);
     }
 
     /** Both other replicas are replaced while it is cut off. */
     @Test
     @Tag("long")
     void aReplicaThatKnowsNoMemberAnyMoreCatchesUpWithTheCurrentConfiguration() {
-        replacing(2, Seeds.replicas(2)).firstCounting("replica needs the current configuration");
+        replacing(2, Seeds.replicas(2)).firstReaching(Situation.REPLICA_STRANDED);
     }
 
     /** The first replicas of three are replaced one by one, while somebody is cut off. */

@@ -115,7 +115,12 @@ public final class Seeds {
                 .orElseThrow(() -> new AssertionError("None of " + maxRuns + " runs reaches the situation"));
     }
 
-    /** The first run whose coverage counts all of these. */
+    /** The first run that reaches all of these. */
+    public SimulationResult firstReaching(Situation... situations) {
+        return firstCounting(Stream.of(situations).map(Situation::description).toArray(String[]::new));
+    }
+
+    /** The first run whose coverage has all of these counters. For a {@link Situation}, use {@link #firstReaching}. */
     public SimulationResult firstCounting(String... counted) {
         return first(run -> Stream.of(counted).allMatch(what -> run.coverage().of(what) > 0));
     }

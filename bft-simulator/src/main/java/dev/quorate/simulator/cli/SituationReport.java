@@ -22,12 +22,12 @@ final class SituationReport {
         }
     }
 
-    /** Each situation that no run has reached in a protocol that it applies to, in words. */
+    /** Each required situation that no run has reached in a protocol that it applies to, in words. */
     List<String> missed() {
         List<String> missed = new ArrayList<>();
         for (Situation situation : Situation.values()) {
             for (Protocol protocol : Protocol.values()) {
-                if (situation.appliesTo(protocol) && runs.of(situation, protocol) == 0) {
+                if (situation.isRequired() && situation.appliesTo(protocol) && runs.of(situation, protocol) == 0) {
                     missed.add("in " + protocol.configName() + ": " + situation + ", " + situation.description());
                 }
             }

@@ -163,7 +163,10 @@ final class Attackers {
     }
 
     private static ClientPlan oneSession(ClientPlan drawn, int operations, int pipeline, long maxThinkNanos) {
-        return new ClientPlan(
-                operations, drawn.operationsPerSession(), 1, pipeline, maxThinkNanos, 0, false, drawn.attentive());
+        return ClientPlan.of(operations)
+                .withOperationsPerSession(drawn.operationsPerSession())
+                .withPipeline(pipeline)
+                .withMaxThinkNanos(maxThinkNanos)
+                .withAttentive(drawn.attentive());
     }
 }

@@ -134,15 +134,6 @@ public record Fault(
         public boolean loses() {
             return this == CRASH_WITHOUT_DISK || this == CORRUPT_DISK || this == MISDIRECTED_WRITE;
         }
-
-        /** Whether replicas crash in it, or stop, and start again with what their disks have kept. */
-        public boolean restarts() {
-            return this == CRASH
-                    || this == POWER_FAILURE
-                    || this == TORN_WRITE
-                    || this == FAILING_DISK
-                    || this == FULL_DISK;
-        }
     }
 
     public Fault {

@@ -147,17 +147,17 @@ public final class Swarm {
             int operations = callsThroughout ? random.between(50, 200) : (int) random.skewed(5, 80);
             int sessions = random.chance(0.7) ? 1 : random.between(2, 3);
             int pipeline = random.pick(List.of(1, 1, 2, 4, 12));
-            plan.clients.add(new ClientPlan(
-                    operations,
-                    (int) random.skewed(callsThroughout ? 10 : 1, 50),
-                    sessions,
-                    pipeline,
-                    callsThroughout
-                            ? 2 * plan.phaseNanos * sessions * pipeline / operations
-                            : random.skewed(MILLI / 10, longestThink),
-                    random.chance(0.3) ? random.fraction() / 2 : 0,
-                    random.chance(0.5),
-                    random.chance(0.5)));
+            plan.clients.add(ClientPlan.of(operations)
+                    .withOperationsPerSession((int) random.skewed(callsThroughout ? 10 : 1, 50))
+                    .withConcurrentSessions(sessions)
+                    .withPipeline(pipeline)
+                    .withMaxThinkNanos(
+                            callsThroughout
+                                    ? 2 * plan.phaseNanos * sessions * pipeline / operations
+                                    : random.skewed(MILLI / 10, longestThink))
+                    .withAbandonment(random.chance(0.3) ? random.fraction() / 2 : 0)
+                    .withCallsAtEpochEnds(random.chance(0.5))
+                    .withAttentive(random.chance(0.5)));
         }
     }
 
@@ -185,14 +185,9 @@ public final class Swarm {
         plan.maxStartNanos = Math.min(plan.maxStartNanos, plan.phaseNanos / 2);
         plan.clients.set(
                 0,
-                new ClientPlan(
-                        CALLS_OF_CULPRIT,
-                        CALLS_OF_CULPRIT,
-                        1,
-                        2,
-                        6 * plan.phaseNanos / CALLS_OF_CULPRIT,
-                        0,
-                        false,
-                        true));
+                ClientPlan.of(CALLS_OF_CULPRIT)
+                        .withPipeline(2)
+                        .withMaxThinkNanos(6 * plan.phaseNanos / CALLS_OF_CULPRIT)
+                        .withAttentive(true));
     }
 }

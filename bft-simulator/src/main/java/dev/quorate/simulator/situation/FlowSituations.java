@@ -5,6 +5,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.AnswerPart;
 import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.FetchAnswer;
+import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.MinPrepare;
@@ -13,6 +14,7 @@ import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Reservation;
+import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.Stripe;
 import dev.quorate.core.smr.CongestionWindow;
 import dev.quorate.core.smr.Effect;
@@ -39,6 +41,7 @@ final class FlowSituations {
     private final Map<Channel, Sent> lastSent = new HashMap<>();
     private final NavigableMap<SequenceNumber, Integer> proposedBytes = new TreeMap<>();
     private long events;
+    private boolean isAskedForState;
 
     FlowSituations(Standing replica) {
         this.replica = replica;
@@ -46,6 +49,8 @@ final class FlowSituations {
 
     void handled(Event event) {
         events++;
+        isAskedForState =
+                event instanceof Event.Received asked && asked.message().message() instanceof FetchState;
         if (event instanceof Event.Received received) {
             Message message = received.message().message();
             if (message instanceof Committed answer && answer.probe().isPresent()) {
@@ -61,6 +66,11 @@ final class FlowSituations {
     }
 
     void applied(Effect effect) {
+        replica.reaches(
+                Situation.STATE_OFFERED,
+                isAskedForState
+                        && effect instanceof Effect.Send offer
+                        && offer.message().message() instanceof Stable);
         if (effect instanceof Effect.SendToClient send && send.sent().message() instanceof AnswerPart part) {
             replica.reaches(Situation.ANSWER_IN_PARTS, !part.content().isEmpty());
         } else if (effect instanceof Effect.SendToClient send && send.reply().message() instanceof Reply reply) {

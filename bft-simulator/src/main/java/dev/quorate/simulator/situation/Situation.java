@@ -6,8 +6,8 @@ import static dev.quorate.core.Protocol.PBFT;
 import dev.quorate.core.Protocol;
 
 /**
- * A coverage mark: a rare event at a correct replica or client. The standard campaign fails unless it reaches each mark in every
- * protocol to which it applies.
+ * A coverage mark: a rare event at a correct replica or client. The standard campaign fails unless it reaches each required mark in
+ * every protocol to which it applies.
  */
 public enum Situation {
     // --- why a primary is suspected
@@ -54,6 +54,7 @@ public enum Situation {
     WINDOW_FULL("replica has used up its window"),
     CHECKPOINTS_STALL("replica reports that no checkpoint becomes stable"),
     TRANSFER_OVERTAKEN("newer checkpoint becomes stable during a state transfer"),
+    STATE_OFFERED("replica offers a later state in place of one that it has discarded"),
     TRANSFER_SPANS_VIEWS("replica changes its view during a state transfer"),
     LARGE_STATE_FETCHED("replica has fetched a state of many parts"),
     LONG_BACKLOG("replica resumes when much has piled up"),
@@ -131,6 +132,7 @@ public enum Situation {
     // --- epochs
     REJOINED("replica takes part again after it has lost its store"),
     REJOINS_MEET("REJOINs of two replicas are executed in one epoch"),
+    RENEWAL_LEAVES_LAGGARD("renewal ends an epoch whose first state a replica has not shown"),
     CHANGE_DISPLACES_REJOIN("change takes the place of a renewal"),
     PROTOCOL_CHANGES("cluster changes to the other protocol"),
     EPOCH_ENDS_IN_VIEW_CHANGE("replica ends an epoch during a view change"),
@@ -182,25 +184,45 @@ public enum Situation {
     BACKUP_COMPLETED("client completes a backup"),
     CLIENT_CATCHES_LIAR("client finds a replica faulty"),
     CLIENT_CLOCK_SET_BACK("client opens a session with a lower id, because its clock was set back"),
-    CLIENT_REMOVED("client was removed");
+    CLIENT_REMOVED("client was removed"),
+
+    // --- corners for which tests set up their own runs
+    SPLIT_ENDED("split has ended", null, false),
+    CLOCK_WAIT_SKIPPED("skipped wait for the clocks", null, false),
+    BACKUP_OUTLASTS_EPOCH("backup outlasts its epoch", null, false),
+    BACKUP_UNPROVABLE("next configuration cannot prove a backup", null, false),
+    CLIENT_STRANDED("client needs the current configuration", null, false),
+    REPLICA_STRANDED("replica needs the current configuration", null, false);
 
     private final String description;
 
     /** Null if it applies to all protocols. */
     private final Protocol only;
 
+    private final boolean isRequired;
+
     Situation(String description) {
         this(description, null);
     }
 
     Situation(String description, Protocol only) {
+        this(description, only, true);
+    }
+
+    Situation(String description, Protocol only, boolean isRequired) {
         this.description = description;
         this.only = only;
+        this.isRequired = isRequired;
     }
 
     /** What happens, in words. It is also the name under which a run's coverage counts it. */
     public String description() {
         return description;
+    }
+
+    /** Whether the standard campaign must reach it. */
+    public boolean isRequired() {
+        return isRequired;
     }
 
     public boolean appliesTo(Protocol protocol) {

@@ -105,9 +105,17 @@ public final class Situations {
         } else if (observation instanceof Observation.Completed completed) {
             completed(completed);
         } else {
+            observeLaggards(observation);
             observeMap(observation);
             observeSpared(observation);
             observeFlow(observation);
+        }
+    }
+
+    private void observeLaggards(Observation observation) {
+        if (observation instanceof Observation.Began began
+                && began.memory().carryover().epochsWithLaggard() > 0) {
+            at(began.replica()).reaches(Situation.RENEWAL_LEAVES_LAGGARD);
         }
     }
 

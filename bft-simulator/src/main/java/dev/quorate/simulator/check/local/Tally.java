@@ -19,11 +19,6 @@ final class Tally<V> {
         return those == null ? 0 : those.cardinality();
     }
 
-    boolean has(V value, ReplicaId voter) {
-        BitSet those = voters.get(value);
-        return those != null && those.get(voter.value());
-    }
-
     /** The values that have a vote, in the order of their first votes. */
     Set<V> values() {
         return voters.keySet();

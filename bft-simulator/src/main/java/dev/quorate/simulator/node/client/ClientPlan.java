@@ -20,4 +20,105 @@ public record ClientPlan(
         long maxThinkNanos,
         double abandonment,
         boolean callsAtEpochEnds,
-        boolean attentive) {}
+        boolean attentive) {
+    /** A client that makes these calls one by one, in a single session and without pauses. */
+    public static ClientPlan of(int operations) {
+        return new ClientPlan(operations, Math.max(1, operations), 1, 1, 0, 0, false, false);
+    }
+
+    public ClientPlan withOperations(int value) {
+        return new ClientPlan(
+                value,
+                operationsPerSession,
+                concurrentSessions,
+                pipeline,
+                maxThinkNanos,
+                abandonment,
+                callsAtEpochEnds,
+                attentive);
+    }
+
+    public ClientPlan withOperationsPerSession(int value) {
+        return new ClientPlan(
+                operations,
+                value,
+                concurrentSessions,
+                pipeline,
+                maxThinkNanos,
+                abandonment,
+                callsAtEpochEnds,
+                attentive);
+    }
+
+    public ClientPlan withConcurrentSessions(int value) {
+        return new ClientPlan(
+                operations,
+                operationsPerSession,
+                value,
+                pipeline,
+                maxThinkNanos,
+                abandonment,
+                callsAtEpochEnds,
+                attentive);
+    }
+
+    public ClientPlan withPipeline(int value) {
+        return new ClientPlan(
+                operations,
+                operationsPerSession,
+                concurrentSessions,
+                value,
+                maxThinkNanos,
+                abandonment,
+                callsAtEpochEnds,
+                attentive);
+    }
+
+    public ClientPlan withMaxThinkNanos(long value) {
+        return new ClientPlan(
+                operations,
+                operationsPerSession,
+                concurrentSessions,
+                pipeline,
+                value,
+                abandonment,
+                callsAtEpochEnds,
+                attentive);
+    }
+
+    public ClientPlan withAbandonment(double value) {
+        return new ClientPlan(
+                operations,
+                operationsPerSession,
+                concurrentSessions,
+                pipeline,
+                maxThinkNanos,
+                value,
+                callsAtEpochEnds,
+                attentive);
+    }
+
+    public ClientPlan withCallsAtEpochEnds(boolean value) {
+        return new ClientPlan(
+                operations,
+                operationsPerSession,
+                concurrentSessions,
+                pipeline,
+                maxThinkNanos,
+                abandonment,
+                value,
+                attentive);
+    }
+
+    public ClientPlan withAttentive(boolean value) {
+        return new ClientPlan(
+                operations,
+                operationsPerSession,
+                concurrentSessions,
+                pipeline,
+                maxThinkNanos,
+                abandonment,
+                callsAtEpochEnds,
+                value);
+    }
+}
