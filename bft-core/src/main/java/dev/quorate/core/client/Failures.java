@@ -30,21 +30,19 @@ public final class Failures {
     public static InvocationException notConnected(String refusals, int keyRefusals) {
         InvocationException failure =
                 new InvocationException(Reason.TIMEOUT, message(Reason.TIMEOUT) + ". Not connected: " + refusals);
-        failure.initCause(new ConfigException(refusals));
-        if (keyRefusals > 0) {
-            failure.addSuppressed(new KeyRefusedException(keyRefusals));
-        }
+        failure.initCause(
+                keyRefusals > 0
+                        ? new ConfigException(refusals, new KeyRefusedException(refusals, keyRefusals))
+                        : new ConfigException(refusals));
         return failure;
     }
 
     /** Returns how many replicas were refusing the client's key when a call timed out, or 0 for any other failure. */
     public static int keyRefusals(InvocationException failure) {
-        for (Throwable detail : failure.getSuppressed()) {
-            if (detail instanceof KeyRefusedException refused) {
-                return refused.replicas;
-            }
-        }
-        return 0;
+        return failure.getCause() instanceof ConfigException unconnected
+                        && unconnected.getCause() instanceof KeyRefusedException refused
+                ? refused.replicas
+                : 0;
     }
 
     private static final class KeyRefusedException extends Exception {
@@ -52,8 +50,8 @@ public final class Failures {
 
         private final int replicas;
 
-        private KeyRefusedException(int replicas) {
-            super("the client's key was refused by " + replicas + " of the replicas", null, false, false);
+        private KeyRefusedException(String message, int replicas) {
+            super(message, null, false, false);
             this.replicas = replicas;
         }
     }

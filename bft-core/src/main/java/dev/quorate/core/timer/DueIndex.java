@@ -34,7 +34,10 @@ final class DueIndex {
     /** The clients that {@link #filter} has not rejected yet, by the starts of their first ranges. */
     private final Queue<ClientId> candidates = new PriorityQueue<>(Comparator.comparing(this::startOf));
 
-    /** That of the last search; null if the candidates are out of date. */
+    /**
+     * The last search's predicate; null if the candidates are out of date. {@link TimerSource#earliestDue} requires a predicate to keep
+     * rejecting a client, so a search with the same one can resume. Any other predicate starts over, which only costs time.
+     */
     private Predicate<ClientId> filter;
 
     private Bytes unscanned;

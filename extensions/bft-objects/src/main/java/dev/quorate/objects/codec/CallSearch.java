@@ -2,7 +2,7 @@ package dev.quorate.objects.codec;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -15,13 +15,17 @@ import org.objectweb.asm.Opcodes;
 final class CallSearch extends MethodVisitor {
     /** A method or a constructor, as class files name it. */
     record Code(String owner, String name, String descriptor) {
+        boolean isInJdk() {
+            return owner.startsWith("java/");
+        }
+
         String simpleName() {
             return owner.replaceAll(".*[/$]", "") + "." + name;
         }
     }
 
     private final Deque<List<Code>> unread = new ArrayDeque<>();
-    private final Set<Code> seen = new HashSet<>();
+    private final Set<Code> seen = new LinkedHashSet<>();
     private List<Code> path = List.of();
 
     private CallSearch() {
@@ -30,17 +34,27 @@ final class CallSearch extends MethodVisitor {
 
     /** The shortest chain of calls from a root to a wanted method; empty if there is none. */
     static List<Code> find(ClassLoader loader, List<Code> roots, Predicate<Code> isFollowed, Predicate<Code> isWanted) {
+        return new CallSearch().run(loader, roots, isFollowed, isWanted);
+    }
+
+    /** The roots and all methods outside the JDK that the search reaches from them, nearest first. */
+    static List<Code> reachable(ClassLoader loader, List<Code> roots, Predicate<Code> isFollowed) {
         CallSearch search = new CallSearch();
-        roots.forEach(search::reach);
-        while (!search.unread.isEmpty()) {
-            search.path = search.unread.remove();
-            Code code = search.path.get(search.path.size() - 1);
-            if (code.owner().startsWith("java/")) {
+        search.run(loader, roots, isFollowed, code -> false);
+        return search.seen.stream().filter(code -> !code.isInJdk()).toList();
+    }
+
+    private List<Code> run(ClassLoader loader, List<Code> roots, Predicate<Code> isFollowed, Predicate<Code> isWanted) {
+        roots.forEach(this::reach);
+        while (!unread.isEmpty()) {
+            path = unread.remove();
+            Code code = path.get(path.size() - 1);
+            if (code.isInJdk()) {
                 if (isWanted.test(code)) {
-                    return search.path;
+                    return path;
                 }
             } else if (isFollowed.test(code)) {
-                MethodCode.visit(loader, code.owner(), code.name(), code.descriptor(), search);
+                MethodCode.visit(loader, code.owner(), code.name(), code.descriptor(), this);
             }
         }
         return List.of();

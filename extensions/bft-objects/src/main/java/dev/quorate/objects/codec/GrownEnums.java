@@ -2,7 +2,6 @@ package dev.quorate.objects.codec;
 
 import dev.quorate.objects.codec.CallSearch.Code;
 import java.lang.reflect.Method;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -21,9 +20,7 @@ public final class GrownEnums {
                         && Arrays.equals(each.getParameterTypes(), declared.getParameterTypes()))
                 .map(LocalSources::codeOf)
                 .toList();
-        List<Code> reached = new ArrayList<>();
-        CallSearch.find(
-                loader, roots, code -> reached.add(code) && LocalSources.isOwn(code.owner(), object), code -> false);
+        List<Code> reached = CallSearch.reachable(loader, roots, code -> LocalSources.isOwn(code.owner(), object));
         return reached.stream()
                 .filter(code -> code.name().matches("values|valueOf") && growsAfter(version, code.owner(), loader))
                 .findFirst()
