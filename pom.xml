@@ -616,6 +616,23 @@
         <test.jvmArguments>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvmArguments>
       </properties>
     </profile>
+    <!-- The aggregated javadoc of .ci/site. -->
+    <profile>
+      <id>site</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <failOnError>true</failOnError>
+              <!-- A source path without sources makes javadoc read internal records from class files. Their sources crash Java 17's. -->
+              <additionalOptions>-sourcepath .</additionalOptions>
+              <use>false</use>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 
   <build>
