@@ -8,6 +8,7 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.smr.ReplicaProtocol;
+import dev.quorate.core.smr.ViewPatience;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -48,7 +49,7 @@ public final class FakeProtocol implements ReplicaProtocol {
                 0,
                 0,
                 0,
-                ProtocolStatus.Patience.NONE,
+                ViewPatience.NONE,
                 Optional.empty());
     }
 

@@ -20,6 +20,7 @@ import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.smr.ReplicaProtocol;
 import dev.quorate.core.smr.TimerId;
+import dev.quorate.core.smr.ViewPatience;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.wire.Pasts;
 import dev.quorate.core.wire.Sealer;
@@ -167,7 +168,7 @@ final class DecidedEnd implements ReplicaProtocol {
                 0,
                 0,
                 0,
-                ProtocolStatus.Patience.NONE,
+                ViewPatience.NONE,
                 Optional.empty());
     }
 

@@ -3,7 +3,6 @@ package dev.quorate.core.smr;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
-import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -32,16 +31,5 @@ public record ProtocolStatus(
         long pendingBytes,
         long logBytes,
         int waitingReservations,
-        Patience patience,
-        Optional<SequenceNumber> rejoining) {
-    /**
-     * How this replica treats primaries.
-     *
-     * @param viewTimeout with its doublings, and the time for UIs
-     * @param isRotating see {@link Notice.PrimariesRotate}
-     */
-    public record Patience(Duration viewTimeout, boolean isRotating) {
-        /** That of a replica which judges no primary. */
-        public static final Patience NONE = new Patience(Duration.ZERO, false);
-    }
-}
+        ViewPatience patience,
+        Optional<SequenceNumber> rejoining) {}

@@ -25,6 +25,7 @@ import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Status;
 import dev.quorate.core.smr.ProtocolStatus;
+import dev.quorate.core.smr.ViewPatience;
 import dev.quorate.core.smr.Voting;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
@@ -70,7 +71,7 @@ class HealthJudgeTest {
                         0,
                         0,
                         0,
-                        ProtocolStatus.Patience.NONE,
+                        ViewPatience.NONE,
                         rejoining),
                 new Voting(hasDiverged, 0, 0),
                 now);

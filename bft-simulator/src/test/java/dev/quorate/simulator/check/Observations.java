@@ -8,6 +8,7 @@ import dev.quorate.core.View;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.ProtocolStatus;
+import dev.quorate.core.smr.ViewPatience;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.nio.charset.StandardCharsets;
@@ -109,7 +110,7 @@ final class Observations {
                         pendingBytes,
                         logBytes,
                         0,
-                        ProtocolStatus.Patience.NONE,
+                        ViewPatience.NONE,
                         Optional.empty()));
     }
 

@@ -15,6 +15,7 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.smr.TimerId;
+import dev.quorate.core.smr.ViewPatience;
 import dev.quorate.simulator.crypto.SimulatedSignatures;
 import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.node.Members;
@@ -107,7 +108,7 @@ final class TenuresTest {
     private void begin(Carryover carryover) {
         SequenceNumber zero = SequenceNumber.ZERO;
         ProtocolStatus status = new ProtocolStatus(
-                view, SELF, zero, zero, zero, 0, false, 0, 0, 0, 0, ProtocolStatus.Patience.NONE, Optional.empty());
+                view, SELF, zero, zero, zero, 0, false, 0, 0, 0, 0, ViewPatience.NONE, Optional.empty());
         Event.Recovered memory = new Event.Recovered(new TreeMap<>(), List.of(), false, false, Map.of(), carryover);
         tenures.observe(new Observation.Began(0, SELF, SELF, CONFIG, memory, status));
     }

@@ -23,7 +23,7 @@ import dev.quorate.core.service.LogText;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
-import dev.quorate.core.smr.ProtocolStatus;
+import dev.quorate.core.smr.ViewPatience;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
@@ -475,7 +475,7 @@ public final class NettyReplica implements ControlledReplica {
     }
 
     public ViewMetrics view() {
-        ProtocolStatus.Patience patience = epoch.rounds().recentProtocolStatus().patience();
+        ViewPatience patience = epoch.rounds().recentProtocolStatus().patience();
         return new ViewMetrics(patience.viewTimeout(), patience.isRotating());
     }
 

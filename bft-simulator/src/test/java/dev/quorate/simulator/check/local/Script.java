@@ -19,6 +19,7 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.ProtocolStatus;
+import dev.quorate.core.smr.ViewPatience;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
@@ -166,7 +167,7 @@ final class Script {
                 0,
                 0,
                 0,
-                ProtocolStatus.Patience.NONE,
+                ViewPatience.NONE,
                 Optional.empty());
         return shows(new Observation.Began(0, actor, actor, config, memory, status));
     }
