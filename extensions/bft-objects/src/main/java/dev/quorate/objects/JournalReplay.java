@@ -5,7 +5,6 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Operation;
 import dev.quorate.core.map.FailedAssertionException;
 import dev.quorate.core.service.LogText;
-import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
@@ -171,8 +170,9 @@ public final class JournalReplay implements Closeable {
         }
         if (!inputs.isOverruled() && !operation.bytes().isEmpty()) {
             execute(entry, operation, inputs.randomSeed());
+        } else {
+            host.afterOperation();
         }
-        host.afterOperation();
     }
 
     private Bytes timerKey(JournalEntry timer) {
@@ -188,7 +188,7 @@ public final class JournalReplay implements Closeable {
                 .last(timer.operation().length() - JournalRecorder.headOf(field).length()));
     }
 
-    private void execute(JournalEntry recorded, Operation operation, long seed) throws StoreException {
+    private void execute(JournalEntry recorded, Operation operation, long seed) {
         List<EntryBytes> made = new ArrayList<>();
         Throwable thrown = null;
         long limitReads = service.objects().agreed().limitReads();
@@ -202,7 +202,7 @@ public final class JournalReplay implements Closeable {
             service.objects().recorder().divert(Optional.empty());
             service.objects().agreed().useSeed(OptionalLong.empty());
         }
-        service.serviceMap().store().check();
+        host.afterOperation(); // Throws if the disk has failed, so that the code is not blamed.
         if (made.isEmpty()) {
             throw stopped(describe(recorded) + " is @ReadOnly in this code", thrown);
         } else if (isReconfigured

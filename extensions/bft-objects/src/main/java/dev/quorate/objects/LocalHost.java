@@ -9,10 +9,10 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
 import dev.quorate.core.backup.OpenedBackup;
 import dev.quorate.core.map.ServiceMap;
-import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.timer.TimerSource;
 import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.objects.journal.JournalEntry;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.Map;
@@ -108,7 +108,7 @@ final class LocalHost {
             if (backup.isPresent() && map().isPresent()) {
                 map().get().afterOperation(position);
             }
-        } catch (StoreException e) {
+        } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }

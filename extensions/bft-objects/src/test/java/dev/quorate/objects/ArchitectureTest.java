@@ -34,6 +34,7 @@ class ArchitectureTest {
                     // For LocalClient, to check restores, and to let a test see a failed assertion.
                     .or(nameMatching("dev.quorate.core.map.(ServiceMap.*|UncontainedError|FailedAssertionException)"))
                     .or(nameMatching("dev.quorate.core.service.(LogText|DueTimers)"))
+                    .or(nameMatching("dev.quorate.core.backup.OpenedBackup"))
                     .and(com.tngtech.archunit.base.DescribedPredicate.not(nameMatching(SIMULATION))))
             .because("users could write all of this themselves, and production runs without the simulator");
 }

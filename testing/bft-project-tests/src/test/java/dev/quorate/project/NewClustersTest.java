@@ -94,6 +94,8 @@ class NewClustersTest {
                         "RejoinContract",
                         "RestoreCommand",
                         "SignCommand",
+                        "SoftHsm",
+                        "SshAgent",
                         "StateContract",
                         "Swtpm",
                         "WorkerProcess",
