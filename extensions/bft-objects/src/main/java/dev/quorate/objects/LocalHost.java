@@ -29,7 +29,10 @@ final class LocalHost {
     final Optional<OpenedBackup> backup;
     final Map<ClientId, String> names = new TreeMap<>();
     CallRules rules;
+
+    /** The service version of a backup's state. Without a backup, calls follow the service's newest version, which a test may raise. */
     int version;
+
     SequenceNumber position;
     Instant now;
     CompletableFuture<Void> nextCall = new CompletableFuture<>();
@@ -69,7 +72,7 @@ final class LocalHost {
     Operation asServiceSees(Operation operation) {
         return operation
                 .withRules(rules)
-                .withServiceVersion(version)
+                .withServiceVersion(backup.isPresent() ? version : service.newestServiceVersion())
                 .withClientName(Optional.ofNullable(names.get(operation.client())));
     }
 

@@ -34,7 +34,17 @@ class ArchitectureTest {
                     // For LocalClient, to check restores, and to let a test see a failed assertion.
                     .or(nameMatching("dev.quorate.core.map.(ServiceMap.*|UncontainedError|FailedAssertionException)"))
                     .or(nameMatching("dev.quorate.core.service.(LogText|DueTimers)"))
+                    // For LocalClient.open, which reuses the core's replay.
                     .or(nameMatching("dev.quorate.core.backup.OpenedBackup"))
                     .and(com.tngtech.archunit.base.DescribedPredicate.not(nameMatching(SIMULATION))))
             .because("users could write all of this themselves, and production runs without the simulator");
+
+    @ArchTest
+    static final ArchRule ONLY_UNIT_TESTS_OPEN_BACKUPS = classes()
+            .that()
+            .haveNameNotMatching("dev.quorate.objects.Local(Client|Host)")
+            .should()
+            .onlyDependOnClassesThat()
+            .haveNameNotMatching("dev.quorate.core.backup.OpenedBackup")
+            .because("it believes the file's own configuration");
 }
