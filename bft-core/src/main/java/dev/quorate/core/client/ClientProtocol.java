@@ -42,7 +42,7 @@ import java.util.TreeSet;
 public final class ClientProtocol {
     /** How many invocations may wait in the client for each one that may be in flight. */
     private static final int WAITING_FOR_EACH_OUTSTANDING = 64;
-    /** A long queue releases invocations in groups, of which at most this many fill the limit on calls in flight. */
+    /** A long queue releases invocations in groups of at least the limit on calls in flight divided by this. */
     private static final int GROUPS_IN_A_WINDOW = 4;
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);

@@ -79,7 +79,7 @@ final class Stream {
 
     // --- waiting messages
 
-    /** Queues a recovered message. It is exempt from the limits, because no other replica may have a copy. */
+    /** Queues a recovered message. It is exempt from the limits, because it may be the only remaining copy. */
     boolean offerStored(long counter, Verified<? extends ReplicaMessage> message) {
         waiting.addCapacityFor(message);
         return offer(counter, message);
