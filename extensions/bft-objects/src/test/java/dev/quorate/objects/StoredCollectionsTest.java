@@ -275,10 +275,19 @@ class StoredCollectionsTest {
         }
     }
 
+    /** A service may compare spans, and the message is then its call's result. */
+    @Test
+    void theRefusalOfAKeyKeepsTheWordingOfEarlierReleases() {
+        assertThatThrownBy(() -> Span.key(1.0).encloses(Span.key(2.0)))
+                .hasMessage(
+                        "Double cannot be part of a key: use texts, integers, BigDecimal, times, enums, UUID, byte[], or records of these");
+    }
+
     @Test
     void unfitFieldsAreNamedAtTheStart() {
         assertThatThrownBy(() -> ObjectService.of(Plain.class, Unfit::new))
                 .hasMessageContaining("Unfit.byPrice: Double cannot be part of a key")
+                .hasMessageContaining("The integers are byte, short, int and long")
                 .hasMessageContaining("Unfit.lists: ArrayList can be changed")
                 .hasMessageContaining("Unfit.names: make it final");
         assertThatThrownBy(() -> ObjectService.of(Plain.class, Eager::new))

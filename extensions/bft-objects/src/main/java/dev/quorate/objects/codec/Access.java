@@ -14,7 +14,7 @@ public final class Access {
             member.setAccessible(true);
             return member;
         } catch (InaccessibleObjectException e) {
-            throw new UnfitException(member + " is closed to reflection: open its package in module-info.java");
+            throw new UnfitException(member + " is closed to reflection: let module-info.java open its package");
         }
     }
 

@@ -153,7 +153,7 @@ public final class Codecs {
         } else if (type instanceof TypeVariable<?> variable && variables.containsKey(variable)) {
             return codec(variables.get(variable));
         }
-        throw new UnfitException(type.getTypeName() + " is not a concrete type: replace it with a specific class");
+        throw new UnfitException(type.getTypeName() + " is not a concrete type: name a type");
     }
 
     private Codec<Object> of(Class<?> type, Type[] arguments) {

@@ -22,17 +22,17 @@ final class Hints {
             return "has an order that may differ from machine to machine: use a Tree"
                     + type.getSimpleName().replace("Hash", "").replace("Linked", "") + ", or a Linked"
                     + type.getSimpleName()
-                    + " for insertion order";
+                    + " where the order of arrival is meant";
         } else if (RandomGenerator.class.isAssignableFrom(type)) {
-            return "differs from machine to machine: use Agreed.random()";
+            return "differs from machine to machine: use the random numbers of Agreed";
         } else if (Clock.class.isAssignableFrom(type)) {
-            return "differs from machine to machine: use Agreed.time()";
+            return "differs from machine to machine: use the time of Agreed";
         } else if (type == ZonedDateTime.class || ZoneId.class.isAssignableFrom(type) || type == Date.class) {
             return "depends on the machine's rules for time zones: use Instant, OffsetDateTime or LocalDateTime";
         } else if (type == Currency.class) {
             return "depends on the JDK's list of currencies: use its code as a String, or an enum of your currencies";
         } else if (Queue.class.isAssignableFrom(type)) {
-            return "cannot be nested in a value: use Deque or List";
+            return "cannot be inside of a value: use Deque or List";
         } else if (Map.class.isAssignableFrom(type)) {
             return "cannot be written: use Map, SortedMap or LinkedHashMap";
         } else if (Collection.class.isAssignableFrom(type)) {

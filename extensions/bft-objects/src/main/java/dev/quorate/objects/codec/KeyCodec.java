@@ -98,7 +98,7 @@ public final class KeyCodec {
             case Scalars.SIZED + "OffsetDateTime" -> offsetDateTime();
             default ->
                 throw new UnfitException(
-                        shape + " cannot be part of a key: use String, int, long, BigDecimal, times, enums, UUID,"
+                        shape + " cannot be part of a key: use texts, integers, BigDecimal, times, enums, UUID,"
                                 + " byte[], or records of these");
         };
     }

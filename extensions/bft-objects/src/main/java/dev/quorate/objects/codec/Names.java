@@ -31,8 +31,7 @@ public final class Names {
         if (known == null) {
             return inJava;
         } else if (known.value().isEmpty() || !known.value().chars().allMatch(ShapeParser::isInName)) {
-            throw new UnfitException(
-                    "@KnownAs of " + inJava + " is not a Java identifier: give the earlier simple name");
+            throw new UnfitException("@KnownAs of " + inJava + " is no Java identifier: give the earlier simple name");
         }
         return known.value();
     }
