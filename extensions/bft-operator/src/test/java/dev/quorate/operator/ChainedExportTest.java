@@ -99,7 +99,8 @@ class ChainedExportTest {
         assertThat(export(0, file)).contains(": 0.");
 
         assertThat(check(0, file, "--against", earlier)).contains("'verified': '2'", "'confirmedInEarlier': '2'");
-        run(0, "redact-journal", file, dir.resolve("its"), "--only", 0);
+        assertThat(run(0, "redact-journal", file, dir.resolve("its"), "--only", 0))
+                .contains(": 1. Withheld: 1.");
         run(0, "redact-journal", file, dir.resolve("other"), "--only", 1);
         assertThat(strict("check-receipt", 0, receipt, "--journal", dir.resolve("its")))
                 .contains("'number': '0'", "tin");

@@ -61,6 +61,7 @@ public final class RedactJournalCommand implements Callable<Integer> {
     private boolean hasDropped;
     private boolean hasEntryBeforePeriod;
     private long disclosed;
+    private long withheld;
 
     @Override
     public Integer call() throws IOException {
@@ -91,7 +92,10 @@ public final class RedactJournalCommand implements Callable<Integer> {
             String warning = "no chained entry precedes --from, so a check of this period may exit with 5";
             spec.commandLine().getErr().println(spec.root().name() + ": warning: " + warning);
         }
-        spec.commandLine().getOut().println("Entries disclosed in " + Text.quote(copy) + ": " + disclosed + ".");
+        spec.commandLine()
+                .getOut()
+                .println("Entries disclosed in " + Text.quote(copy) + ": " + disclosed + ". Withheld: " + withheld
+                        + ".");
         return 0;
     }
 
@@ -170,6 +174,7 @@ public final class RedactJournalCommand implements Callable<Integer> {
                 ? entry.withheld()
                 : line.content();
         disclosed += content instanceof ExportLine.Disclosed ? 1 : 0;
+        withheld += content instanceof ExportLine.Withheld ? 1 : 0;
         JsonText.write(format.next(content, line.head()), out);
         out.write('\n');
     }
