@@ -35,7 +35,11 @@ public final class Coverage {
 
     /** Counts a replica's notice under its type. */
     public void countNotice(Notice notice) {
-        notices.computeIfAbsent(notice.getClass(), kind -> counter("notice: " + kind.getSimpleName()))[0]++;
+        notices.computeIfAbsent(notice.getClass(), kind -> counter(nameOf(kind)))[0]++;
+    }
+
+    private static String nameOf(Class<?> notice) {
+        return "notice: " + notice.getSimpleName();
     }
 
     /** Counts a coverage mark for a protocol, and also under its description. */
@@ -63,6 +67,16 @@ public final class Coverage {
     /** Returns the number of occurrences of {@code what}. */
     public long of(String what) {
         return counts.getOrDefault(what, new long[1])[0];
+    }
+
+    /** Returns how often replicas gave a notice of this type. */
+    public long ofNotices(Class<? extends Notice> type) {
+        return of(nameOf(type));
+    }
+
+    /** Returns how often a coverage mark was reached in any protocol. */
+    public long ofMark(Situation situation) {
+        return of(situation.description());
     }
 
     /** Returns how often a coverage mark was reached in a protocol. */

@@ -1,6 +1,7 @@
 package dev.quorate.simulator;
 
 import dev.quorate.core.Protocol;
+import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.situation.Situation;
 import dev.quorate.testing.FirstCasesInGate;
@@ -11,9 +12,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The first runs in which something lasts long enough to do harm: that it happens, and that the cluster gets over it. */
 final class LastingFaultsTest {
-    private static void happens(Protocol protocol, Feature feature, String what) {
-        Seeds.of(Seeds.only(protocol, feature, Feature.RANDOM_FAULTS).reduced(Reduction.NONE.withClients(2)))
-                .firstCounting(what);
+    private static Seeds seeds(Protocol protocol, Feature feature) {
+        return Seeds.of(Seeds.only(protocol, feature, Feature.RANDOM_FAULTS).reduced(Reduction.NONE.withClients(2)));
     }
 
     @ParameterizedTest
@@ -21,7 +21,7 @@ final class LastingFaultsTest {
     @DisplayName("N13 connections break and come back, again and again")
     @FirstCasesInGate
     void n13FlappingLinks(Protocol protocol) {
-        happens(protocol, Feature.FLAPPING_LINKS, "link breaks and comes back");
+        seeds(protocol, Feature.FLAPPING_LINKS).reach(Situation.LINK_FLAPS);
     }
 
     @ParameterizedTest
@@ -29,7 +29,7 @@ final class LastingFaultsTest {
     @DisplayName("N14 a link is broken in one direction while another replica is down")
     @FirstCasesInGate
     void n14OneWayLink(Protocol protocol) {
-        happens(protocol, Feature.ONE_WAY_LINK, "fault: one-way link");
+        seeds(protocol, Feature.ONE_WAY_LINK).firstCounting(Fault.Kind.ONE_WAY_LINK.counter());
     }
 
     @ParameterizedTest
@@ -37,7 +37,7 @@ final class LastingFaultsTest {
     @DisplayName("T7 a state of many parts is fetched over narrow links while others crash")
     @Tag("long")
     void t7LongStateTransfer(Protocol protocol) {
-        happens(protocol, Feature.LARGE_STATE, "replica has fetched a state of many parts");
+        seeds(protocol, Feature.LARGE_STATE).reach(Situation.LARGE_STATE_FETCHED);
     }
 
     @ParameterizedTest
@@ -45,10 +45,7 @@ final class LastingFaultsTest {
     @DisplayName("O1 a client's clock is set back, and with it the ids of its sessions")
     @Tag("long")
     void o1AClientsClockIsSetBack(Protocol protocol) {
-        happens(
-                protocol,
-                Feature.WRONG_CLOCKS,
-                "client opens a session with a lower id, because its clock was set back");
+        seeds(protocol, Feature.WRONG_CLOCKS).reach(Situation.CLIENT_CLOCK_SET_BACK);
     }
 
     @ParameterizedTest

@@ -142,8 +142,7 @@ final class MapRunsTest {
 
         // A run may end before the damage strikes, or before it is noticed.
         long seed = damaging.limit(8)
-                .filter(each ->
-                        simulation.run(each).requireHolds().coverage().of(Situation.MAP_REPAIRED.description()) > 0)
+                .filter(each -> simulation.run(each).requireHolds().coverage().ofMark(Situation.MAP_REPAIRED) > 0)
                 .findFirst()
                 .orElseThrow();
 

@@ -11,6 +11,7 @@ import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.kernel.Randomness;
+import dev.quorate.simulator.situation.Situation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -170,7 +171,7 @@ final class OwnServiceTest {
         int fastReads = 0;
         for (long seed = 0; seed < 6; seed++) {
             SimulationResult result = simulation.run(seed).requireHolds();
-            fastReads += result.coverage().of("read completes without being ordered") > 0 ? 1 : 0;
+            fastReads += result.coverage().ofMark(Situation.FAST_READ) > 0 ? 1 : 0;
         }
         assertThat(fastReads).isPositive();
     }

@@ -130,7 +130,7 @@ public final class Seeds {
         Set<Situation> missed = new TreeSet<>(List.of(situations));
         for (Iterator<SimulationResult> runs = runs().iterator(); !missed.isEmpty() && runs.hasNext(); ) {
             Coverage coverage = runs.next().requireHolds().coverage();
-            missed.removeIf(situation -> coverage.of(situation.description()) > 0);
+            missed.removeIf(situation -> coverage.ofMark(situation) > 0);
         }
         assertThat(missed)
                 .as("the situations that %d runs have missed", maxRuns)

@@ -3,9 +3,11 @@ package dev.quorate.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Protocol;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.RunPlan;
+import dev.quorate.simulator.situation.Situation;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -69,10 +71,7 @@ final class SimulationTest {
                     .coverage());
         }
         for (Fault.Kind kind : Fault.Kind.values()) {
-            requireCounted(
-                    all,
-                    "fault: " + kind.words(),
-                    plan -> plan.faults().stream().anyMatch(fault -> fault.kind() == kind));
+            requireCounted(all, kind.counter(), plan -> plan.faults().stream().anyMatch(fault -> fault.kind() == kind));
         }
         for (ByzantineKind kind : ByzantineKind.values()) {
             if (!kind.isStrategy()) { // See StrategiesTest.
@@ -84,16 +83,16 @@ final class SimulationTest {
             }
         }
         assertThat(all.of("byzantine replica: TWINS")).isPositive();
-        assertThat(all.of("notice: CheckpointStable")).isPositive();
-        assertThat(all.of("notice: Equivocation")).isPositive();
-        assertThat(all.of("notice: ViewEntered")).isPositive();
+        assertThat(all.ofNotices(Notice.CheckpointStable.class)).isPositive();
+        assertThat(all.ofNotices(Notice.Equivocation.class)).isPositive();
+        assertThat(all.ofNotices(Notice.ViewEntered.class)).isPositive();
         assertThat(all.of("store: INTACT")).isPositive();
         assertThat(all.of("store: LOST")).isPositive();
-        assertThat(all.of("replica crashes at its disk")).isPositive();
+        assertThat(all.ofMark(Situation.CRASH_AT_DISK)).isPositive();
         assertThat(all.of("replica is closed")).isPositive();
-        assertThat(all.of("notice: ReadyToStop")).isPositive();
-        assertThat(all.of("USIG: was ahead of the store")).isPositive();
-        assertThat(all.of("USIG: a volatile counter is lost")).isPositive();
+        assertThat(all.ofNotices(Notice.ReadyToStop.class)).isPositive();
+        assertThat(all.ofMark(Situation.COUNTER_AHEAD)).isPositive();
+        assertThat(all.ofMark(Situation.COUNTER_LOST)).isPositive();
     }
 
     /** Searches further seeds for what is too rare for the first ones. */

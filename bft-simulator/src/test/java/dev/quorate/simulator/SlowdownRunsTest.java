@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.message.MinNewView;
 import dev.quorate.core.message.ReqViewChange;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.simulator.broken.BrokenCores;
 import dev.quorate.simulator.byzantine.ByzantineKind;
+import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.situation.Situation;
 import dev.quorate.testing.FirstCasesInGate;
@@ -42,7 +44,8 @@ final class SlowdownRunsTest {
             Seeds.of(on(protocol))
                     .withLiar(0, kind)
                     .maxRuns(3)
-                    .firstCounting("notice: ClientComplains", "notice: ViewEntered");
+                    .first(run -> run.coverage().ofNotices(Notice.ClientComplains.class) > 0
+                            && run.coverage().ofNotices(Notice.ViewEntered.class) > 0);
         }
     }
 
@@ -124,7 +127,7 @@ final class SlowdownRunsTest {
 
         assertThat(stalling.maxRuns(10)
                         .runs()
-                        .map(run -> run.requireHolds().coverage().of("fault: stalled USIG")))
+                        .map(run -> run.requireHolds().coverage().of(Fault.Kind.STALLED_USIG.counter())))
                 .hasSize(10)
                 .containsOnly(1L);
     }

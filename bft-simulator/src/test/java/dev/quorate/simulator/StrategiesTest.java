@@ -15,6 +15,7 @@ import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaUsig;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.smr.ReplicaProtocol;
 import dev.quorate.simulator.broken.BrokenCores;
@@ -82,7 +83,7 @@ final class StrategiesTest {
     void aPrimaryIsReplacedForIt(ByzantineKind kind) {
         Coverage coverage = run(on(Protocol.MINBFT), kind).requireHolds().coverage();
 
-        assertThat(coverage.of("notice: ViewEntered")).isPositive();
+        assertThat(coverage.ofNotices(Notice.ViewEntered.class)).isPositive();
     }
 
     @Test
@@ -96,7 +97,7 @@ final class StrategiesTest {
                 .requireHolds()
                 .coverage();
 
-        assertThat(coverage.of("notice: ViewEntered")).isPositive();
+        assertThat(coverage.ofNotices(Notice.ViewEntered.class)).isPositive();
     }
 
     @Test

@@ -12,6 +12,7 @@ import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.simulator.fault.FaultyReplica;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.CoreFactory;
+import dev.quorate.simulator.situation.Situation;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,8 +64,8 @@ final class WatchRunsTest {
 
         SimulationResult result = simulation.run(deceived.seed().value()).requireHolds();
 
-        assertThat(result.coverage().of("watch reports changes")).isPositive();
-        assertThat(result.coverage().of("watch reports a gap")).isZero();
+        assertThat(result.coverage().ofMark(Situation.WATCH_REPORTS_CHANGES)).isPositive();
+        assertThat(result.coverage().ofMark(Situation.WATCH_REPORTS_GAP)).isZero();
         assertThat(result.replay()).contains("--with map,watches");
         assertThat(deceived.violation())
                 .hasValueSatisfying(

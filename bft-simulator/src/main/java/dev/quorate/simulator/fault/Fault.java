@@ -109,6 +109,11 @@ public record Fault(
             return words;
         }
 
+        /** The name under which a run's coverage counts faults of this kind. */
+        public String counter() {
+            return "fault: " + words;
+        }
+
         /** Whether it hits links rather than replicas. */
         public boolean isOfNetwork() {
             return switch (this) {

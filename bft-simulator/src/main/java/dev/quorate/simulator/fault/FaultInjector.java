@@ -9,6 +9,7 @@ import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.node.service.ErraticPredictor;
 import dev.quorate.simulator.node.service.ErraticService;
+import dev.quorate.simulator.situation.Situation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -88,7 +89,7 @@ public final class FaultInjector {
     /** Begins a fault now, even after the others have healed. */
     public void strike(Fault fault) {
         active.add(fault);
-        world.note("fault: " + fault.kind().words(), fault, "begins");
+        world.note(fault.kind().counter(), fault, "begins");
         begin(fault);
         if (fault.heals()) {
             world.scheduler().after(fault.durationNanos(), () -> {
@@ -286,7 +287,7 @@ public final class FaultInjector {
             within(fault, this::join);
         } else {
             broken.add(fault);
-            world.coverage().count("link breaks and comes back");
+            world.situations().reached(Situation.LINK_FLAPS);
             within(fault, this::part);
         }
         long next = random.skewed(1_000_000, fault.strength() * 1_000_000L);

@@ -288,7 +288,7 @@ final class EpochRun implements Network {
 
     @Override
     public void end() {
-        world.note("epoch ends", replica.id(), "ends its epoch");
+        world.note(Situation.EPOCH_ENDED, replica.id(), "ends its epoch");
     }
 
     @Override

@@ -557,7 +557,7 @@ public final class SimReplica implements SimNetwork.Node {
 
     /** It cannot go on. */
     void stop(String reason) {
-        world.note("replica stops", id, "stops: " + reason);
+        world.note(Situation.REPLICA_STOPPED, id, "stops: " + reason);
         end(Ending.KILLED);
     }
 

@@ -10,6 +10,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.Versions;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.runtime.ReplicaCore;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.Peer;
@@ -35,6 +36,7 @@ import dev.quorate.simulator.node.Outbox;
 import dev.quorate.simulator.node.Places;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
+import dev.quorate.simulator.situation.Situation;
 import dev.quorate.usig.Usig;
 import dev.quorate.usig.UsigDurability;
 import dev.quorate.usig.UsigIdentity;
@@ -379,6 +381,16 @@ public final class Scenario {
     /** Returns how often an event has occurred; see {@link dev.quorate.simulator.Coverage}. */
     public long count(String what) {
         return world.coverage().of(what);
+    }
+
+    /** Returns how often a coverage mark was reached. */
+    public long count(Situation situation) {
+        return world.coverage().ofMark(situation);
+    }
+
+    /** Returns how often replicas gave a notice of this type. */
+    public long count(Class<? extends Notice> notice) {
+        return world.coverage().ofNotices(notice);
     }
 
     /** Describes the most recent events, one per line. */

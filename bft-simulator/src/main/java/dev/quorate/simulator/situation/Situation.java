@@ -186,7 +186,13 @@ public enum Situation {
     CLIENT_CLOCK_SET_BACK("client opens a session with a lower id, because its clock was set back"),
     CLIENT_REMOVED("client was removed"),
 
-    // --- corners for which tests set up their own runs
+    // --- events that only tests look up, in runs of their own
+
+    LINK_FLAPS("link breaks and comes back", null, false),
+    EPOCH_ENDED("epoch ends", null, false),
+    REPLICA_STOPPED("replica stops", null, false),
+    WATCH_REPORTS_CHANGES("watch reports changes", null, false),
+    WATCH_REPORTS_GAP("watch reports a gap", null, false),
     SPLIT_ENDED("split has ended", null, false),
     CLOCK_WAIT_SKIPPED("skipped wait for the clocks", null, false),
     BACKUP_OUTLASTS_EPOCH("backup outlasts its epoch", null, false),

@@ -32,6 +32,7 @@ import dev.quorate.simulator.node.NodeTiming;
 import dev.quorate.simulator.node.Outbox;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
+import dev.quorate.simulator.situation.Situation;
 import dev.quorate.usig.UsigDurability;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -170,7 +171,7 @@ final class Testbed {
         while (goesOn && !condition.getAsBoolean()) {
             goesOn = world.scheduler().step(deadlineNanos) && world.violation().isEmpty();
         }
-        if (world.violation().isPresent() || world.coverage().of("replica stops") > 0) {
+        if (world.violation().isPresent() || world.coverage().ofMark(Situation.REPLICA_STOPPED) > 0) {
             throw new IllegalStateException(
                     world.violation().map(Violation::explanation).orElse("a replica has stopped"));
         }

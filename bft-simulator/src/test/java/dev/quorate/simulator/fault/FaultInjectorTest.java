@@ -157,7 +157,7 @@ final class FaultInjectorTest {
         entersEpoch(0);
         entersEpoch(3);
 
-        assertThat(world.coverage().of("fault: partition")).isZero();
+        assertThat(world.coverage().of(Fault.Kind.PARTITION.counter())).isZero();
     }
 
     private void armPartitionAtSecondEpochEntered() {

@@ -21,6 +21,7 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Result.Outcome;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.simulator.node.CoreFactory;
 import dev.quorate.simulator.node.Ending;
@@ -104,7 +105,7 @@ public final class ClientScripts {
         scenario.runUntil(scenario.client(0)::isIdle, LATER);
         away.open();
         finish(scenario, protocol);
-        assertThat(scenario.count("notice: StateTransferFinished")).isPositive();
+        assertThat(scenario.count(Notice.StateTransferFinished.class)).isPositive();
         for (int replica : all(protocol)) {
             scenario.replica(replica).crash(Ending.POWER_LOST);
             scenario.restart(replica);

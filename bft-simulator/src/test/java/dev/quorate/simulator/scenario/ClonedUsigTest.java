@@ -8,6 +8,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import java.time.Duration;
@@ -56,6 +57,6 @@ final class ClonedUsigTest {
         primary.send(other, 1);
 
         scenario.runFor(Duration.ofSeconds(1));
-        assertThat(scenario.count("notice: Equivocation")).isPositive();
+        assertThat(scenario.count(Notice.Equivocation.class)).isPositive();
     }
 }

@@ -28,6 +28,7 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.node.CoreFactory;
 import dev.quorate.simulator.node.Ending;
+import dev.quorate.simulator.situation.Situation;
 import dev.quorate.usig.UsigDurability;
 import java.time.Duration;
 import java.util.List;
@@ -306,7 +307,7 @@ public final class CrashScripts {
             scenario.runUntil(scenario.client(0)::isIdle, LATER);
         }
         finish(scenario, protocol);
-        assertThat(scenario.count("USIG: was ahead of the store") > 0).isEqualTo(durability == UsigDurability.DURABLE);
+        assertThat(scenario.count(Situation.COUNTER_AHEAD) > 0).isEqualTo(durability == UsigDurability.DURABLE);
     }
 
     /** A7: what was committed at one replica survives, though all others that prepared it have restarted. */

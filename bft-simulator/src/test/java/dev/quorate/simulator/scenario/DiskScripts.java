@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.core.View;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.simulator.disk.SimulatedDisk;
 import dev.quorate.simulator.node.CoreFactory;
 import dev.quorate.simulator.node.Ending;
@@ -108,7 +109,7 @@ public final class DiskScripts {
         scenario.restart(VICTIM);
         assertThat(scenario.count("store: LOST")).isEqualTo(1);
         execute(scenario, 6);
-        scenario.runUntil(() -> scenario.count("notice: Rejoined") == 1, LATER);
+        scenario.runUntil(() -> scenario.count(Notice.Rejoined.class) == 1, LATER);
         execute(scenario, 6);
         finish(scenario, protocol);
     }
@@ -136,7 +137,7 @@ public final class DiskScripts {
             assertThat(scenario.count("store: LOST")).isEqualTo(i + 1L);
             execute(scenario, 6);
             int rejoined = i + 1;
-            scenario.runUntil(() -> scenario.count("notice: Rejoined") == rejoined, LATER);
+            scenario.runUntil(() -> scenario.count(Notice.Rejoined.class) == rejoined, LATER);
             finish(scenario, protocol);
         }
         assertThat(scenario.count("store: LOST")).isEqualTo(replicas(protocol));
@@ -154,7 +155,7 @@ public final class DiskScripts {
             scenario.restart(i);
         }
         ask(scenario, 1);
-        scenario.runUntil(() -> scenario.count("notice: TooManyRejoin") > 0, LATER);
+        scenario.runUntil(() -> scenario.count(Notice.TooManyRejoin.class) > 0, LATER);
         scenario.runFor(Duration.ofSeconds(30));
         assertThat(scenario.client(0).isIdle()).isFalse();
         assertThat(scenario.count("store: LOST")).isEqualTo(replicas(protocol));
@@ -211,7 +212,7 @@ public final class DiskScripts {
         execute(scenario, 6);
         finish(scenario, protocol);
         assertThat(scenario.count("store: LOST")).isZero();
-        assertThat(scenario.count("notice: StateTransferFinished")).isPositive();
+        assertThat(scenario.count(Notice.StateTransferFinished.class)).isPositive();
     }
 
     /** D7: what says how far the log was reported, or whose it is, is damaged. */

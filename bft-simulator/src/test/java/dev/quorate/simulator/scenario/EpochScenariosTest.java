@@ -16,6 +16,7 @@ import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.ViewChange;
 import dev.quorate.simulator.node.Ending;
 import dev.quorate.simulator.node.Places;
+import dev.quorate.simulator.situation.Situation;
 import dev.quorate.testing.FirstCasesInGate;
 import java.time.Duration;
 import java.util.List;
@@ -52,7 +53,7 @@ class EpochScenariosTest {
         catchUp(0, 4);
 
         assertThat(cluster.config(4)).isEqualTo(next);
-        assertThat(cluster.count("replica has fetched a state of many parts")).isZero();
+        assertThat(cluster.count(Situation.LARGE_STATE_FETCHED)).isZero();
     }
 
     @Test
@@ -67,7 +68,7 @@ class EpochScenariosTest {
         assertThat(next.n()).isEqualTo(4);
         assertThat(next.replica(new ReplicaId(3)).port()).isEqualTo(Places.portOf(4));
         cluster.runUntil(() -> !cluster.replica(1).isUp(), SOON);
-        assertThat(cluster.count("replica was removed")).isEqualTo(1);
+        assertThat(cluster.count(Situation.REPLICA_REMOVED)).isEqualTo(1);
     }
 
     @Test

@@ -9,9 +9,11 @@ import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.simulator.node.CoreFactory;
 import dev.quorate.simulator.node.Ending;
+import dev.quorate.simulator.situation.Situation;
 import dev.quorate.usig.UsigDurability;
 import java.time.Duration;
 import java.util.Optional;
@@ -94,7 +96,7 @@ public final class MinBftScripts {
         scenario.replica(4).crash(Ending.KILLED);
         scenario.replica(1).crash(Ending.POWER_LOST);
         scenario.replica(1).restart(false);
-        scenario.runUntil(() -> scenario.count("notice: Rejoined") == 1, LATER);
+        scenario.runUntil(() -> scenario.count(Notice.Rejoined.class) == 1, LATER);
         Valve silent = scenario.lose(Flow.all().across(0));
         invoke(scenario, 10);
         assertThat(scenario.status(1).view()).isEqualTo(new View(1));
@@ -138,13 +140,13 @@ public final class MinBftScripts {
                 three().usig(1, UsigDurability.VOLATILE).cores(cores).start();
         invoke(scenario, 10);
         for (int life = 2; life <= 3; life++) {
-            long before = scenario.count("notice: Rejoined");
+            long before = scenario.count(Notice.Rejoined.class);
             scenario.replica(1).crash(Ending.KILLED);
             scenario.runFor(SOON);
             scenario.restart(1);
-            assertThat(scenario.count("USIG: a volatile counter is lost")).isEqualTo(life - 1);
+            assertThat(scenario.count(Situation.COUNTER_LOST)).isEqualTo(life - 1);
             invoke(scenario, 1);
-            scenario.runUntil(() -> scenario.count("notice: Rejoined") > before, LATER);
+            scenario.runUntil(() -> scenario.count(Notice.Rejoined.class) > before, LATER);
         }
 
         // Its log has what 1 said with three USIGs.
@@ -169,9 +171,9 @@ public final class MinBftScripts {
         scenario.restart(2);
         scenario.client(0).invoke("add x 1");
 
-        scenario.runUntil(() -> scenario.count("notice: TooManyRejoin") > 0, LATER);
+        scenario.runUntil(() -> scenario.count(Notice.TooManyRejoin.class) > 0, LATER);
         scenario.runFor(LATER);
-        assertThat(scenario.count("notice: Rejoined")).isZero();
+        assertThat(scenario.count(Notice.Rejoined.class)).isZero();
         assertThat(scenario.client(0).results()).hasSize(10);
     }
 

@@ -66,7 +66,7 @@ final class OneSyncScenariosTest {
     }
 
     private long count(Situation situation) {
-        return scenario.count(situation.description());
+        return scenario.count(situation);
     }
 
     private Batch batch(long number, String operation) {

@@ -22,10 +22,12 @@ import dev.quorate.core.message.MinStatus;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.runtime.ClientCore;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.simulator.check.Tenures;
 import dev.quorate.simulator.node.SimReplica;
+import dev.quorate.simulator.situation.Situation;
 import dev.quorate.usig.UsigDurability;
 import java.time.Duration;
 import java.util.List;
@@ -136,15 +138,15 @@ final class PlayingForTimeTest {
         all.forEach(SimReplica::hangService);
         scenario.client(0).invoke("put x 1");
         scenario.runFor(TIMEOUT.multipliedBy(2));
-        assertThat(scenario.count("notice: PrimarySuspected")).isZero();
+        assertThat(scenario.count(Notice.PrimarySuspected.class)).isZero();
         scenario.runFor(TIMEOUT.multipliedBy(4));
         assertThat(all)
                 .allMatch(replica -> replica.status().orElseThrow().view().number() <= 1);
-        assertThat(scenario.count("epoch ends")).isZero();
+        assertThat(scenario.count(Situation.EPOCH_ENDED)).isZero();
         all.forEach(SimReplica::resumeService);
         scenario.runUntil(scenario.client(0)::isIdle, TIMEOUT.multipliedBy(3));
 
-        assertThat(scenario.count("epoch ends")).isEqualTo(config.n());
+        assertThat(scenario.count(Situation.EPOCH_ENDED)).isEqualTo(config.n());
     }
 
     @Test

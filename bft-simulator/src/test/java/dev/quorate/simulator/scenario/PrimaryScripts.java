@@ -16,6 +16,7 @@ import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.byzantine.HalfBelieved;
@@ -201,7 +202,7 @@ public final class PrimaryScripts {
 
         scenario.runUntil(() -> client.results().size() == 1, LATER);
         assertThat(client.results().get(1L)).isEqualTo("1");
-        assertThat(scenario.count("notice: Equivocation")).isPositive();
+        assertThat(scenario.count(Notice.Equivocation.class)).isPositive();
     }
 
     /** P9: a batch of more requests than are allowed is nobody's business, and its primary is replaced. */

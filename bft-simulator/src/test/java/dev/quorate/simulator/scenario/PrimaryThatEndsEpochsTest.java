@@ -11,6 +11,7 @@ import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Rejoin;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
@@ -70,7 +71,7 @@ class PrimaryThatEndsEpochsTest {
                         SECONDS,
                         cluster.config(1).epoch(),
                         cluster.status(1).view(),
-                        cluster.count("notice: PrimarySuspected"))
+                        cluster.count(Notice.PrimarySuspected.class))
                 .containsExactly("ok");
     }
 

@@ -16,6 +16,7 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaUsig;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.simulator.network.LinkConditions;
@@ -131,7 +132,7 @@ final class ReplayedChangeTest {
                     first,
                     ClusterChange.of(first).raiseServiceVersion().next(),
                     scenario.members().replicas());
-            for (int millis = 0; millis < 60_000 && scenario.count("notice: Rejoined") < loss; millis += 10) {
+            for (int millis = 0; millis < 60_000 && scenario.count(Notice.Rejoined.class) < loss; millis += 10) {
                 ClusterConfig config = scenario.config(0);
                 if (linkMillis > 100 && scenario.client(0).isIdle()) {
                     scenario.client(0).invoke("call");
@@ -152,10 +153,10 @@ final class ReplayedChangeTest {
                 }
                 scenario.runFor(Duration.ofMillis(10));
             }
-            assertThat(scenario.count("notice: Rejoined"))
+            assertThat(scenario.count(Notice.Rejoined.class))
                     .as(
                             "rejoins in %s; REJOINs executed: %d",
-                            scenario.config(0).epoch(), scenario.count("notice: RejoinExecuted"))
+                            scenario.config(0).epoch(), scenario.count(Notice.RejoinExecuted.class))
                     .isEqualTo(loss);
         }
     }

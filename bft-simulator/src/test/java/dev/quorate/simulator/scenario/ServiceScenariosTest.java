@@ -21,6 +21,7 @@ import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Result.Outcome;
 import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaUsig;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.simulator.node.CoreFactory;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -122,7 +123,7 @@ final class ServiceScenariosTest {
         }
         // Errors are kept with the state like any other result, and all replicas vouch for the same one.
         scenario.runUntil(() -> scenario.status(0).stable().value() >= 20, LATER);
-        assertThat(scenario.count("notice: Diverged")).isZero();
+        assertThat(scenario.count(Notice.Diverged.class)).isZero();
     }
 
     @ParameterizedTest

@@ -14,6 +14,7 @@ import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.StatePart;
 import dev.quorate.core.message.Status;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
@@ -82,7 +83,7 @@ public final class StateScripts {
         execute(scenario, 40);
 
         scenario.runUntil(() -> scenario.status(1).stable().value() >= 40, SOON);
-        assertThat(scenario.count("notice: Diverged")).isZero();
+        assertThat(scenario.count(Notice.Diverged.class)).isZero();
     }
 
     /** G3: more replicas than are tolerated vouch for a state that nobody has: nothing gets beyond the window. */
@@ -103,26 +104,27 @@ public final class StateScripts {
         scenario.runFor(Duration.ofMinutes(1));
         assertThat(client.results()).hasSize(8);
         // Both correct replicas say so, every twenty status intervals.
-        assertThat(scenario.count("notice: CheckpointsStall")).isBetween(4L, 120L);
+        assertThat(scenario.count(Notice.CheckpointsStall.class)).isBetween(4L, 120L);
         assertThat(scenario.status(0).stable()).isEqualTo(SequenceNumber.ZERO);
-        assertThat(scenario.count("notice: Diverged")).isZero();
+        assertThat(scenario.count(Notice.Diverged.class)).isZero();
     }
 
     /** G3: no CHECKPOINT arrives, and the window is used up; that is said, and once they arrive it goes on. */
     public static void g3NoCheckpoints(Protocol protocol, CoreFactory cores) {
         Scenario scenario = CrashScripts.small(protocol, cores).start();
         execute(scenario, 20);
-        assertThat(scenario.count("notice: CheckpointsStall")).isZero();
+        assertThat(scenario.count(Notice.CheckpointsStall.class)).isZero();
         Valve lost = scenario.lose(Flow.of(Checkpoint.class));
         CrashScripts.ask(scenario, 20);
-        scenario.runUntil(() -> scenario.count("notice: CheckpointsStall") >= CrashScripts.replicas(protocol), LATER);
+        scenario.runUntil(
+                () -> scenario.count(Notice.CheckpointsStall.class) >= CrashScripts.replicas(protocol), LATER);
         assertThat(scenario.client(0).isIdle()).isFalse();
 
         lost.open();
         CrashScripts.finish(scenario, protocol);
-        long said = scenario.count("notice: CheckpointsStall");
+        long said = scenario.count(Notice.CheckpointsStall.class);
         scenario.runFor(Duration.ofMinutes(1));
-        assertThat(scenario.count("notice: CheckpointsStall")).isEqualTo(said);
+        assertThat(scenario.count(Notice.CheckpointsStall.class)).isEqualTo(said);
     }
 
     /** G4: five thousand requests while a replica is down; what the others keep does not grow, and it catches up. */
@@ -139,7 +141,7 @@ public final class StateScripts {
 
         down.open();
         runUntilEqual(scenario, last, 0);
-        assertThat(scenario.count("notice: StateTransferFinished")).isPositive();
+        assertThat(scenario.count(Notice.StateTransferFinished.class)).isPositive();
     }
 
     /** T1: a replica that lags beyond what the others keep is needed for the quorum. */
@@ -169,7 +171,7 @@ public final class StateScripts {
         }
 
         runUntilEqual(scenario, 1, 0);
-        assertThat(scenario.count("notice: StateTransferStarted")).isZero();
+        assertThat(scenario.count(Notice.StateTransferStarted.class)).isZero();
         assertThat(scenario.status(0).view()).isEqualTo(View.ZERO);
     }
 
@@ -315,6 +317,6 @@ public final class StateScripts {
             link.open();
         }
 
-        assertThat(scenario.count("notice: StateTransferFinished")).isPositive();
+        assertThat(scenario.count(Notice.StateTransferFinished.class)).isPositive();
     }
 }

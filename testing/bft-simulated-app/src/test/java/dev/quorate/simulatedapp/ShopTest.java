@@ -80,7 +80,7 @@ class ShopTest {
         List<Situation> missed = new ArrayList<>(List.of(situations));
         for (int seed = 0; seed < 20 && !missed.isEmpty(); seed++) {
             SimulationResult run = simulation.run(seed).requireHolds();
-            missed.removeIf(situation -> run.coverage().of(situation.description()) > 0);
+            missed.removeIf(situation -> run.coverage().ofMark(situation) > 0);
         }
         assertThat(missed).isEmpty();
     }

@@ -345,8 +345,11 @@ public final class SessionRun {
                 receipted(done);
             } else if (outcome instanceof ClientEffect.Watched watched) {
                 MapChanges told = watched.changes();
-                String news = told.changes().isEmpty() ? "nothing" : "changes";
-                world.coverage().count("watch reports " + (told.hasGap() ? "a gap" : news));
+                if (told.hasGap()) {
+                    world.situations().reached(Situation.WATCH_REPORTS_GAP);
+                } else if (!told.changes().isEmpty()) {
+                    world.situations().reached(Situation.WATCH_REPORTS_CHANGES);
+                }
                 listener.watched(watched.ticket(), told);
             } else if (outcome instanceof ClientEffect.Fail fail) {
                 world.coverage().count("invocation fails: " + fail.reason());
