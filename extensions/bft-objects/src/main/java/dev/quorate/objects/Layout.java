@@ -57,19 +57,11 @@ final class Layout<K, V> {
         this.name = name;
         this.shape = Shape.generic(kind.getSimpleName(), List.of(Shape.of(keyType), Shape.of(values)));
         this.keyType = keyType;
-        this.keys = keysOf(keyType);
+        this.keys = KeyCodec.of(keyType);
         this.values = values;
         this.id = digest(name + " " + keyType.shape(), ObjectFormat.ID_BYTES);
         this.prefix = join(new byte[] {ObjectFormat.ENTRY}, id, new byte[1]);
         this.version = versionOf(declaration());
-    }
-
-    private static KeyCodec keysOf(Codec<Object> type) {
-        try {
-            return KeyCodec.of(type);
-        } catch (UnfitException e) {
-            throw new UnfitException(e.getMessage() + ". The integers are byte, short, int and long");
-        }
     }
 
     private static byte[] digest(String text, int length) {

@@ -59,7 +59,12 @@ final class Tables {
                 kind == StoredSet.class || kind == StoredTimers.class ? implied : types[types.length - 1],
                 field,
                 version);
-        return new Layout<>(object + "." + Names.of(field), kind, keys, values);
+        String name = object + "." + Names.of(field);
+        try {
+            return new Layout<>(name, kind, keys, values);
+        } catch (UnfitException unfitKey) {
+            throw new UnfitException(unfitKey.getMessage() + ". The integers are byte, short, int and long");
+        }
     }
 
     /** The table that contains a range of the map; empty if none does. On any thread. */
