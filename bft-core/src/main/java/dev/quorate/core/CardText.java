@@ -21,6 +21,19 @@ import java.util.stream.Collectors;
 /**
  * The text of a {@link Card}: fields of the form {@code label: value} between two markers. No value contains white space,
  * so the reader ignores how mail programs and editors wrap, indent and quote the lines.
+ *
+ * <p>A card has at most 256 KiB. Its markers are the lines {@code BEGIN-QUORATE-CARD} and {@code END-QUORATE-CARD}. White space
+ * and {@code >} within a value are ignored.
+ *
+ * <ul>
+ *   <li>{@code format}: 1.
+ *   <li>{@code name}, {@code signatures}, {@code address}: the party's name, the signature scheme, and the replica's address.
+ *   <li>{@code replica-key}, {@code client-key}, {@code admin-key}: public keys in hexadecimal; at least one.
+ *   <li>{@code usig}, {@code usig-settings}: the USIG's identity in hexadecimal, and its settings as a URL query string.
+ *   <li>{@code usig-evidence}: optional proof of where the USIG runs, in hexadecimal, which {@code kv usig challenge} checks.
+ *   <li>{@code replica-signature}, {@code client-signature}, {@code admin-signature}: each key's signature over the string
+ *       {@code quorate-card}, a zero byte, and one {@code label: value} line for each field above.
+ * </ul>
  */
 final class CardText {
     static final int MAX_BYTES = 256 << 10;

@@ -25,6 +25,34 @@ import java.util.function.Supplier;
 /**
  * One run: a phase with faults, in which everything has to be safe; then the faults heal, except those of the faulty
  * replicas and clients, and everything has to finish.
+ *
+ * <p>These phases follow, in every run unless noted. All times are virtual.
+ *
+ * <ul>
+ *   <li>Last calls: clients finish, and some call ends at least every 60 seconds.
+ *   <li>All tenures (playing for time): calls complete until each replica could have been the primary, and the first one again.
+ *   <li>Sustained load (with strategies): every client gets results, and every store returns within its bound.
+ *   <li>Liars stop (with attackers): correct replicas finish the remaining calls alone.
+ *   <li>Timers: due timers fire without any calls. Backups tolerate an overdue timer for {@code maxClockSkewMillis}, so the
+ *       run advances the wall clocks after 20 idle seconds.
+ *   <li>Catch-up: every reconfiguration takes effect, and replicas then reach one position within 20 seconds. One that knows no
+ *       correct member first gets the current configuration.
+ *   <li>Repairs: diverged or damaged replicas repair themselves and those without a store rejoin, unless they cannot start or
+ *       their links or clock stay broken.
+ *   <li>Watchers: watches reach the executed position.
+ *   <li>Backups (with backups): several succeed in a row, starting over only if the epoch ends. Those taken during the faults may
+ *       fail.
+ *   <li>Truncation: disks shed their garbage within 20 seconds.
+ *   <li>Idle cluster (with attackers or USIG budgets, and some others): replicas become {@code quiet}.
+ *   <li>Spent budgets (with USIG budgets): calls wait, and complete once the budgets are raised.
+ *   <li>Removal (unless mild): a replica that missed its removal stops.
+ *   <li>Health under load (some, unless mild): within a minute, all replicas stay ready under load for a grace period. Then one
+ *       service hangs, and its replica must not be ready.
+ *   <li>Outage (some, unless mild): health reflects crashed replicas, cut links or a wrong clock.
+ * </ul>
+ *
+ * <p>Wherever work has 60 seconds, each faulty replica adds 17 times {@code viewTimeoutMillis}, the difference between a long
+ * tenure and a short one. Repairs also allow for the growing delay of a replica that has lost its store repeatedly.
  */
 final class Run {
     private static final long SECOND = 1_000_000_000;

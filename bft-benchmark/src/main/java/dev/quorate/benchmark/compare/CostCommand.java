@@ -20,7 +20,27 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code compare-cost}. */
+/**
+ * The command {@code compare-cost}.
+ *
+ * <p>On two cores with a load average of 10 to 30, identical builds differed by at most 0.5 %. The errors were 1 to 4 % for CPU
+ * time, and under 1 % for allocation. A planted 8 % of CPU time measured 1.089 ± 0.017. On a machine that busy, one load takes up
+ * to ten minutes.
+ *
+ * <p>The method has limits:
+ *
+ * <ul>
+ *   <li>Background work counts, too. A busy machine has more of it per write, which dilutes a difference: there, a planted cost
+ *       shrank from 10 % to 8 % as the load rose.
+ *   <li>Unlike deployed replicas, these use only the C1 compiler, because C2 needs minutes to warm up. For a change that relies
+ *       on inlining, intrinsics or escape analysis, add {@code --c2 --warmup-rounds 200}.
+ *   <li>It measures only the normal case. Primary trials are off, and retransmissions and view changes wait 10 s, so that a busy
+ *       machine does not trigger them.
+ *   <li>It does not count waiting, the JIT compilers, the garbage collector, or threads that start and end within a round.
+ *   <li>The interval covers the noise within a run, but not differences between starts of a JVM. Repeat a run that is close to
+ *       the limit.
+ * </ul>
+ */
 @Command(
         name = "compare-cost",
         sortOptions = false,

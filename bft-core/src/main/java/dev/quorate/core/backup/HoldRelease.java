@@ -12,7 +12,8 @@ import java.util.TreeSet;
 
 /**
  * Ends the holds of a backup. A replica that executes the next backup's request before it has got this one's END holds nothing for
- * the next one, which may then wait for {@code clientTimeoutMillis}. So the client repeats END until {@code n-f} replicas confirm it.
+ * the next one, which may then wait for {@code clientTimeoutMillis}. So the client repeats END until {@code n-f} replicas confirm it,
+ * for up to a quarter of that timeout. The next backup then finds at least {@code n-2f} correct replicas free.
  */
 final class HoldRelease {
     /** The file is complete, so the client waits only for this fraction of its timeout. */

@@ -6,6 +6,9 @@ import java.util.function.IntSupplier;
  * Bounds the calls that a session has in flight by the memory that their answers take at the replicas. An answer's size is not known
  * in advance, so each call counts with the mean of the recent ones. That says little about a sudden burst, which therefore gets a
  * slow start.
+ *
+ * <p>The budget is 16 MiB. Slow start begins at 64 calls, because results that exceed {@code keptResultBytes} before they are
+ * fetched are lost.
  */
 final class AnswerBudget {
     private static final int BYTES = 16 << 20;

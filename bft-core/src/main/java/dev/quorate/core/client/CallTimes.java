@@ -11,6 +11,23 @@ import java.util.TreeMap;
 /**
  * A session's clock, its latency estimates, and the timeouts derived from them. Every estimate expires. A single backup
  * can affect them only through the bounded wait for a large result. All times are in nanoseconds.
+ *
+ * <p>What a session waits for, for how long, and what it does next:
+ *
+ * <ul>
+ *   <li>A result: the longer of twice the usual latency, and twice the work allowance plus four round trips. At least
+ *       {@code clientRetryMillis}, at most half of {@code clientTimeoutMillis}. It then asks all replicas, doubling the interval
+ *       up to 8 times {@code clientRetryMillis}.
+ *   <li>The body of a large result: a hedge. It then asks the other replicas in turn, first those that replied.
+ *   <li>A fast read's first {@code n-f} answers: as for a result. It then asks again; no replica runs the read twice.
+ *   <li>Its last {@code f} answers: a hedge, except for replicas that were late and have been silent since. It then has the read
+ *       ordered. While fast reads keep failing, up to 63 in 64 are ordered right away.
+ *   <li>The last {@code f} answers to a watch poll: a hedge. It then continues without them.
+ *   <li>A proof: two hedges, doubling. It then asks the next replica.
+ * </ul>
+ *
+ * <p>Since a measurement may span an outage, it can raise a timeout only to 8 times {@code clientRetryMillis}. After two
+ * consecutive slow ordered calls that did not overlap, the cap becomes twice the shorter one.
  */
 final class CallTimes {
     /** A call takes five hops, and a hop between replicas may take as long as the client's whole round trip. */

@@ -27,6 +27,10 @@ import java.util.TreeMap;
  * offers those that exceed it. The session fetches an offered answer only while its call waits for it, and from only one replica at a
  * time. All times are in nanoseconds.
  *
+ * <p>The client finishes what it has begun, then takes the earliest deadline that it can still meet. Of several offers for one
+ * result or proof, it fetches one, and switches only to a replica that would finish in less than half the time. Nobody waits for
+ * a replica's second offer.
+ *
  * <p>Bound: one offer from each replica for each open call.
  */
 final class Downloads {

@@ -12,8 +12,32 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The file of a {@link JournalEngine}, open for appending. It has two copies of a {@link Head}, and then one group of entries for
- * each write, as in the log. docs/internals/storage-format.md describes it.
+ * The file of a {@link JournalEngine}, open for appending. The store's directory may hold:
+ *
+ * <ul>
+ *   <li>{@code map-journal}: every write since the file was last rewritten.
+ *   <li>{@code map-journal.next}: a rewrite in progress; deleted at the next start.
+ *   <li>{@code map-journal.old}: a {@code map-journal} that was set aside; deleted after the repair.
+ * </ul>
+ *
+ * <p>{@code map-journal} starts with two 4,096-byte blocks, written alternately after each sync. The higher length wins. Sizes
+ * are in bytes:
+ *
+ * <pre>
+ * "quorateJ" (8) | version 1 (4) | random id (4) | synced length of the file (8) | zeros | CRC32C (4)
+ * </pre>
+ *
+ * <p>Each write follows as a block-aligned group of entries, valid only if complete. Entries use the log's record format, except
+ * that:
+ *
+ * <ul>
+ *   <li>The payload is the key and then the value. The sequence number is the key's length, or -1 for a deletion.
+ *   <li>The field for the reported length holds the file's random id.
+ *   <li>The header's checksum has no salt and the segment number 0, so entries can be salvaged without the first two blocks.
+ * </ul>
+ *
+ * <p>The file is rewritten in key order when it exceeds twice its live records plus one log segment, and at startup if anything
+ * follows the synced length.
  */
 final class Journal implements Closeable {
     /** Where the first group begins. */

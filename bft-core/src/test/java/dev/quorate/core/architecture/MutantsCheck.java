@@ -20,7 +20,20 @@ import org.junit.jupiter.api.Test;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
-/** Judges the reports of PIT. Only the profile {@code mutants} runs it: see docs/internals/simulator.md. */
+/**
+ * Judges the reports of PIT. Only the profile {@code mutants} runs it: see docs/internals/simulator.md.
+ *
+ * <p>The mutators are PIT's {@code DEFAULTS}, plus {@code REMOVE_CONDITIONALS} in validation, so that each condition there is
+ * forced both ways. Expect survivors in timers, retransmission and wiring, because the simulator and other modules' tests do not
+ * take part, and {@code client} gets only its own tests.
+ *
+ * <p>Each line of {@code surviving-mutants.txt} gives a class, method, mutator and reason, and exempts a fixed number of
+ * survivors.
+ *
+ * <p>A survivor runs every test that reaches it, so PIT skips properties and {@code @Tag("slow")}, which the gate still runs. Use
+ * that tag above about a third of a second. Never keep a validator or replica in a static field, where it would leak into the
+ * next mutant.
+ */
 class MutantsCheck {
     private static final double LOWEST_PERCENT = 93;
     private static final Path REASONS = Path.of("surviving-mutants.txt");

@@ -21,6 +21,24 @@ import java.util.function.Predicate;
 /**
  * Checks {@code true-health}: compares what a correct replica reports with what the simulation knows. Replicas are named by their
  * machines, which stay the same across epochs. Not thread-safe.
+ *
+ * <p>Except in mild runs, {@code true-health} probes each replica four times a second, as {@code /ready} and {@code /may-stop}
+ * do, and compares the answers with the frames it really received or handled. Answers may lag by the grace period plus one second
+ * on the slowest clock. During that second, they may also rely on a quorum of an epoch that has just ended.
+ *
+ * <ul>
+ *   <li>Health, working peers and {@code /may-stop} never count a peer that has been silent or rejoining beyond the grace period.
+ *       Sending only CROSS-CHECKs counts as silence.
+ *   <li>A replica is not ready while it rejoins or its service hangs, and not {@code stalled} while it keeps executing.
+ *   <li>In a settled cluster, idle or busy, a replica is ready if a quorum works, and may stop if the other working replicas form
+ *       a quorum.
+ *   <li>From level 4 on, it may stop only if a quorum of the others can hear each other.
+ *   <li>From level 5 on, nobody counts a replica whose clock goes wrong in an idle cluster.
+ * </ul>
+ *
+ * <p>Most runs are shorter than the grace period, so some end with an outage that outlasts it. Up to {@code f+1} ready replicas
+ * crash. The rest must then be ready exactly if they form a quorum, and each may stop exactly if the others do. In other outages,
+ * links are cut until only one replica hears all others, and that replica must report that it may not stop.
  */
 public final class HealthChecker {
     private static final long SECOND = 1_000_000_000;

@@ -28,7 +28,33 @@ import java.util.TreeMap;
 
 /**
  * Checks {@code replaces-primary}: on a timely network, a correct client repeats one request or reservation only for a bounded time.
- * Then {@code f+1} correct replicas must have asked for a higher view, and so have left for it. docs/internals/invariants.md derives the bound.
+ * Then {@code f+1} correct replicas must have asked for a higher view, and so have left for it.
+ *
+ * <p>The bound is the sum below. {@code T} is the
+ * view timeout, including the time for eight UIs. After a view change, it is twice the longest time that any correct replica was
+ * prepared to wait for its last NEW-VIEW. The first six terms use the slowest clock, and other clients' load excuses only
+ * queueing time.
+ *
+ * <ul>
+ *   <li>3 {@code T}, or until no correct replica can be in a long tenure, if that is later: complaints count only after the
+ *       primary's tenure.
+ *   <li>3 configured timeouts: any primary can seem busy, and so get time to wind down.
+ *   <li>{@code T}: the view may have to begin first.
+ *   <li>4 {@code clientRetryMillis}, plus half of one per 16 KiB that the client has in flight or reserved: a client allows half
+ *       a retry interval per call, forgives two more, and reviews its calls once per interval.
+ *   <li>Three times what those bytes need beyond half the configured timeout, at {@code 500 KB/(n-1)} per
+ *       {@code clientRetryMillis}; at most 15 configured timeouts: replicas allow for a very large call.
+ *   <li>2 status intervals: replicas count time in ticks.
+ *   <li>16 message delays, each with the longest queueing time: a client allows four round trips and measures one. Then its
+ *       complaint and the view-change requests travel.
+ *   <li>Twice the work for a window and a checkpoint, with a sync per part of a large state: a replica's own disk and service can
+ *       hold up its view change.
+ * </ul>
+ *
+ * <p>The wait begins at the first transmission, and the wait for a new request's turn is judged separately. Either restarts when
+ * {@code f+1} correct replicas reach a higher view, a replica starts, an epoch begins or a fault ends, so endless changes of view
+ * or epoch are left to {@code liveness}. It is not judged during temporary faults, or while client and replicas are in different
+ * epochs.
  */
 public final class PrimaryReplacementChecker {
 

@@ -28,7 +28,16 @@ import java.util.Set;
 
 /**
  * Checks {@code bounded-repeats} on the wire, between correct members, while the links lose nothing and keep their order.
- * docs/internals/invariants.md explains the two bounds.
+ *
+ * <p>It tracks state parts and frames above 16 KiB after the faults heal.
+ * Frames are <i>copies</i> if they bring one receiver the same batch, request, result or part, whatever the sender or
+ * message type. A proposal's stripes together are its first copy. Counting begins afresh with each start, epoch and view.
+ *
+ * <p>At most two copies may be in flight on a link. Without faulty members, later copies may also total no more bytes than the
+ * first copies, plus two of the largest frames per replica. Forwarded requests do not count towards that total after a PBFT
+ * backup has refused a proposal's time or prediction, until that position commits or the view or epoch ends: backups cannot tell
+ * whether the primary holds them. Nor does each peer's first copy of a manifest of up to 16 KiB, because a state transfer asks
+ * all peers for it.
  */
 public final class RepeatsChecker {
     /** Smaller frames may be repeated by a timer. */

@@ -22,7 +22,33 @@ import java.util.stream.Stream;
 
 /**
  * Checks {@code keeps-tenure}: while messages arrive in time, no correct replica skips the view of a correct primary, or leaves it
- * before the tenure is over. docs/internals/invariants.md says which views are judged.
+ * before the tenure is over.
+ *
+ * <p>It measures from the first correct replica reaching a view to the first one leaving it, whether or not the view began. Under
+ * a correct primary, this must last 3 times {@code viewTimeoutMillis}. If all correct replicas are in the view and grant it a
+ * long tenure, the factor is 18: a primary that winds down may resign two timeouts early. Times use the fastest clock, less one
+ * status interval. Two syncs and a round are deducted, because replicas report a step only after recording it.
+ *
+ * <p>Whatever faulty members do, a view is judged if all these conditions hold:
+ *
+ * <ul>
+ *   <li>The run has had no fault, or has been calm since a timeout plus an idle status interval before the view: no temporary
+ *       fault, no frame delayed by one, and no correct replica starting or entering an epoch without its first state. Reason: a
+ *       replica may lag, and its view-change request stays valid for a timeout. A primary without that state resigns.
+ *   <li>The configured timeout covers four status intervals; ten messages, each with a sync, a UI and the longest queueing time;
+ *       executing a checkpoint interval; and the spread of snapshot times. Reason: a shorter timeout rightly expires. Snapshot
+ *       time common to all replicas is no excuse.
+ *   <li>In an epoch's first view, the timeout also covers the last correct replica's late entry, up to the time in the previous
+ *       condition. Reason: a Byzantine replica can withhold the old epoch's last batch while the peers' timers run.
+ *   <li>All correct members are in the newest epoch. Reason: otherwise they may lack a quorum.
+ *   <li>In a rejoin epoch, the view is not among any correct replica's first two. Reason: the first primary has no tenure, and
+ *       the next may have only the remainder of one.
+ *   <li>In the next {@code f} views, the primary is neither the holder of a tenure that a correct replica has inherited, nor one
+ *       of the {@code f} before it. Reason: replicas may disagree on whose turn it is. An earlier holder then only interrupts the
+ *       tenure, and its holder gets the remainder. An epoch's first primary counts as a holder if it is next in turn.
+ * </ul>
+ *
+ * <p>Coverage marks count the judged views that begin, end after a short or a long tenure, or outlast a slow end of their epoch.
  */
 public final class TenureChecker {
     /** Noticing that a liar has withheld a message, and fetching that, takes so many status intervals. */

@@ -14,8 +14,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Infers from a replica's views and ticks whether it grants its primary a long tenure (docs/internals/invariants.md, "Long tenures"). A
- * view change in a rejoin epoch may only resume an interrupted tenure, so the count of earlier primaries is known only within bounds.
+ * Infers from a replica's views and ticks whether it grants its primary a long tenure.
+ *
+ * <p>The checkers count each replica's view changes since it started or was reconfigured. From the {@code f}-th on, the replica
+ * grants long tenures, whose age they measure in its ticks. After a view that lasts {@code n-f} long tenures, the count restarts
+ * at one.
+ *
+ * <p>Across a rejoin the count is known only within bounds: the next {@code f+1} view changes may interrupt or resume a tenure,
+ * and a replica whose timeout has doubled may count afresh. {@code replaces-primary} and {@code bounded-store} use the upper
+ * bound, and {@code keeps-tenure} the lower one.
  */
 public final class Tenures {
     /** A short tenure lasts for so many view timeouts. */

@@ -13,7 +13,19 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Checks the part of {@code bounded-store} that needs no load: the disk gets rid of what lies below a stable checkpoint. */
+/**
+ * Checks the part of {@code bounded-store} that needs no load: the disk gets rid of what lies below a stable checkpoint.
+ *
+ * <p>The whole invariant has three parts, of which {@code SustainedLoadPhase} and {@code ReplayInvariants} check the last two:
+ *
+ * <ul>
+ *   <li>At the end, the simulated disk holds no record, log segment or outdated snapshot from below the second-last stable
+ *       checkpoint, and no orphaned chunk.
+ *   <li>Under sustained load, it returns to {@code 8*(n+1)} records per position of the window within 16 view timeouts in which batches are
+ *       ordered. A faulty primary's long tenure does not count, because it can keep a STARTS waiting.
+ *   <li>A replayed BEGIN is stored at most {@code n+1} times, unless another vote of that view arrives.
+ * </ul>
+ */
 public final class TruncationChecker {
     /** A start copies the log's tail into a new segment, and the segment before it may hold nothing else. */
     private static final int SEGMENTS_UP_TO_FIRST_RECORD = 2;

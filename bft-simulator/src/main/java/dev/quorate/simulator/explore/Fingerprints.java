@@ -20,6 +20,14 @@ import java.util.OptionalLong;
 /**
  * Hashes of 64 bits by which the search recognises a state. They leave out who signed the votes in a certificate: a replica
  * acts alike on any quorum.
+ *
+ * <p>A member's states are merged if their 64-bit hashes match. The hash covers what it has sent and to whom; what it has stored,
+ * executed or accepted; its epoch, view, stable checkpoint, pending request count and map nodes; whether it has restarted or
+ * abstains; and, where power can fail, its unsynced records.
+ *
+ * <p>It omits the order of events, and all other memory, such as timers, queued messages and votes without effect so far.
+ * Among choices with equal hashes, only the one that delivers most is followed. Members that have stopped or broken an invariant
+ * are never merged, and always replayed.
  */
 final class Fingerprints {
     private Fingerprints() {}

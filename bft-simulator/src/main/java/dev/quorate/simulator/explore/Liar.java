@@ -30,7 +30,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/** What the faulty replica can send in a round: all that the {@link Grammar} assembles and production's validator accepts. */
+/**
+ * What the faulty replica can send in a round: all that the {@link Grammar} assembles and production's validator accepts.
+ *
+ * <p>The Byzantine replica assembles messages from its own key, forged parts, and anything signed in this or an earlier epoch.
+ * <i>Plain</i> messages are well-formed and concern the current view and position, but may be false. <i>Odd</i> messages have one
+ * of about 50 defects, such as a missing vote. Each is broadcast once per round, as the last disturbance of the first history
+ * that allows it. Random runs use the same grammar as {@code IMPROVISES}.
+ */
 final class Liar {
     /**
      * @param id the same in all histories in which the liar can make the same claim in the same way

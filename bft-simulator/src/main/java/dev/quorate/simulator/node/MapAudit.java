@@ -39,6 +39,11 @@ import java.util.function.Predicate;
 /**
  * Checks the engine of one correct replica: {@code whole-maps}, and the part of {@code durable-first} that concerns maps. It reads
  * the records themselves, and relies on nothing that the replica has noted about them.
+ *
+ * <p>To bound garbage, let {@code k} be the number of checkpoints per window. Take the newest {@code k+4} states that a replica
+ * has stored since its last state transfer, up to its stable checkpoint. At the end, every node older than all of them must
+ * belong to one of them, to a later tree, or to a tree that a peer has leased meanwhile. Replicas with fewer states or an
+ * unfinished transfer are exempt. So are damaged disks, because a lost node hides its children from the collector.
  */
 final class MapAudit implements Checker {
     /** A node's key is this byte and its {@link NodeId}. */

@@ -41,8 +41,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Crosses every {@link Attack} with every {@link Scene}. A case is called {@code PART,PART@SCENE}, and lasts for several rotations of
- * primaries. Its goal follows from who attacks (docs/internals/replication.md, "The bound").
+ * Crosses every {@link Attack} with every {@link Scene}. A case is called {@code PART,PART@SCENE}, and lasts for two or three rotations of
+ * long tenures. Its goal follows from who attacks (docs/internals/replication.md, "The bound").
+ *
+ * <p>Its calls are compared with those of a control without the attack. There, a correct client sends any bulk that the attack does,
+ * and a replica that is {@code mute} or {@code resigns} still is or does.
  */
 final class Crossing {
     /** A case lasts for the fewest whole rotations that fill this time. */

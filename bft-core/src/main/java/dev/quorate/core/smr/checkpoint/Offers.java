@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * request for it arrives. A {@link StateSource} precedes such a refusal with an <i>offer</i>: the STABLE of a state that it keeps.
  *
  * <p>After {@value #FREE_SWITCHES} lost targets, the transfer follows the offers of one peer, its <i>anchor</i>. A Byzantine anchor can
- * waste its term, so peers take turns, and each term is twice as long as the last.
+ * waste its term, so peers take turns, and each term is twice as long as the last. The first takes two seconds.
  *
  * <p>Bound: two certificates for each peer.
  */

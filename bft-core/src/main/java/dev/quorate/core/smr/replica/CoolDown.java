@@ -12,7 +12,7 @@ import dev.quorate.core.smr.execution.Execution;
  * twice as long. {@link CheckpointPolicy} says what waits meanwhile.
  *
  * <p>Backups have to allow for that, but cannot know the lag of the primary's service. So the time that the checkpoint took to become
- * stable, which all replicas see, bounds the cool-down.
+ * stable, which all replicas see, bounds the counted stall, as does {@code clientTimeoutMillis}.
  */
 final class CoolDown {
     private final Window window;

@@ -26,6 +26,11 @@ import java.util.function.Predicate;
  * <p>A faulty client needs no turn to fill the pool. So a client's backlog counts only {@linkplain #mostCounted up to a point}, beyond which
  * it delays that client's own turns. And however long the pool is, the waiting clients get half their share of what is ordered.
  *
+ * <p>The primary limits open turns to the bytes that it orders in twice {@code clientRetryMillis}, or to its window if that is
+ * larger. Turns that exceed half of that are granted one at a time. An unused turn lapses after twice
+ * {@code clientRetryMillis}. A reservation that has not been repeated for 10 times {@code clientRetryMillis} is answered, but
+ * counts against no limit.
+ *
  * <p>Bound: for each client, two reservations and two open turns for each of {@code S_c} sessions.
  */
 public final class AdmissionQueue {

@@ -11,6 +11,9 @@ import java.util.List;
 /**
  * Rewrites values so that equal collections have equal bytes, whatever their classes: none is marked as sorted, and a declared {@code Set} or
  * {@code Map} is in the order of its bytes. It goes by shapes alone, so none of the service's code runs. The length stays the same.
+ *
+ * <p>A call is its own normal form if it is malformed or of version 1, if its description exceeds 32,768 characters, or if its
+ * sets and maps have more than 65,536 elements in all.
  */
 public final class NormalForm {
     /** Any client can make the replicas sort, before a guard or a budget applies. */

@@ -21,8 +21,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An engine on RocksDB. Its directory holds the database {@code current}, the database {@code old} that was set aside, and
- * {@code trash} while a database is being deleted.
+ * An engine on RocksDB. Its directory {@code map-rocksdb} holds:
+ *
+ * <ul>
+ *   <li>{@code current}: a RocksDB database with one column family, without compression.
+ *   <li>{@code current/SYNCED}: RocksDB's sequence number of a synced write and its complement, 8 bytes each.
+ *   <li>{@code current/LOG*}: RocksDB's warnings, in at most three files of 1 MiB.
+ *   <li>{@code old}: a database that was set aside; deleted after the repair.
+ *   <li>{@code trash}: a database that is being deleted.
+ * </ul>
+ *
+ * <p>A repair reads each table file and WAL in {@code old} individually, so it needs no MANIFEST. Corruption loses the records in
+ * a table block, the writes touching a 32 KiB WAL block, or a whole table if it hits the index or footer.
  */
 final class RocksEngine implements StateEngine {
     private static final Logger LOG = LoggerFactory.getLogger(RocksEngine.class);

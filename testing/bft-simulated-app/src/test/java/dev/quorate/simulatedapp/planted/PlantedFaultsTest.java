@@ -26,7 +26,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Shows that every invariant can fail. All faults are compiled into one copy of the production code, each behind a switch. */
+/**
+ * Shows that every invariant can fail. All faults are compiled into one copy of the production code, each behind a switch.
+ *
+ * <p>Each entry in {@code LocalFaults}, {@code OutcomeFaults}, {@code LivenessFaults} and {@code StripeFaults} quotes the code it
+ * replaces and names the features it needs. The gate fails if that code changes or an invariant has no entry. Invariants such as
+ * {@code agreement} can only break after a local one, so their runs ignore the other safety invariants.
+ *
+ * <p>Some checks on stripes and fetched batches have no entry, because a second check hides their removal or no seed would notice
+ * it. Step tests cover those.
+ */
 final class PlantedFaultsTest {
     private static final List<PlantedFault> FAULTS = PlantedFault.all();
     private static final String CLASS_PATH = System.getProperty("java.class.path");
