@@ -100,7 +100,15 @@ class GuestTest {
 
     @Test
     void aReplicaAndAClientCanStartAgainAfterTheHeapWasFull() throws Exception {
-        assertWorks("-Xmx64m", Application.class.getName(), folder(), "fills-heap");
+        assertWorks("-Xmx64m", "-Xlog:class+init:file=classes", Application.class.getName(), folder(), "fills-heap");
+
+        assertThat(temporary.resolve("classes"))
+                .content()
+                .as("the classes that a failure needs are initialised before the first call")
+                .containsSubsequence(
+                        "'org/slf4j/event/Level'",
+                        "'sun/security/ssl/Alert'",
+                        "'dev/quorate/transport/client/Watchdog'");
     }
 
     @Test

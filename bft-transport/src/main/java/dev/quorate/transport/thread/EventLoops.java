@@ -25,6 +25,7 @@ public final class EventLoops extends MultiThreadIoEventLoopGroup {
 
     EventLoops(String name, int count) {
         super(count, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
+        FailureClasses.initialise();
     }
 
     /** What has cut a step short. A timer or a reconnection may be lost with that step. */
