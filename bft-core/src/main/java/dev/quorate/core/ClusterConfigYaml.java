@@ -58,6 +58,9 @@ final class ClusterConfigYaml {
             "epoch",
             "level");
 
+    /** Any file may name the limits up to this level with their defaults. Replicas of different releases must accept the same changes. */
+    private static final int LAST_LEVEL_OF_COMMON_LIMITS = 5;
+
     private final String where;
 
     /** Those of the document, once they are read. They say which keys it may have. */
@@ -300,7 +303,9 @@ final class ClusterConfigYaml {
         Map<?, ?> given = map(root.get("limits"), "limits");
         Set<String> known = new LinkedHashSet<>();
         for (Limit limit : Limit.values()) {
-            known.add(limit.configName());
+            if (Limits.firstLevel(limit) <= Math.max(versions.level(), LAST_LEVEL_OF_COMMON_LIMITS)) {
+                known.add(limit.configName());
+            }
         }
         requireKeys(given, "limits", known);
         for (Limit limit : Limit.values()) {

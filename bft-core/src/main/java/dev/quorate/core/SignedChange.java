@@ -96,23 +96,28 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
         byte[] content = signed(inForce, configuration);
         List<PublicKey> signers = signers(inForce);
         for (int place = 0; place < signers.size(); place++) {
-            if (verifies(inForce, signers.get(place), content, signature)) {
+            if (isSignatureOf(inForce, signers.get(place), content, signature)) {
                 return with(new SignedChange(configuration, new TreeMap<>(Map.of(place, signature))));
             }
         }
         throw new ConfigException("this is not a signature of this change by a key that may change this cluster");
     }
 
-    private static boolean verifies(ClusterConfig inForce, PublicKey key, byte[] content, Bytes signature) {
+    private static boolean isSignatureOf(ClusterConfig inForce, PublicKey key, byte[] content, Bytes signature) {
         try {
-            SignatureVerifier verifier =
-                    SignatureScheme.named(inForce.signatureScheme()).verifier(key);
-            return inForce.versions().has(Versions.Feature.PREHASHED_SIGNATURES)
-                    ? Prehash.verify(verifier, content, signature.unsafeArray())
-                    : verifier.verify(content, signature.unsafeArray());
+            return verifies(inForce, key, content, signature);
         } catch (InvalidKeyException e) {
             return false;
         }
+    }
+
+    private static boolean verifies(ClusterConfig inForce, PublicKey key, byte[] content, Bytes signature)
+            throws InvalidKeyException {
+        SignatureVerifier verifier =
+                SignatureScheme.named(inForce.signatureScheme()).verifier(key);
+        return inForce.versions().has(Versions.Feature.PREHASHED_SIGNATURES)
+                ? Prehash.verify(verifier, content, signature.unsafeArray())
+                : verifier.verify(content, signature.unsafeArray());
     }
 
     /** Returns a copy with the signatures of both instances. */
@@ -201,12 +206,20 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
         }
     }
 
+    /** At level 1, these messages are replicated results. */
     private void verifyEach(ClusterConfig inForce) {
         List<PublicKey> signers = signers(inForce);
         byte[] content = signed(inForce, configuration);
         signatures.forEach((place, signature) -> {
-            if (place < 0 || place >= signers.size() || !verifies(inForce, signers.get(place), content, signature)) {
-                throw new IllegalArgumentException("a signature of the change is not that of administrator " + place);
+            try {
+                if (place < 0
+                        || place >= signers.size()
+                        || !verifies(inForce, signers.get(place), content, signature)) {
+                    throw new IllegalArgumentException(
+                            "a signature of the change is not that of administrator " + place);
+                }
+            } catch (InvalidKeyException e) {
+                throw new IllegalArgumentException("administrator " + place + " has no usable key", e);
             }
         });
     }

@@ -7,7 +7,9 @@ import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.PublicKey;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +33,7 @@ class ClusterChangeTest {
 
     /** The configuration once it is in force, as it stands in a file. */
     private static ClusterConfig begun(ClusterConfig before, ClusterChange change) {
-        Bytes yaml = Bytes.wrap(change.next().toYaml().getBytes(java.nio.charset.StandardCharsets.UTF_8));
+        Bytes yaml = Bytes.wrap(change.next().toYaml().getBytes(StandardCharsets.UTF_8));
         ClusterConfig next = before.followedBy(yaml, new SequenceNumber(64), Digest.sha256(yaml));
         assertThat(ClusterConfig.parse(next.toYaml())).isEqualTo(next);
         return next;
@@ -91,6 +93,34 @@ class ClusterChangeTest {
         assertThatThrownBy(() -> ClusterChange.of(four).removeReplica(id(4))).hasMessageContaining("no replica 4");
         assertThatThrownBy(() -> ClusterChange.of(four).addClient(new ClientId(1), keyOf(5)))
                 .hasMessageContaining("client 1 already");
+    }
+
+    /** Replicas of the previous release refuse this change, so accepting it would split the cluster. */
+    @Test
+    void aChangeBelowLevel6MayNotNameItsLimitEvenWithTheDefault() {
+        ClusterConfig old = four.toBuilder().versions(new Versions(5, 0)).build();
+        String yaml = ClusterChange.of(old)
+                .limit(Limit.PIPELINE_DEPTH, 3)
+                .next()
+                .toYaml()
+                .replace("pipelineDepth: 3", "keptResultSeconds: " + Limit.KEPT_RESULT_SECONDS.defaultValue());
+        SignedChange change = new SignedChange(Bytes.wrap(yaml.getBytes(StandardCharsets.UTF_8)), new TreeMap<>());
+
+        assertThatThrownBy(() -> change.next(old)).hasMessageContaining("unknown key 'keptResultSeconds'");
+    }
+
+    /** At level 1, the reason is a replicated result. */
+    @Test
+    void anUnusableAdministratorKeyIsRefusedInTheWordsOfEarlierReleases() {
+        PublicKey unusable = new PublicKey(four.signatureScheme(), Bytes.wrap(new byte[32]));
+        ClusterConfig old = four.toBuilder()
+                .versions(Versions.FIRST)
+                .limits(Limits.defaults())
+                .administrators(new Administrators(1, List.of(unusable)))
+                .build();
+        SignedChange change = new SignedChange(Bytes.EMPTY, new TreeMap<>(Map.of(0, Bytes.wrap(new byte[64]))));
+
+        assertThatThrownBy(() -> change.verify(old)).hasMessage("administrator 0 has no usable key");
     }
 
     private static void assertRefused(ClusterChange change, String why) {

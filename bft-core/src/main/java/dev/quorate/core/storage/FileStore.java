@@ -20,7 +20,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A store backed by the files in one directory, which docs/internals/storage-format.md describes. Never interrupt a thread that
+ * A store backed by the files in one directory, which the javadoc of this package describes. Never interrupt a thread that
  * is using it, because that closes its files and fails the store.
  */
 public final class FileStore implements ReplicaStore {
