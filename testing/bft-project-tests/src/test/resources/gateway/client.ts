@@ -31,6 +31,9 @@ const echo = createClient<Echo>({ baseUrl: echoUrl, headers });
 const { data } = await echo.POST("/Echo/echo", { body: { arg0: payment } });
 console.log(JSON.stringify(data) === JSON.stringify(payment) ? "unchanged" : data);
 
-// @ts-expect-error A long is a string, so that no caller can round it.
-const rounded: components["schemas"]["Payment"] = { ...payment, id: 1 };
-console.log((await echo.POST("/Echo/echo", { body: { arg0: rounded } })).error?.status);
+for (const id of [Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER + 1]) {
+  // @ts-expect-error A long is a string, so that no caller can round it.
+  const unquoted: components["schemas"]["Payment"] = { ...payment, id };
+  const { data, error } = await echo.POST("/Echo/echo", { body: { arg0: unquoted } });
+  console.log(error ? error.status : data?.id);
+}

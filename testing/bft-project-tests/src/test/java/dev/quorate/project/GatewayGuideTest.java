@@ -111,7 +111,16 @@ class GatewayGuideTest {
 
             assertThat(run("node client.js " + seatsUrl + " " + echoUrl + " " + token)
                             .lines())
-                    .containsExactly("true", "true", "key-conflict refused", "true", "cy", "cy", "unchanged", "400");
+                    .containsExactly(
+                            "true",
+                            "true",
+                            "key-conflict refused",
+                            "true",
+                            "cy",
+                            "cy",
+                            "unchanged",
+                            "9007199254740991",
+                            "400");
         }
     }
 
@@ -180,7 +189,8 @@ class GatewayGuideTest {
         Programs.assumeInstalled("go");
         generateClients("go", "client.go");
         Files.writeString(dir.resolve("go.mod"), "module example\n\ngo 1.18\n");
-        assertThat(run("rm seats/go.* kv/go.* && GOPROXY=off GOTOOLCHAIN=local go run client.go " + starter())
+        assertThat(run("rm seats/go.* kv/go.* && CGO_ENABLED=0 GOPROXY=off GOTOOLCHAIN=local go run client.go "
+                                + starter())
                         .lines())
                 .containsExactly("true", "true", "422", "12A ann", "map[12A:ann]");
     }
