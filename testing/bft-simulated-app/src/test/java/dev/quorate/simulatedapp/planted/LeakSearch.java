@@ -38,8 +38,11 @@ final class LeakSearch implements Application, CoreFactory {
     private static final int SLACK = 16;
     private static final ServiceOnMap.Shape SHAPE = new ServiceOnMap.Shape(true, 4, 20);
 
-    /** The stated bounds of the collections that take longer than the first quarter of a run to fill. */
-    private static final Map<String, Integer> BOUNDS = Map.of("FastReads.latest", 1024);
+    /**
+     * The stated bounds of the collections that take longer than the first quarter of a run to fill. For each of three peers,
+     * {@code InTransit} keeps one situation per topic, and the two that are lists in PBFT have five and three elements.
+     */
+    private static final Map<String, Integer> BOUNDS = Map.of("FastReads.latest", 1024, "Wait.situation", 3 * (5 + 3));
 
     private final Map<ReplicaId, ReplicaProtocol> protocols = new TreeMap<>();
     private final List<Map<String, Integer>> censuses = new ArrayList<>();
