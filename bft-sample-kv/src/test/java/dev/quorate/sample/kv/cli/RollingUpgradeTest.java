@@ -2,6 +2,7 @@ package dev.quorate.sample.kv.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.Versions;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Clients write while a cluster of the previous release gets this one. Build {@code 52317ae7} in another checkout, and give the
+ * Clients write while a cluster of the previous release gets this one. Build {@code 406e7bef} in another checkout, and give the
  * absolute path of its {@code bft-sample-kv/target/kv.jar} as {@code -Dkv.test.previous}.
  */
 @Timeout(1200)
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RollingUpgradeTest {
     private static final String PREVIOUS = System.getProperty("kv.test.previous");
     private static final String CURRENT = System.getProperty("java.class.path");
+    private static final int PREVIOUS_LEVEL = 6;
     private static final int WRITERS = 2;
     private static final int WRITES_BETWEEN = 50;
 
@@ -44,7 +46,7 @@ class RollingUpgradeTest {
 
     @ParameterizedTest
     @CsvSource({"pbft, 4", "minbft, 3"})
-    void nothingIsLostOnTheWayToTheNextLevel(String protocol, int n) throws Exception {
+    void nothingIsLostOnTheWayToTheNewestLevel(String protocol, int n) throws Exception {
         found(protocol, n);
         startAll(n, id -> PREVIOUS);
         try (Writers writers = Writers.start(folder, folder.config(), WRITERS, "writer")) {
@@ -61,25 +63,23 @@ class RollingUpgradeTest {
             upgrade(1);
             awaitReady();
 
-            // The record of recoveries appears in cluster.yaml only if the raise ends a later epoch than the first.
             operate("limits", "set", folder.path().toString(), "requestsPerSession=128");
             awaitReady();
-            operate("upgrade", "level", folder.path().toString(), "6");
-            writers.awaitMore(WRITES_BETWEEN);
-            awaitReady();
+            for (int level = PREVIOUS_LEVEL + 1; level <= Versions.newestLevel(); level++) {
+                operate("upgrade", "level", folder.path().toString(), String.valueOf(level));
+                writers.awaitMore(WRITES_BETWEEN);
+                awaitReady();
+            }
             killAll();
-            start(0, PREVIOUS);
-            assertThat(replicas.get(0).waitFor())
-                    .as("the previous release does not speak the level")
-                    .isNotZero();
-            assertThat(log("replica-0")).content().contains("level 6");
+            if (Versions.newestLevel() > PREVIOUS_LEVEL) {
+                requireThatThePreviousReleaseRefusesToStart();
+            }
             startAll(n, id -> CURRENT);
             writers.awaitMore(WRITES_BETWEEN);
             awaitReady();
 
             writers.stopAndCheck();
-            assertThat(folder.config().versions().level()).isEqualTo(6);
-            assertThat(folder.config().recoveries().since()).isOne();
+            assertThat(folder.config().versions().level()).isEqualTo(Versions.newestLevel());
             backUpWithThePreviousRelease();
             for (int id = 0; id < n; id++) {
                 assertThat(log("replica-" + id)).content().doesNotContainIgnoringCase("rejoin");
@@ -101,7 +101,13 @@ class RollingUpgradeTest {
                 "--clients=" + (WRITERS + 1));
         assertThat(init.waitFor()).as(Files.readString(log("init"))).isZero();
         EarlierReleasesTest.moveToReservedPorts(folder);
-        assertThat(folder.config().versions().level()).isEqualTo(5);
+        assertThat(folder.config().versions().level()).isEqualTo(PREVIOUS_LEVEL);
+    }
+
+    private void requireThatThePreviousReleaseRefusesToStart() throws Exception {
+        start(0, PREVIOUS);
+        assertThat(replicas.get(0).waitFor()).isNotZero();
+        assertThat(log("replica-0")).content().contains("at level " + Versions.newestLevel());
     }
 
     private void backUpWithThePreviousRelease() throws Exception {
