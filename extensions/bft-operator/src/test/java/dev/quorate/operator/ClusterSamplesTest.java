@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.Limit;
 import dev.quorate.core.SignedChange;
+import dev.quorate.core.Versions;
 import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.core.timer.Timer;
@@ -23,6 +25,7 @@ import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.journal.Journal;
 import dev.quorate.operator.Parcels.Parcel;
 import dev.quorate.operator.cli.OneLineErrors;
+import dev.quorate.testing.SshAgent;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -43,6 +46,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,7 +69,8 @@ import picocli.CommandLine;
  *
  * <p>A sample of level 6 also has {@link Claims}. It began with {@code first.yaml}, and client 2, named delta, made a claim. A recovery
  * revoked that client, and a change signed by its prehash set {@code keptResultSeconds}. The log also holds requests with spans, a long
- * request signed by its prehash, and the refusal of a newer client's call.
+ * request signed by its prehash, and, except in those of {@code 406e7bef}, the refusal of a newer client's call. Before the two sessions,
+ * the clusters of {@code 406e7bef} moved replica 1 and client 1 to external keys, whose secrets are in the files {@code *.ssh}.
  */
 @Tag("long")
 class ClusterSamplesTest {
@@ -75,13 +80,19 @@ class ClusterSamplesTest {
     private Path directory;
 
     private Supplier<ObjectService> service;
+    private Optional<SshAgent> agent = Optional.empty();
+
+    @AfterEach
+    void stopAgent() {
+        agent.ifPresent(SshAgent::close);
+    }
 
     static List<String> level5() {
         return List.of("level-5-pbft", "level-5-minbft", "52317ae7-pbft", "52317ae7-minbft");
     }
 
     static List<String> level6() {
-        return List.of("level-6-pbft", "level-6-minbft");
+        return List.of("level-6-pbft", "level-6-minbft", "406e7bef-pbft", "406e7bef-minbft");
     }
 
     static Stream<String> samples() {
@@ -246,6 +257,27 @@ class ClusterSamplesTest {
                 .isEqualTo(3600);
     }
 
+    /** With replica 0 stopped, every quorum needs the external key of replica 1. */
+    @ParameterizedTest
+    @ValueSource(strings = {"406e7bef-pbft", "406e7bef-minbft"})
+    void externalKeysSignAndTheExportContinuesAtTheNewestLevel(String sample) throws Exception {
+        unpack(sample);
+        Path export = directory.resolve("journal.jsonl");
+        String stored = Files.readString(export);
+        try (TestCluster cluster = open(directory)) {
+            cluster.kill(0);
+            while (cluster.config().versions().level() < Versions.newestLevel()) {
+                cluster.change(ClusterChange::raiseLevel);
+            }
+            requireFirstOutcome(cluster, "log", 4);
+            assertThat(ObjectClient.of(Reminders.class, cluster.client(1)).remind(Set.of(), Duration.ZERO))
+                    .isEqualTo(5);
+            run("export-journal", directory, export);
+        }
+        assertThat(export).content().startsWith(stored);
+        assertThat(run("check-journal", "--strict", directory, export)).contains("\"verified\": \"9\"");
+    }
+
     private static Parcels repeating(TestCluster cluster, String key) {
         return ObjectClient.of(Parcels.class, new CallKey(key).on(cluster.client(1)));
     }
@@ -305,6 +337,19 @@ class ClusterSamplesTest {
                 Files.copy(in, file);
                 Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
             }
+        }
+        if (sample.startsWith("406e7bef")) {
+            startAgentFor("replica-1", "client-1");
+        }
+    }
+
+    private void startAgentFor(String... members) throws IOException {
+        SshAgent started = SshAgent.start(directory.resolve("agent"));
+        agent = Optional.of(started);
+        for (String member : members) {
+            started.add(directory.resolve(member + ".ssh"));
+            Path key = directory.resolve(member + ".key");
+            Files.writeString(key, Files.readString(key).replace("ssh-agent:#" + member, started.reference(member)));
         }
     }
 }

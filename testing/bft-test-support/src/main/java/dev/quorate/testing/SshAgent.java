@@ -64,9 +64,14 @@ public final class SshAgent implements AutoCloseable {
     public String newKey(String comment, String type) throws IOException {
         Path file = folder.resolve("key-" + keys.size());
         run("ssh-keygen", "-q", "-t", type, "-N", "", "-C", comment, "-f", file.toString());
+        add(file);
+        return reference(comment);
+    }
+
+    /** Adds the key in an OpenSSH file that has no passphrase. */
+    public void add(Path file) throws IOException {
         run("ssh-add", file.toString());
         keys.add(file);
-        return reference(comment);
     }
 
     public String reference(String comment) {

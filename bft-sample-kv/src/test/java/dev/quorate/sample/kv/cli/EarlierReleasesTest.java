@@ -2,6 +2,7 @@ package dev.quorate.sample.kv.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.core.CallKey;
 import dev.quorate.core.ClusterConfig;
@@ -57,7 +58,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>The clusters of {@code 4b9e4098} and {@code dcca7163} are at level 3, with a budget for calls, a quota and a revoked client.
  * Their first and last writes had a key. They were killed five writes after {@code sample.backup} was taken. The clusters of
  * {@code 84570080} are at level 4, in RocksDB. They were killed in the first epoch, with the last six writes in the log only. Those of
- * {@code 52317ae7} are at level 5. They rotated the key of replica 1 instead of restarting, and were killed four batches after a checkpoint.
+ * {@code 52317ae7} are at level 5, and those of {@code 406e7bef} at level 6. They rotated the key of replica 1 instead of restarting, and
+ * were killed four batches after a checkpoint.
  */
 class EarlierReleasesTest {
     /** Entries that take two steps of a migration. */
@@ -104,7 +106,9 @@ class EarlierReleasesTest {
                 "84570080-pbft",
                 "84570080-minbft",
                 "52317ae7-pbft",
-                "52317ae7-minbft"
+                "52317ae7-minbft",
+                "406e7bef-pbft",
+                "406e7bef-minbft"
             })
     @FirstCasesInGate(3)
     void allIsThereAndTheClusterGoesOn(String release) throws Exception {
@@ -147,15 +151,18 @@ class EarlierReleasesTest {
                 "3ca4e206-pbft",
                 "3ca4e206-minbft",
                 "84570080-pbft",
-                "84570080-minbft"
+                "84570080-minbft",
+                "406e7bef-pbft",
+                "406e7bef-minbft"
             })
     @FirstCasesInGate
     void theLevelIsRaisedRightAfterTheUpgrade(String release) throws Exception {
         KvFolder folder = unpack(release);
+        int next = folder.config().versions().level() + 1;
+        assumeTrue(next <= Versions.newestLevel(), "the sample is at the newest level");
         start(folder);
         try (KvClient kv = connect(folder)) {
             await(kv.size());
-            int next = folder.config().versions().level() + 1;
             Cli.Ended raised = Cli.run("upgrade", "level", directory.toString(), String.valueOf(next));
             assertThat(raised.exitCode()).as("%s", raised).isZero();
             await(kv.put(bytes("new"), bytes("at the next level")));
