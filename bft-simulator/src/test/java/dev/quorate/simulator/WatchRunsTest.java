@@ -6,7 +6,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.client.ClientParts;
-import dev.quorate.core.client.ClientProtocol;
+import dev.quorate.core.client.protocol.ClientProtocol;
 import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.simulator.fault.FaultyReplica;
@@ -28,7 +28,7 @@ final class WatchRunsTest {
             ClientCore core = ClientCore.create(config, identity, session);
             ClientParts parts = new ClientParts() {
                 @Override
-                protected int watchQuorum(QuorumSystem quorums) {
+                public int watchQuorum(QuorumSystem quorums) {
                     return 1;
                 }
             };

@@ -6,27 +6,27 @@ import dev.quorate.core.quorum.QuorumSystem;
 /** A client's rules for counting replies. Tests substitute wrong ones to check that the fault is detected. */
 public class ClientParts {
     /** {@code w}: how many replicas have to send the same result of a request. */
-    protected int requestQuorum(QuorumSystem quorums, boolean fastReads) {
+    public int requestQuorum(QuorumSystem quorums, boolean fastReads) {
         return fastReads ? quorums.certificate() : quorums.weak();
     }
 
     /** {@code r}: how many replicas have to agree about a read. */
-    protected int readQuorum(QuorumSystem quorums) {
+    public int readQuorum(QuorumSystem quorums) {
         return quorums.fastRead();
     }
 
     /** How many replicas have to report the same changes to a watch. */
-    protected int watchQuorum(QuorumSystem quorums) {
+    public int watchQuorum(QuorumSystem quorums) {
         return quorums.weak();
     }
 
     /** Whether a fetch asks for a slot. This is a heuristic, so simulations also try arbitrary answers. */
-    protected boolean asksForSlot(boolean isSlow) {
+    public boolean asksForSlot(boolean isSlow) {
         return isSlow;
     }
 
     /** Whether two replicas agree about a read. Equal results alone are not enough: a value may change and then change back. */
-    protected boolean agree(ReadReply one, ReadReply other) {
+    public boolean agree(ReadReply one, ReadReply other) {
         return one.stamp().equals(other.stamp())
                 && one.answer().digest().equals(other.answer().digest());
     }

@@ -3,17 +3,17 @@ package dev.quorate.core.client;
 /**
  * Identifies a client's timer by its purpose.
  *
- * @param number the invocation, read or watch, depending on the kind
+ * @param number the call, request, read or watch, depending on the kind
  */
 public record ClientTimer(Kind kind, long number) {
     public enum Kind {
         /** Time to check whether the outstanding requests have to be sent again; number 0. */
         RETRY,
-        /** An invocation has reached its deadline. Invocations are numbered from 1 in call order. */
+        /** The call of that number has timed out. */
         DEADLINE,
         /** The replicas did not agree in time about the read of that number. */
         READ,
-        /** Time to ask the next replica for the proof of that invocation. */
+        /** Time to ask the next replica for the proof of that call. */
         PROOF,
         /** Time to ask the next replica for the whole result of the request of that number. */
         WHOLE,

@@ -45,7 +45,7 @@ class MutantsCheck {
             "minbft.(Ordering|Sender|Streams|ViewChanges|NewViewOutcome|StreamStarts)",
             "quorum.*",
             "smr.*[.](Checkpoints|CatchUp|EpochEnd|Rejoins|SessionTable|FastReads)",
-            "client.(ClientProtocol|ClientSession|PendingReads)"));
+            "client.*[.](ClientProtocol|CallScheduler|ClientSession|PendingReads)"));
 
     private static final List<Mutant> MUTANTS = new ArrayList<>();
 

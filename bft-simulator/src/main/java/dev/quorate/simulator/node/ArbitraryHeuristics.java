@@ -5,7 +5,7 @@ import dev.quorate.core.Identity;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.client.ClientParts;
-import dev.quorate.core.client.ClientProtocol;
+import dev.quorate.core.client.protocol.ClientProtocol;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.minbft.MinBftParts;
 import dev.quorate.core.minbft.MinBftReplica;
@@ -69,7 +69,7 @@ public final class ArbitraryHeuristics implements CoreFactory {
         ClientCore core = PRODUCTION.client(config, identity, session);
         ClientProtocol protocol = new ClientProtocol(config, core.id(), session, core.sealer(), new ClientParts() {
             @Override
-            protected boolean asksForSlot(boolean isSlow) {
+            public boolean asksForSlot(boolean isSlow) {
                 return random.chance(0.5);
             }
         });

@@ -5,7 +5,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicatedService;
-import dev.quorate.core.client.ClientProtocol;
+import dev.quorate.core.client.protocol.ClientProtocol;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Handover;

@@ -259,7 +259,7 @@ final class LocalFaults {
             new PlantedFault(
                     Invariant.REPLY_QUORUM,
                     "a client believes one reply",
-                    new Edit("client/ClientSession", "request.agreed([[replyQuorum]])", "1"),
+                    new Edit("client/order/ClientSession", "request.agreed([[replyQuorum]])", "1"),
                     pbft()));
 
     private LocalFaults() {}

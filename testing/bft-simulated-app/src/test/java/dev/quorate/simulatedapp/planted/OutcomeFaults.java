@@ -42,7 +42,7 @@ final class OutcomeFaults {
             new PlantedFault(
                     Invariant.BOUNDED_REPEATS,
                     "a client repeats bulk without a turn",
-                    new Edit("client/OutstandingRequests", "[[admission.isBulkToRepeat(bytes)]]", "false"),
+                    new Edit("client/order/OutstandingRequests", "[[admission.isBulkToRepeat(bytes)]]", "false"),
                     minbft(BULK_CALLS, THIN_LINKS)),
             new PlantedFault(
                     Invariant.BOUNDED_REPEATS,
@@ -71,7 +71,7 @@ final class OutcomeFaults {
             new PlantedFault(
                     Invariant.CALL_ORDER,
                     "the newest waiting call starts first",
-                    new Edit("client/WaitingInvocations", "[[byInvocation.firstKey()]]", "byInvocation.lastKey()"),
+                    new Edit("client/call/CallQueue", "[[calls.first()]]", "calls.last()"),
                     pbft()),
             new PlantedFault(
                     Invariant.ACKNOWLEDGED_SURVIVES,
@@ -167,10 +167,7 @@ final class OutcomeFaults {
             new PlantedFault(
                     Invariant.CALLS_END,
                     "a call has no deadline",
-                    new Edit(
-                            "client/ClientProtocol",
-                            "[[giveUp(timer.number(), InvocationException.Reason.TIMEOUT, effects);]]",
-                            ""),
+                    new Edit("client/protocol/CallScheduler", "[[calls.onTimeout(number, effects);]]", ""),
                     application(RARE_LIMITS)),
             new PlantedFault(
                     Invariant.KEYS_RUN_ONCE,
@@ -305,7 +302,7 @@ final class OutcomeFaults {
             new PlantedFault(
                     Invariant.LIVENESS,
                     "a client never repeats a request",
-                    new Edit("client/ClientProtocol", "[[outstanding.onTimer(effects);]]", ""),
+                    new Edit("client/order/ClientSession", "[[outstanding.onTimer(effects);]]", ""),
                     pbft(RANDOM_FAULTS)),
             new PlantedFault(
                     Invariant.BOUNDED_STORE,

@@ -1,0 +1,121 @@
+package dev.quorate.core.client.call;
+
+import dev.quorate.core.client.ClientEffect;
+import dev.quorate.core.client.ClientEvent;
+import dev.quorate.core.message.Request;
+import dev.quorate.crypto.Bytes;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * One call of the application, from its start until its caller knows the outcome.
+ *
+ * <pre>
+ *   start ─► QUEUED ◄─► ORDERED ─► PROVING
+ *     │       ▲ │
+ *     │       │ ▼                              any state ─► ENDED
+ *     └────► READING
+ * </pre>
+ *
+ * <p>A call returns to the queue if its fast read fails, or its request has to be repeated. It keeps its place and its
+ * deadline. Only {@link Calls#end} ends it. Its request or read may outlive it, but then concerns no caller.
+ */
+public final class Call {
+    public enum State {
+        /** It waits in the {@link CallQueue}. */
+        QUEUED,
+        /** It runs as a fast read. */
+        READING,
+        /** Its request has a number, and no result yet. */
+        ORDERED,
+        /** Its checkpoint is known, and its proof is being fetched. */
+        PROVING,
+        ENDED
+    }
+
+    private static final Consumer<List<ClientEffect>> NOTHING = effects -> {};
+
+    /** Stands in for the call of a request that the client makes for itself. */
+    public static final Call NONE = new Call(0, new ClientEvent.Invoke(0, Bytes.EMPTY), Optional.empty(), 0);
+
+    /** Calls are numbered from 1, in the order in which they are made. */
+    public final long number;
+
+    private final ClientEvent.Invoke invoke;
+    private final Optional<ClientEvent.Prove> proof;
+    private final long deadline;
+
+    private State state = State.ENDED;
+    private Consumer<List<ClientEffect>> release = NOTHING;
+    private boolean wasOrdered;
+    boolean hasTimer;
+
+    Call(long number, ClientEvent.Invoke invoke, Optional<ClientEvent.Prove> proof, long deadline) {
+        this.number = number;
+        this.invoke = invoke;
+        this.proof = proof;
+        this.deadline = deadline;
+    }
+
+    public long ticket() {
+        return invoke.ticket();
+    }
+
+    public Bytes operation() {
+        return invoke.operation();
+    }
+
+    /** The bytes of its operation. */
+    public int size() {
+        return operation().length();
+    }
+
+    public Request.Kind kind() {
+        return invoke.kind();
+    }
+
+    /** Whether it is harmless to execute twice. */
+    public boolean onlyReads() {
+        return invoke.onlyReads();
+    }
+
+    /** The proof that it wants, if its request asks for that proof's checkpoint. */
+    public Optional<ClientEvent.Prove> proof() {
+        return proof;
+    }
+
+    /** When it times out, in nanoseconds. */
+    public long deadline() {
+        return deadline;
+    }
+
+    public State state() {
+        return state;
+    }
+
+    public boolean hasEnded() {
+        return state == State.ENDED;
+    }
+
+    /** Whether it has ever been a request, so that it must not be refused as if it had never been sent. */
+    public boolean wasOrdered() {
+        return wasOrdered;
+    }
+
+    public void enter(State next) {
+        enter(next, NOTHING);
+    }
+
+    /** @param release frees what the call holds in that state, if it ends there */
+    public void enter(State next, Consumer<List<ClientEffect>> release) {
+        this.state = next;
+        this.release = release;
+        wasOrdered |= next == State.ORDERED;
+    }
+
+    void end(List<ClientEffect> effects) {
+        release.accept(effects);
+        enter(State.ENDED);
+    }
+}

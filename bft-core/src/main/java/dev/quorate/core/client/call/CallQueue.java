@@ -1,0 +1,63 @@
+package dev.quorate.core.client.call;
+
+import java.util.Comparator;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/**
+ * The calls that wait to start, in the order in which they were made. All times are in nanoseconds.
+ *
+ * <p>Under sustained overload, each would leave a plain queue just before its deadline, and all work would be wasted. So a call
+ * that would miss its deadline is refused, in favour of a later one that would not. A burst thus gets its full timeout.
+ */
+public final class CallQueue {
+    private final NavigableSet<Call> calls = new TreeSet<>(Comparator.comparingLong(call -> call.number));
+    /** Those that may still become fast reads. */
+    private final NavigableSet<Call> reads = new TreeSet<>(calls.comparator());
+
+    public int size() {
+        return calls.size();
+    }
+
+    public boolean isEmpty() {
+        return calls.isEmpty();
+    }
+
+    public void add(Call call, boolean mayReadFast) {
+        calls.add(call);
+        if (mayReadFast) {
+            reads.add(call);
+        }
+        call.enter(Call.State.QUEUED, effects -> remove(call));
+    }
+
+    public void remove(Call call) {
+        calls.remove(call);
+        reads.remove(call);
+    }
+
+    /** The call whose turn it is. There must be one. */
+    public Call first() {
+        return calls.first();
+    }
+
+    public boolean mayReadFast(Call call) {
+        return reads.contains(call);
+    }
+
+    /** Takes the first call's chance to become a fast read, among those that have one. The call stays queued. */
+    public Optional<Call> pollRead() {
+        return Optional.ofNullable(reads.pollFirst());
+    }
+
+    /** Whether the first call was never sent, and times out before a call that starts now would end. */
+    public boolean isFirstStale(long expectedEnd) {
+        return !first().wasOrdered() && first().deadline() - expectedEnd < 0;
+    }
+
+    /** Whether the first call has to make way for a later one. */
+    public boolean shedsFirst(long expectedEnd) {
+        return isFirstStale(expectedEnd) && calls.last().deadline() - expectedEnd >= 0;
+    }
+}

@@ -1,0 +1,93 @@
+package dev.quorate.core.client.call;
+
+import dev.quorate.core.InvocationException;
+import dev.quorate.core.client.ClientEffect;
+import dev.quorate.core.client.ClientEvent;
+import dev.quorate.core.client.ClientTimer;
+import dev.quorate.core.client.link.CallTimes;
+import dev.quorate.core.message.Result;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The open calls of a client. Each begins here, and ends here exactly once. */
+public final class Calls {
+    private final CallTimes times;
+    private final Map<Long, Call> byNumber = new TreeMap<>();
+    private final Map<Long, Call> byTicket = new TreeMap<>();
+    private long lastNumber;
+    private int proofs;
+
+    public Calls(CallTimes times) {
+        this.times = times;
+    }
+
+    /** Opens a call that times out after {@code timeout} nanoseconds, once its {@linkplain #startTimer timer} is started. */
+    public Call open(ClientEvent.Invoke invoke, Optional<ClientEvent.Prove> proof, long timeout) {
+        Call call = new Call(++lastNumber, invoke, proof, times.now() + timeout);
+        call.enter(Call.State.QUEUED);
+        byNumber.put(call.number, call);
+        byTicket.put(call.ticket(), call);
+        proofs += proof.isPresent() ? 1 : 0;
+        return call;
+    }
+
+    /** A call that was refused at once needs no timer. */
+    public void startTimer(Call call, List<ClientEffect> effects) {
+        if (!call.hasEnded()) {
+            call.hasTimer = true;
+            effects.add(new ClientEffect.StartTimer(timer(call), Duration.ofNanos(call.deadline() - times.now())));
+        }
+    }
+
+    public Optional<Call> withTicket(long ticket) {
+        return Optional.ofNullable(byTicket.get(ticket));
+    }
+
+    /** How many of the calls want a proof. */
+    public int proofs() {
+        return proofs;
+    }
+
+    /** A call's timer has fired. */
+    public void onTimeout(long number, List<ClientEffect> effects) {
+        Call call = byNumber.get(number);
+        if (call != null) {
+            call.hasTimer = false;
+            fail(call, InvocationException.Reason.TIMEOUT, effects);
+        }
+    }
+
+    public void fail(Call call, InvocationException.Reason reason, List<ClientEffect> effects) {
+        end(call, Optional.of(new ClientEffect.Fail(call.ticket(), reason)), effects);
+    }
+
+    public void complete(Call call, Result result, List<ClientEffect> effects) {
+        end(call, Optional.of(new ClientEffect.Complete(call.ticket(), result)), effects);
+    }
+
+    /**
+     * Ends a call, unless it has ended: frees what it holds, stops its timer and tells its caller.
+     *
+     * @param outcome empty if the caller has cancelled the call
+     */
+    public void end(Call call, Optional<ClientEffect> outcome, List<ClientEffect> effects) {
+        if (call.hasEnded()) {
+            return;
+        }
+        call.end(effects);
+        byNumber.remove(call.number);
+        byTicket.remove(call.ticket());
+        proofs -= call.proof().isPresent() ? 1 : 0;
+        if (call.hasTimer) {
+            effects.add(new ClientEffect.StopTimer(timer(call)));
+        }
+        outcome.ifPresent(effects::add);
+    }
+
+    private static ClientTimer timer(Call call) {
+        return new ClientTimer(ClientTimer.Kind.DEADLINE, call.number);
+    }
+}

@@ -1,0 +1,178 @@
+package dev.quorate.core.client.link;
+
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
+import dev.quorate.core.smr.Recent;
+import java.time.Duration;
+
+/**
+ * A session's clock, its latency estimates, and the timeouts derived from them. Every estimate expires. A single backup
+ * can affect them only through the bounded wait for a large result. All times are in nanoseconds.
+ *
+ * <p>What a session waits for, for how long, and what it does next:
+ *
+ * <ul>
+ *   <li>A result: the longer of twice the usual latency, and twice the work allowance plus four round trips. At least
+ *       {@code clientRetryMillis}, at most half of {@code clientTimeoutMillis}. It then asks all replicas, doubling the interval
+ *       up to 8 times {@code clientRetryMillis}.
+ *   <li>The body of a large result: a hedge. It then asks the other replicas in turn, first those that replied.
+ *   <li>A fast read's first {@code n-f} answers: as for a result. It then asks again; no replica runs the read twice.
+ *   <li>Its last {@code f} answers: a hedge, except for replicas that were late and have been silent since. It then has the read
+ *       ordered. While fast reads keep failing, up to 63 in 64 are ordered right away.
+ *   <li>The last {@code f} answers to a watch poll: a hedge. It then continues without them.
+ *   <li>A proof: two hedges, doubling. It then asks the next replica.
+ * </ul>
+ *
+ * <p>Since a measurement may span an outage, it can raise a timeout only to 8 times {@code clientRetryMillis}. After two
+ * consecutive slow ordered calls that did not overlap, the cap becomes twice the shorter one.
+ */
+public final class CallTimes {
+    /** A call takes five hops, and a hop between replicas may take as long as the client's whole round trip. */
+    private static final int ROUND_TRIPS_IN_A_CALL = 4;
+
+    /** Each step of this many bytes in flight allows a call half a retry interval more, up to {@link #MOST_STEPS} steps. */
+    private static final int BYTES_OF_A_STEP = 16 << 10;
+
+    private static final int MOST_STEPS = 8;
+
+    private static final int POLLS_IN_A_RETRY = 10;
+
+    /** The time between two retransmissions doubles up to this many times {@code clientRetryMillis}. */
+    private static final int MAX_BACK_OFF = 8;
+
+    private static final long EXPIRY = Duration.ofSeconds(5).toNanos();
+    /** The latest call has a weight of {@code 1/SMOOTHING} in the smoothed latency. */
+    private static final int SMOOTHING = 4;
+
+    private long now;
+
+    private long retry;
+    private long longestRetry;
+    private long timeout;
+
+    private long usual;
+    private long usualAt;
+    /** The latency of the last call in a series of non-overlapping calls; 0 if there is none. */
+    private long lastWait;
+
+    private long lastWaitEnded;
+    /** The shorter of the last two waits in that series. One outage cannot have lengthened both. */
+    private long confirmedWait;
+    /** The time that {@code n-f} replicas took to answer a query, which no primary can delay. */
+    private Recent roundTrip;
+
+    public void configure(ClusterConfig config) {
+
+        retry = config.limits().period(Limit.CLIENT_RETRY).toNanos();
+        timeout = config.limits().period(Limit.CLIENT_TIMEOUT).toNanos();
+        longestRetry = Math.max(retry, timeout / 2);
+        usual = 0;
+        lastWait = 0;
+        confirmedWait = 0;
+        roundTrip = Recent.highest(2 * retry);
+    }
+
+    /** The time of the current event. */
+    public long now() {
+        return now;
+    }
+
+    public void setClock(long nanos) {
+        now = nanos;
+    }
+
+    /** The configured {@code clientTimeoutMillis}. */
+    public long timeout() {
+        return timeout;
+    }
+
+    // --- samples
+
+    public void onCall(long latency) {
+        usual = usual() == 0 ? latency : usual + (latency - usual) / SMOOTHING;
+        usualAt = now;
+    }
+
+    /** Records the time from a call's first transmission to its end, including any retransmissions. */
+    public void onWait(long nanos) {
+        if (lastWait == 0 || nanos <= now - lastWaitEnded) {
+            confirmedWait = Math.min(lastWait, nanos);
+            lastWait = nanos;
+            lastWaitEnded = now;
+        }
+    }
+
+    public void onRoundTrip(long nanos) {
+        roundTrip.add(nanos, now);
+    }
+
+    /** When a call that is sent now should have ended, with a margin. One outage does not move this. */
+    public long expectedEnd() {
+        return now + Math.min(timeout / 10 + confirmedWait + confirmedWait / 4, timeout - timeout / 4);
+    }
+
+    /** Like {@link #expectedEnd}, for a call that had to wait for its turn, which shows that the cluster is overloaded. */
+    public long expectedEndAfterTurn() {
+        return now
+                + Math.max(timeout / 4, Math.min(confirmedWait > 0 ? confirmedWait : lastWait, timeout - timeout / 4));
+    }
+
+    /** The smoothed time of an ordered call; 0 if there was none lately. */
+    private long usual() {
+        return now - usualAt > EXPIRY ? 0 : usual;
+    }
+
+    // --- timeouts
+
+    /** The configured {@code clientRetryMillis}. */
+    public long configuredRetry() {
+        return retry;
+    }
+
+    /** How long the replicas may work on a call, if the session has this many bytes in flight. */
+    public long allowanceForWork(long bytesInFlight) {
+        return retry / 2 * (1 + Math.min(MOST_STEPS, bytesInFlight / BYTES_OF_A_STEP));
+    }
+
+    /** How long a call may spend on the links. */
+    public long allowanceForLinks() {
+        return ROUND_TRIPS_IN_A_CALL * roundTrip.value(now).orElse(0);
+    }
+
+    /** The time up to which the interval between two retransmissions doubles. */
+    public long longestBackOff() {
+        return MAX_BACK_OFF * retry;
+    }
+
+    /** How often a timer checks whether probes have been answered. */
+    public long pollInterval() {
+        return retry / POLLS_IN_A_RETRY;
+    }
+
+    /** The upper bound on retransmission timeouts, which leaves a call time for a second attempt. */
+    public long longestRetry() {
+        return longestRetry;
+    }
+
+    /** Caps a timeout derived from samples. One sample may span an outage, so a long timeout requires two slow calls in a row. */
+    private long credible(long measured) {
+        return Math.min(measured, Math.max(longestBackOff(), 2 * confirmedWait));
+    }
+
+    /** The timeout after which an unanswered call counts as lost. It is at least {@code clientRetryMillis}. */
+    public long retry(long bytesInFlight) {
+        long work = 2 * allowanceForWork(bytesInFlight);
+        long measured = Math.max(work + allowanceForLinks(), 2 * usual());
+        return Math.min(longestRetry, Math.max(work, credible(measured)));
+    }
+
+    /**
+     * How long to wait for a straggler once the other replicas have answered after {@code elapsed}: the same time
+     * again, or the latency of an ordered call if that is longer.
+     */
+    public Duration hedge(long elapsed) {
+
+        long ordering = Math.min(usual(), retry); // The last call may have waited for the end of an outage.
+        return Duration.ofNanos(Math.min(longestRetry, Math.max(credible(elapsed), ordering)));
+    }
+}

@@ -1,0 +1,62 @@
+package dev.quorate.core.client.order;
+
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.client.ClientEffect;
+import dev.quorate.core.message.Answer;
+import dev.quorate.core.message.Result;
+import dev.quorate.crypto.Digest;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * The digests of a session's latest results. A replica that returns a different result is faulty, and is reported even
+ * if its reply is late.
+ */
+final class AcceptedResults {
+    /** Errors that even a correct replica returns for an executed request once it has dropped the result. */
+    private static final List<Digest> FORGOTTEN = List.of(
+            Answer.whole(Result.error(Result.Outcome.SESSION_EVICTED)).digest(),
+            Answer.whole(Result.error(Result.Outcome.NUMBER_TOO_OLD)).digest());
+
+    private final int size;
+    private final NavigableMap<Long, Digest> results = new TreeMap<>();
+
+    /** @param size how many results are remembered */
+    AcceptedResults(int size) {
+        this.size = size;
+    }
+
+    /** Remembers a result, and reports the replicas that answered differently. */
+    void add(Outstanding request, Digest result, List<ClientEffect> effects) {
+        if (request.id().isQuestion()) {
+            return;
+        }
+        long number = request.id().number();
+        results.put(number, result);
+        request.replies.forEach((replica, answer) -> nameIfWrong(replica, number, answer, effects));
+        if (results.size() > size) {
+            results.pollFirstEntry();
+        }
+    }
+
+    /** A new session restarts the request numbers. */
+    void clear() {
+        results.clear();
+    }
+
+    void nameIfWrong(ReplicaId replica, long number, Answer answer, List<ClientEffect> effects) {
+        if (contradict(number, answer)) {
+            effects.add(new ClientEffect.Contradicted(replica));
+        }
+    }
+
+    /** Whether the answer conflicts with the result that was accepted for this request. */
+    private boolean contradict(long number, Answer answer) {
+        Digest accepted = results.get(number);
+        return accepted != null
+                && !accepted.equals(answer.digest())
+                && !FORGOTTEN.contains(accepted)
+                && !FORGOTTEN.contains(answer.digest());
+    }
+}

@@ -1,0 +1,232 @@
+package dev.quorate.core.client.protocol;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.View;
+import dev.quorate.core.client.ClientEffect;
+import dev.quorate.core.client.ClientEvent;
+import dev.quorate.core.client.ClientParts;
+import dev.quorate.core.client.ClientTimer;
+import dev.quorate.core.client.call.Call;
+import dev.quorate.core.client.link.Downloads;
+import dev.quorate.core.client.link.Links;
+import dev.quorate.core.client.order.ClientSession;
+import dev.quorate.core.client.read.PendingProofs;
+import dev.quorate.core.client.read.PendingReads;
+import dev.quorate.core.client.watch.SharedWatches;
+import dev.quorate.core.message.AnswerPart;
+import dev.quorate.core.message.MessageType;
+import dev.quorate.core.message.ProofReply;
+import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.wire.Sealer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One session of a client, as a deterministic state machine (Castro and Liskov 1999, section 4.1). Not thread-safe.
+ *
+ * <p>It only dispatches events. To follow a call, begin with {@link Call} and {@link CallScheduler}.
+ */
+public final class ClientProtocol {
+    private final Links links;
+    private final CallScheduler scheduler;
+    private final ClientSession session;
+    private final PendingReads reads;
+    private final PendingProofs proofs;
+    private final SharedWatches watches;
+
+    /** Creates a session. Its id must be unique among this client's sessions; a clock reading will do, even from a wrong clock. */
+    public ClientProtocol(ClusterConfig config, ClientId self, long session, Sealer sealer) {
+        this(config, self, session, sealer, new ClientParts());
+    }
+
+    /** Creates a client with some parts replaced, for simulations. */
+    public ClientProtocol(ClusterConfig config, ClientId self, long session, Sealer sealer, ClientParts parts) {
+        links = new Links(self, session, parts, this::awaiting);
+        scheduler = new CallScheduler(links);
+        this.session = scheduler.session;
+        reads = scheduler.reads;
+        proofs = scheduler.proofs;
+        watches = new SharedWatches(links);
+        configure(config, sealer);
+    }
+
+    private void configure(ClusterConfig config, Sealer sealer) {
+        links.configure(config, sealer);
+        session.configure();
+        reads.configure(session.id());
+        watches.configure();
+    }
+
+    /** The client's current configuration, with its own timeouts. */
+    public ClusterConfig config() {
+        return links.config();
+    }
+
+    /** The view in which the client believes the replicas to be. */
+    public View view() {
+        return session.view();
+    }
+
+    /**
+     * Whether the latest call was refused for overload, and the next one would be, too. Until the next event, a host
+     * may then refuse calls by itself. Requiring a first refusal keeps the host from refusing part of a burst that
+     * would fit the queue.
+     */
+    public boolean isRefusing() {
+        return scheduler.isRefusing();
+    }
+
+    /**
+     * Handles one event, and returns the effects to perform, in order.
+     *
+     * @param nanos a reading of the monotonic clock on which the timers run
+     */
+    public List<ClientEffect> handle(ClientEvent event, long nanos) {
+        links.times.setClock(nanos);
+        links.probes.onEvent();
+        List<ClientEffect> effects = new ArrayList<>();
+        if (event instanceof ClientEvent.Connected connected) {
+            session.resendTo(connected.replica(), effects);
+        }
+        session.askOnce(effects);
+        Optional<ClientEffect> downloaded = Optional.empty();
+        if (event instanceof ClientEvent.PartReceived received) {
+            downloaded = receive(received.part().message(), effects);
+        } else {
+            dispatch(event, effects);
+        }
+        scheduler.afterEvent(effects);
+        links.probes.send(session.id(), effects);
+        downloaded.ifPresent(effects::add);
+        return effects;
+    }
+
+    private void dispatch(ClientEvent event, List<ClientEffect> effects) {
+        if (event instanceof ClientEvent.Invoke invoke) {
+            scheduler.invoke(invoke, effects);
+        } else if (event instanceof ClientEvent.InvokeAll several) {
+            several.invocations().forEach(invoke -> scheduler.invoke(invoke, effects));
+        } else if (event instanceof ClientEvent.Read read) {
+            scheduler.read(read, effects);
+        } else if (event instanceof ClientEvent.Cancel cancel) {
+            scheduler.cancel(cancel.ticket(), effects);
+        } else if (event instanceof ClientEvent.Close close) {
+            scheduler.close(close.ticket(), effects);
+        } else if (event instanceof ClientEvent.Prove prove) {
+            scheduler.prove(prove, effects);
+        } else if (event instanceof ClientEvent.ProofReplyReceived received) {
+            links.downloads.onAnswer(
+                    received.reply(), received.reply().message().fetch(), effects);
+            receive(received.reply().message(), effects);
+        } else if (event instanceof ClientEvent.Watch watch) {
+            watches.start(watch, effects);
+        } else if (event instanceof ClientEvent.CancelWatch cancel) {
+            watches.cancel(cancel.ticket(), effects);
+        } else if (event instanceof ClientEvent.WatchReplyReceived received) {
+            links.downloads.onAnswer(
+                    received.reply(), received.reply().message().watch(), effects);
+            watches.receive(received.reply().message(), effects);
+        } else if (event instanceof ClientEvent.ReplyReceived received) {
+            links.downloads.onAnswer(
+                    received.reply(), received.reply().message().request(), effects);
+            receive(received.reply().message(), effects);
+        } else if (event instanceof ClientEvent.ReadReplyReceived received) {
+            links.downloads.onAnswer(
+                    received.reply(), received.reply().message().read(), effects);
+            reads.receive(received.reply().message(), effects).ifPresent(failed -> scheduler.order(failed, effects));
+        } else if (event instanceof ClientEvent.Connected connected) {
+            onConnected(connected.replica(), effects);
+        } else if (event instanceof ClientEvent.Disconnected lost) {
+            onDisconnected(lost.replica(), effects);
+        } else if (event instanceof ClientEvent.EpochBegan next) {
+            follow(next, effects);
+        } else if (event instanceof ClientEvent.TimerFired fired) {
+            onTimer(fired.timer(), effects);
+        }
+    }
+
+    private void onTimer(ClientTimer timer, List<ClientEffect> effects) {
+        switch (timer.kind()) {
+            case RETRY -> session.onRetryTimer(effects);
+            case DEADLINE -> scheduler.onTimeout(timer.number(), effects);
+            case READ -> reads.onTimer(timer.number(), effects).ifPresent(failed -> scheduler.order(failed, effects));
+            case PROOF -> proofs.onTimer(timer.number(), effects);
+            case WATCH -> watches.onRetry(timer.number(), effects);
+            case WATCH_END -> watches.onWaitOver(timer.number(), effects);
+            case WATCH_HEDGE -> watches.onHedge(timer.number(), effects);
+            case WHOLE -> session.onWholeTimer(timer.number(), effects);
+            case DOWNLOADS -> links.downloads.onTimer(effects);
+            case COMPLAIN -> session.onComplaintTimer(effects);
+            case ADMISSION -> scheduler.onAdmissionTimer(effects);
+            case EPOCH -> throw new IllegalArgumentException("the driver's own timer");
+        }
+    }
+
+    private void onConnected(ReplicaId replica, List<ClientEffect> effects) {
+        links.onConnected(replica);
+        proofs.onChannelChanged(replica, effects);
+        watches.onConnected(replica, effects);
+        session.onConnected(replica, effects);
+    }
+
+    /** Handles a broken channel. Fast reads that need this replica fall back to ordering. */
+    private void onDisconnected(ReplicaId replica, List<ClientEffect> effects) {
+        links.onDisconnected(replica);
+        session.onDisconnected(replica, effects);
+        reads.hopeless(effects).forEach(failed -> scheduler.order(failed, effects));
+        proofs.onChannelChanged(replica, effects);
+    }
+
+    /** Continues the session in the next epoch: resends outstanding requests, and counts their replies from zero. */
+    private void follow(ClientEvent.EpochBegan next, List<ClientEffect> effects) {
+        List<Call> unanswered = reads.failAll(effects);
+        configure(next.config(), next.sealer());
+        session.startOver(effects);
+        scheduler.startWaiting(effects); // The new configuration may allow more outstanding requests.
+        unanswered.forEach(read -> scheduler.order(read, effects));
+        proofs.startOver(effects);
+        watches.startOver(effects);
+    }
+
+    private void receive(Reply reply, List<ClientEffect> effects) {
+        if (reply.request().isQuestion() && reply.request().client().equals(links.self)) {
+            session.onAnswer(reply, effects);
+            if (links.probes.onAnswer(reply)) {
+                session.onProbed(reply.replica(), effects);
+                watches.onProbed(reply.replica(), effects);
+            }
+            session.countTowardsTurn(reply, effects);
+        } else {
+            links.probes.onReply(reply.replica());
+        }
+        session.receive(reply, effects);
+    }
+
+    private void receive(ProofReply reply, List<ClientEffect> effects) {
+        if (reply.fetch().isQuestion()) {
+            session.onOffer(reply, effects);
+        } else {
+            proofs.receive(reply, effects);
+        }
+    }
+
+    private Optional<ClientEffect> receive(AnswerPart part, List<ClientEffect> effects) {
+        if (part.isOffer() && part.answer().type() == MessageType.WATCH_REPLY) {
+            watches.onOffer(part.replica(), part.answer().call());
+        }
+        return links.downloads.receive(part, effects).map(frame -> new ClientEffect.Downloaded(part.replica(), frame));
+    }
+
+    private Optional<Downloads.Awaited> awaiting(MessageType answer, RequestId call) {
+        return switch (answer) {
+            case READ_REPLY -> reads.awaiting(call);
+            case WATCH_REPLY -> watches.awaiting(call);
+            case PROOF_REPLY -> proofs.awaiting(call);
+            default -> session.awaiting(call);
+        };
+    }
+}

@@ -1,0 +1,6 @@
+/**
+ * Waits for changes in the map.
+ *
+ * <p>API level: internal.
+ */
+package dev.quorate.core.client.watch;

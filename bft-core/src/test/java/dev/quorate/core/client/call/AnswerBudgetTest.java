@@ -1,0 +1,99 @@
+package dev.quorate.core.client.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.client.ClientSteps;
+import dev.quorate.core.message.Request;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** How a session limits its calls in flight by the size of their answers. */
+class AnswerBudgetTest {
+    private static final String BULK = "r".repeat(1 << 20);
+
+    private final ClientSteps client = ClientSteps.withManyOutstanding().showsReservations();
+
+    private List<Request> sent() {
+        return ClientSteps.messagesIn(client.take(), Request.class);
+    }
+
+    @Test
+    void afterALargeResultCallsStartAsResultsArrive() {
+        client.invokes(1, "a")
+                .whatever()
+                .repliesByDigest(1, 1, BULK)
+                .replies(0, 1, BULK)
+                .whatever();
+        client.invokesAll(2, Collections.nCopies(20, "b").toArray(String[]::new));
+        assertThat(sent()).hasSize(16);
+
+        IntStream.rangeClosed(2, 5)
+                .forEach(number ->
+                        client.whatever().repliesByDigest(2, number, BULK).replies(1, number, BULK));
+        assertThat(sent()).extracting(request -> request.id().number()).containsExactly(18L, 19L, 20L, 21L);
+    }
+
+    @Test
+    void aSessionGoesBeyond64CallsGraduallyAndOnlyWhileItNeedsTo() {
+        AtomicInteger underWay = new AtomicInteger(64);
+        AnswerBudget budget = new AnswerBudget(underWay::get);
+        budget.onAnswer(10);
+        assertThat(budget.maxCalls()).isEqualTo(65);
+        IntStream.range(0, 100).forEach(answer -> budget.onAnswer(10));
+        assertThat(budget.maxCalls()).isEqualTo(128);
+
+        underWay.set(1);
+        budget.onAnswer(10);
+        assertThat(budget.maxCalls()).isEqualTo(64);
+        budget.onAnswer(64 << 20);
+        assertThat(budget.maxCalls()).isOne();
+    }
+
+    @Test
+    void aStreamOfLargeFastReadsDoesNotStarveQueuedWrites() {
+        ClientSteps reader = ClientSteps.withManyFastReads();
+        reader.reads(1, "a").whatever();
+        reader.repliesToRead(0, 1, 5, BULK).repliesToRead(1, 1, 5, BULK).repliesToRead(2, 1, 5, BULK);
+        IntStream.rangeClosed(2, 17).forEach(ticket -> reader.whatever().reads(ticket, "a"));
+        reader.whatever().invokesAll(100, "put", "put", "put", "put").whatever();
+
+        List<Request> writes = new ArrayList<>();
+        for (int read = 2; read < 50 && writes.isEmpty(); read++) {
+            for (int replica = 0; replica < 3; replica++) {
+                reader.repliesToRead(replica, read, 5, BULK);
+                writes.addAll(ClientSteps.messagesIn(reader.take(), Request.class));
+            }
+            writes.addAll(ClientSteps.messagesIn(reader.reads(read + 16, "a").take(), Request.class));
+            writes.removeIf(request -> request.id().isQuestion());
+        }
+        assertThat(writes).hasSize(4);
+    }
+
+    @Test
+    void aReadThatHadToWaitIsStillFast() {
+        ClientSteps reader = ClientSteps.withFastReads();
+        reader.reads(1, BULK).whatever().reads(2, "b").startsTimer(-2, 10_000).nothingElse();
+        reader.repliesToRead(0, 1, 5, "v").repliesToRead(1, 1, 5, "v").repliesToRead(2, 1, 5, "v");
+        reader.stopsReadTimer(1).stopsTimer(-1).completes(1, "v").sendsReadToAll(2, "b");
+    }
+
+    @Test
+    void fastReadsGoOnOneAtATimeWhileNothingIsOrdered() {
+        ClientSteps reader = ClientSteps.withManyFastReads();
+        reader.reads(1, "a").whatever();
+        reader.repliesToRead(0, 1, 5, BULK).repliesToRead(1, 1, 5, BULK).repliesToRead(2, 1, 5, BULK);
+        reader.whatever()
+                .invokesAll(2, Collections.nCopies(17, "put").toArray(String[]::new))
+                .whatever();
+
+        reader.reads(19, "b").startsTimer(-19, 10_000).sendsReadToAll(2, "b").whatever();
+        reader.reads(20, "c").startsTimer(-20, 10_000).nothingElse();
+
+        reader.repliesToRead(0, 2, 5, "v").repliesToRead(1, 2, 5, "v").repliesToRead(2, 2, 5, "v");
+        reader.stopsReadTimer(2).stopsTimer(-19).completes(19, "v").sendsReadToAll(3, "c");
+    }
+}

@@ -1,0 +1,120 @@
+package dev.quorate.core.client.order;
+
+import static dev.quorate.core.client.ClientSteps.SELF;
+import static dev.quorate.core.client.ClientSteps.SESSION;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClusterChange;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
+import dev.quorate.core.client.ClientEvent;
+import dev.quorate.core.client.ClientSteps;
+import dev.quorate.core.client.call.Call;
+import dev.quorate.core.client.call.Calls;
+import dev.quorate.core.client.link.CallTimes;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
+import dev.quorate.crypto.Bytes;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** When a client may order an invocation again. */
+class RepetitionsTest {
+    private static final RequestId FIRST = new RequestId(SELF, SESSION, 1);
+    private static final Result FORGOTTEN = Result.error(Result.Outcome.NUMBER_TOO_OLD);
+    private static final Bytes KEYED = Bytes.fromHex("e7a41c90d35b6f28b1c4097e5ad2f386" + "01" + "00".repeat(33));
+
+    private final ClientSteps client = ClientSteps.ofFourReplicas();
+
+    @Test
+    void anOrderedReadDoesNotSeeALaterWrite() {
+        client.reads(1, "get").whatever().invokes(2, "remove").whatever();
+        client.replies(0, 2, "removed").replies(1, 2, "removed").whatever();
+
+        client.repliesTo(0, 0, FIRST, FORGOTTEN).repliesTo(1, 0, FIRST, FORGOTTEN);
+
+        assertThat(ClientSteps.messagesIn(client.take(), Request.class)).isEmpty();
+    }
+
+    @Test
+    void anOrderedReadDoesNotSeeANewerStateThanALaterRead() {
+        client.reads(1, "get").whatever().reads(2, "get").whatever();
+        client.replies(0, 2, "old").replies(1, 2, "old").whatever();
+
+        client.repliesTo(0, 0, FIRST, FORGOTTEN).repliesTo(1, 0, FIRST, FORGOTTEN);
+
+        client.stopsTimer(-1).completes(1, FORGOTTEN).nothingElse();
+    }
+
+    @Test
+    void aFastReadWhoseResultWasCrowdedOutByLaterReadsIsRepeated() {
+        ClientSteps fast = ClientSteps.withFastReads();
+        fast.reads(1, "first").whatever().reads(2, "second").whatever();
+        fast.loses(2).whatever().loses(3);
+        assertThat(ClientSteps.messagesIn(fast.take(), Request.class)).hasSize(2);
+        fast.regains(2).whatever();
+
+        for (int replica = 0; replica < 3; replica++) {
+            fast.repliesTo(replica, 0, FIRST, FORGOTTEN);
+        }
+
+        fast.sends(0, 3, "first");
+    }
+
+    @Test
+    void anEvictedReadDoesNotSeeALaterWrite() {
+        Result evicted = Result.error(Result.Outcome.SESSION_EVICTED);
+        client.reads(1, "get").whatever().invokes(2, "remove").whatever();
+
+        client.repliesTo(0, 0, FIRST, evicted)
+                .repliesTo(1, 0, FIRST, evicted)
+                .stopsTimer(-1)
+                .completes(1, evicted);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 0", "3, 1"})
+    void aCallWithAKeyIsRepeatedOnlyIfTheClusterKnowsKeys(int level, int repetitions) {
+        ClientSteps keyed = ClientSteps.atLevel(level);
+        keyed.on(new ClientEvent.Invoke(1, KEYED)).whatever();
+
+        keyed.repliesTo(0, 0, FIRST, FORGOTTEN).repliesTo(1, 0, FIRST, FORGOTTEN);
+
+        assertThat(ClientSteps.messagesIn(keyed.take(), Request.class)).hasSize(repetitions);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"40, false", "41, true"})
+    void aCallWithAKeyIsRepeatedOnlyIfItsOutcomeOutlastsTheTimeoutAndThreeSkews(int keptSeconds, boolean repeats) {
+        ClusterConfig config = ClusterChange.of(client.cluster().config())
+                .limit(Limit.MAX_CLOCK_SKEW, 10_000)
+                .limit(Limit.KEYED_CALL_SECONDS, keptSeconds)
+                .next();
+
+        assertThat(repeatsFirst(new Repetitions(), new ClientEvent.Invoke(1, KEYED), config))
+                .isEqualTo(repeats);
+    }
+
+    @Test
+    void aWriteOfAnEarlierSessionKeepsNoReadFromBeingRepeated() {
+        Repetitions repetitions = new Repetitions();
+        repetitions.onStarted(5, call(new ClientEvent.Invoke(1, Bytes.EMPTY)));
+        ClientEvent.Invoke read = new ClientEvent.Invoke(2, Bytes.EMPTY, Request.Kind.OPERATION, true);
+
+        assertThat(repeatsFirst(repetitions, read, client.cluster().config())).isTrue();
+    }
+
+    private static Call call(ClientEvent.Invoke invoke) {
+        return new Calls(new CallTimes()).open(invoke, Optional.empty(), 0);
+    }
+
+    private boolean repeatsFirst(Repetitions repetitions, ClientEvent.Invoke invoke, ClusterConfig config) {
+        repetitions.onStarted(1, call(invoke));
+        Outstanding request = new Outstanding(
+                call(invoke), client.cluster().clientSealer(SELF.value()).seal(new Request(FIRST, invoke.operation())));
+        return repetitions.isDue(request, FORGOTTEN, config);
+    }
+}
