@@ -84,7 +84,18 @@ final class ClusterConfigYaml {
         return new ClusterConfigYaml(where).read(text);
     }
 
-    private ClusterConfig read(String text) {
+    /** The settings that say where a configuration belongs. They keep their form at every level. */
+    record Heading(Bytes clusterId, Versions versions, Epoch epoch) {}
+
+    /** Reads only the heading, because the rest may follow the rules of a later release. */
+    static Heading heading(String text, String where) {
+        ClusterConfigYaml yaml = new ClusterConfigYaml(where);
+        Map<?, ?> root = yaml.open(text);
+        return new Heading(yaml.hex(root, "clusterId", "the document"), yaml.versions, yaml.epoch(root));
+    }
+
+    /** Parses the document, and reads its versions. */
+    private Map<?, ?> open(String text) {
         Object document;
         try {
             LoadSettings settings = LoadSettings.builder()
@@ -103,6 +114,11 @@ final class ClusterConfigYaml {
         }
         Map<?, ?> root = map(document, "the document");
         versions = versions(root);
+        return root;
+    }
+
+    private ClusterConfig read(String text) {
+        Map<?, ?> root = open(text);
         requireKeys(root, "the document", topKeys());
         if (root.get("format") == null) {
             throw error("format is missing, so the file may have lost its end. Copy it again from another member");

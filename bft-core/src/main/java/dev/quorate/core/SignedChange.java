@@ -141,6 +141,29 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
         return next(inForce);
     }
 
+    /**
+     * Returns whether only a later release can judge this reconfiguration: the administrators have signed it for this cluster and
+     * epoch, and it raises the level by one, beyond those of this release. For internal use only.
+     */
+    public boolean needsLaterRelease(ClusterConfig inForce) {
+        Versions raised =
+                new Versions(inForce.versions().level() + 1, inForce.versions().service());
+        if (!raised.isOfLaterRelease() || configuration.length() > MAX_CONFIGURATION_BYTES) {
+            return false;
+        }
+        try {
+            requireSignatures(inForce);
+            ClusterConfigYaml.Heading next = ClusterConfigYaml.heading(
+                    new String(configuration.unsafeArray(), StandardCharsets.UTF_8), "the next configuration");
+            return next.versions().equals(raised)
+                    && next.clusterId().equals(inForce.clusterId())
+                    && next.epoch().number() == inForce.epoch().number() + 1
+                    && !next.epoch().hasBegun();
+        } catch (IllegalArgumentException | ConfigException e) {
+            return false; // Every release refuses it.
+        }
+    }
+
     /** Returns the proposed configuration without checking signatures. */
     public ClusterConfig next(ClusterConfig inForce) {
         return next(inForce, false);

@@ -12,21 +12,15 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.SignedChange;
 import dev.quorate.core.Versions;
-import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
 import dev.quorate.transport.channel.Hello;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -214,33 +208,6 @@ class ConfigurationsThatDifferTest {
                             .getShort(4))
                     .isEqualTo((short) Hello.VERSION);
             assertThat(add(cluster)).isEqualTo(1);
-        }
-    }
-
-    /** This release plays the older one: administrators sign a configuration that a later release would write. */
-    @Test
-    @Tag("long")
-    void atALaterLevelReplicasStopAndSaySo() throws IOException {
-        try (TestCluster cluster = TestCluster.of(Counter::new).open()) {
-            ClusterConfig inForce = cluster.config();
-            int level = Versions.newestLevel() + 1;
-            String later = ClusterChange.of(inForce)
-                            .next()
-                            .withVersions(new Versions(level, 0))
-                            .toYaml() + "newKey: 1\n";
-            SignedChange change = new SignedChange(Bytes.wrap(later.getBytes(StandardCharsets.UTF_8)), new TreeMap<>())
-                    .signedBy(inForce, cluster.folder().signers(inForce));
-            cluster.allowHalts();
-
-            CompletableFuture<ClusterConfig> unused = cluster.client(0).change(change);
-
-            cluster.await("a replica to halt", () -> cluster.replicas().size() < 4);
-            int halted = IntStream.range(0, 4)
-                    .filter(number -> !cluster.replica(number).isRunning())
-                    .findFirst()
-                    .orElseThrow();
-            assertThat(cluster.awaitHalt(halted)).hasMessageContainingAll("at level " + level, "upgrade Quorate");
-            assertThat(cluster.folder().config()).isEqualTo(inForce);
         }
     }
 }

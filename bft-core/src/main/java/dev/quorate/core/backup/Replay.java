@@ -307,7 +307,9 @@ final class Replay {
         List<Bookkeeping> atCheckpoint = new ArrayList<>();
         for (Effect effect : parts.effects().take()) {
             backups.ifPresent(files -> files.machine().replays(effect));
-            if (effect instanceof Effect.Execute execute) {
+            if (effect instanceof Effect.Halt halt) {
+                throw new IOException(halt.reason());
+            } else if (effect instanceof Effect.Execute execute) {
                 List<Digest> digests = new ArrayList<>(List.of(ReplayCheck.NONE));
                 timers.clear();
                 call(execute, event -> {

@@ -1,5 +1,6 @@
 package dev.quorate.core.driver;
 
+import dev.quorate.core.ConfigException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Stripe;
@@ -170,7 +171,11 @@ final class EffectApplier {
             network.sendToClients(how.handover());
             end = Optional.of(how);
         } else if (effect instanceof Effect.Halt halt) {
-            host.halted(halt.reason());
+            if (halt.cause() == Effect.Halt.Cause.UNKNOWN_LEVEL) {
+                host.needsUpgrade(new ConfigException(halt.reason()));
+            } else {
+                host.halted(halt.reason());
+            }
             driver.end();
         } else if (!isForStoreOnly(effect)) {
             throw new IllegalStateException("no handler for " + effect);

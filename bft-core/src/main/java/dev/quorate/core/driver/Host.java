@@ -68,6 +68,11 @@ public interface Host {
         halted(advice.getMessage());
     }
 
+    /** Called when the driver ends because only a later release can execute the next request. */
+    default void needsUpgrade(ConfigException advice) {
+        halted(advice.getMessage());
+    }
+
     /** Returns the logger for one of the driver's components. May be called from any thread. */
     default Logger log(Class<?> part) {
         return LoggerFactory.getLogger(part);

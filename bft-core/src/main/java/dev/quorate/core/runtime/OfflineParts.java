@@ -82,6 +82,7 @@ public final class OfflineParts {
                 (request, result, view) -> {},
                 effects,
                 limits);
+        end.haltAtUnknownLevel(execution, effects);
         return new Executing(execution, window, end, sessions, effects);
     }
 }

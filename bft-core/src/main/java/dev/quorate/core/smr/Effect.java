@@ -234,7 +234,9 @@ public sealed interface Effect {
         public enum Cause {
             BROKEN_STATE,
             /** A replay after a restart has given other results. An operator may accept them. */
-            CHANGED_RESULTS
+            CHANGED_RESULTS,
+            /** Only a later release can judge a raise of the level. The state is intact. */
+            UNKNOWN_LEVEL
         }
 
         public Halt(String reason) {

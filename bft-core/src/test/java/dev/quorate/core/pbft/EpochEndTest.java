@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.LaterLevel;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
@@ -94,6 +95,13 @@ class EpochEndTest {
                 .replies(change(2).message().id(), Result.ok(bytes("")))
                 .replies(last.message().id(), Result.ok(bytes("3")))
                 .nothingElse();
+    }
+
+    @Test
+    void aReplicaHaltsOnceARaiseToAnUnknownLevelIsCommitted() {
+        LaterLevel later = new LaterLevel(keys, keys.config());
+
+        order(1, batch(later.request(later.signed(later.text()), 1))).halts();
     }
 
     @Test

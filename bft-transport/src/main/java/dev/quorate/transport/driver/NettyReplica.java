@@ -264,6 +264,11 @@ public final class NettyReplica implements ControlledReplica {
         public void keyRefused(ConfigException advice) {
             fail("it is no member", advice);
         }
+
+        @Override
+        public void needsUpgrade(ConfigException advice) {
+            fail("its release is too old", advice);
+        }
     }
 
     // --- the replica thread
