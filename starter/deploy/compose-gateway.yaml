@@ -14,7 +14,17 @@ services:
     volumes:
       - ../data/containers:/data
     entrypoint: [java, -Xmx256m, -cp, /app/seats.jar, com.example.seats.Operator, gateway, /data]
-    command: [--http, "0.0.0.0:8400", --tls-cert, /data/tls.crt, --tls-key, /data/tls.key, --name, gateway]
+    command:
+      - --http
+      - "0.0.0.0:8400"
+      - --tls-cert
+      - /data/tls.crt
+      - --tls-key
+      - /data/tls.key
+      - --name
+      - gateway
+      # Recommended, so that no retry runs a write twice:
+      # - --require-idempotency-key
     ports: ["127.0.0.1:8400:8400"]
     restart: on-failure
     # A stop takes up to 5 s for --drain, 20 s for pooled connections, and 20 s for the last calls.

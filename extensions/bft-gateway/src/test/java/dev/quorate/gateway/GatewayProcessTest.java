@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.junit.Ports;
 import dev.quorate.junit.TestCluster;
@@ -159,6 +160,19 @@ class GatewayProcessTest {
             gateway.destroy();
             Patience.eventually().until(() -> status("GET /ready", "") == 503);
             assertThat(status("GET /openapi.json", token())).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void itWarnsIfItRequiresKeysThatTheClusterRefuses() throws Exception {
+        try (TestCluster cluster = open(Protocol.PBFT)) {
+            start("--require-idempotency-key");
+            assertThat(log()).contains("The gateway listens").doesNotContain("keyedCallMib");
+            gateway.destroyForcibly().waitFor();
+
+            cluster.change(change -> change.limit(Limit.KEYED_CALL_MIB, 0));
+            start("--require-idempotency-key");
+            assertThat(log()).contains("The gateway listens", "Set keyedCallMib");
         }
     }
 

@@ -23,8 +23,17 @@ import java.util.function.Function;
  *
  * @param name the first part of the path
  * @param collections by the second part of their paths
+ * @param requiresKeys whether a write without an idempotency key is refused
  */
-public record Api(String name, List<Call> calls, Map<String, Watchable<?, ?>> collections) {
+public record Api(String name, List<Call> calls, Map<String, Watchable<?, ?>> collections, boolean requiresKeys) {
+    public Api(String name, List<Call> calls, Map<String, Watchable<?, ?>> collections) {
+        this(name, calls, collections, false);
+    }
+
+    public Api requiringKeys() {
+        return new Api(name, calls, collections, true);
+    }
+
     /**
      * A method.
      *

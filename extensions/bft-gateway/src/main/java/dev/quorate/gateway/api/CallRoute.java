@@ -32,6 +32,7 @@ final class CallRoute {
     private final BftClient client;
     private final String path;
     private final Api.Call call;
+    private final boolean needsKey;
     private final Mapping arguments;
     private final Mapping result;
     private final Mapping exceptions;
@@ -39,10 +40,11 @@ final class CallRoute {
     /** Lets a checker compare an answer with its receipt after a rename. */
     private final Optional<ObjectNode> storedNames;
 
-    CallRoute(BftClient client, String path, Api.Call call, Mappings mappings) {
+    CallRoute(BftClient client, String path, Api.Call call, Mappings mappings, boolean writesNeedKeys) {
         this.client = client;
         this.path = path;
         this.call = call;
+        this.needsKey = writesNeedKeys && !call.isReadOnly();
         this.arguments = mappings.object(call.parameters());
         this.result = mappings.of(call.result());
         this.exceptions = mappings.exceptions(call.exceptions());
@@ -68,12 +70,15 @@ final class CallRoute {
             OpenApi.content(operation.putObject("requestBody").put("required", true), OpenApi.JSON, arguments.schema());
         }
         if (!call.isReadOnly()) {
-            OpenApi.parameter(
-                            operation,
-                            "header",
-                            KEY,
-                            "The idempotency key. Only the first call with this key runs, and retries get its outcome")
-                    .set("schema", Json.schema("string"));
+            ObjectNode header = OpenApi.parameter(
+                    operation,
+                    "header",
+                    KEY,
+                    "The idempotency key. Only the first call with this key runs, and retries get its outcome");
+            if (needsKey) {
+                header.put("required", true);
+            }
+            header.set("schema", Json.schema("string"));
         }
         if (!call.exceptions().isEmpty()) {
             ObjectNode thrown = Json.schema("object");
@@ -102,6 +107,10 @@ final class CallRoute {
 
     private CompletableFuture<Route.Reply> answer(Route.Request request, boolean withReceipt) {
         Optional<CallKey> key = key(request);
+        if (needsKey && key.isEmpty()) {
+            throw new Mistake("This gateway requires the header " + KEY
+                    + " for writes. Give each call a new key, such as a UUID, and send the same key with its retries");
+        }
         byte[] body = request.body().takeAll();
         Object values = arguments.reader().apply(body.length == 0 ? Json.object() : Json.read(body));
         byte[] operation = call.encoder().apply((Object[]) values);

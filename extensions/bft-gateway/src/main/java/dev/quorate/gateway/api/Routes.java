@@ -30,7 +30,7 @@ public final class Routes {
         for (Api api : apis) {
             String parent = "/" + api.name() + "/";
             for (Api.Call call : api.calls()) {
-                CallRoute route = new CallRoute(client, parent + call.name(), call, mappings);
+                CallRoute route = new CallRoute(client, parent + call.name(), call, mappings, api.requiresKeys());
                 call.keptAs().ifPresent(name -> kept.put(name, route));
                 route.routes().forEach(this::add);
             }

@@ -85,6 +85,12 @@ public final class GatewayOptions {
                     "After SIGTERM, serve at least this long while a load balancer moves the callers (default: ${DEFAULT-VALUE}). With 0, stop as after Ctrl-C.")
     private Duration drain;
 
+    @Option(
+            names = "--require-idempotency-key",
+            description =
+                    "Refuse writes without an Idempotency-Key header, which a retrying caller or proxy could run twice. Recommended.")
+    private boolean requiresKeys;
+
     @Option(names = "--openapi", help = true, description = "Print the OpenAPI description, and exit. Needs no DIR.")
     private boolean describes;
 
@@ -104,12 +110,17 @@ public final class GatewayOptions {
     public int serve(Supplier<List<Api>> served) throws IOException {
         Stream.of(Library.NETTY, Library.JACKSON, Library.MICROMETER)
                 .forEach(library -> library.require(GatewayOptions.class.getClassLoader()));
-        List<Api> apis = served.get();
+        List<Api> apis = served.get().stream()
+                .map(api -> requiresKeys ? api.requiringKeys() : api)
+                .toList();
         if (describes) {
             print(Routes.describe(apis).strip());
             return 0;
         }
         ClusterConfig config = key.config(spec);
+        if (requiresKeys) {
+            warnIfKeysAreRefused(config);
+        }
         Optional<Tls> tls = tls();
         Guard.createIfMissing(tokenFile());
         Guard guard = new Guard(
@@ -132,6 +143,16 @@ public final class GatewayOptions {
             Thread.currentThread().interrupt();
         }
         return 0;
+    }
+
+    /** Only warns, because the file may be out of date, and reads work anyway. Keys have no quota below the level that adds them. */
+    private static void warnIfKeysAreRefused(ClusterConfig config) {
+        if (config.limits().get(Limit.KEYED_CALL_MIB) == 0) {
+            LoggerFactory.getLogger(GatewayOptions.class)
+                    .warn(
+                            "No write can succeed, because cluster.yaml allows no idempotency keys. Set keyedCallMib, which"
+                                    + " needs feature level 3, or start without --require-idempotency-key");
+        }
     }
 
     /** A cluster that does not answer is no reason not to start, so this asks with a client that gives up soon. */

@@ -10,18 +10,23 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.gateway.Bank;
+import dev.quorate.gateway.GatewayCommand;
 import dev.quorate.gateway.ScriptedClient;
 import dev.quorate.gateway.json.Json;
 import dev.quorate.gateway.json.Mappings;
 import dev.quorate.objects.LocalClient;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 class RoutesTest {
     private static final String PAY = "{'transfer':{'from':'bank','to':'ann','cents':'9007199254740993'}}";
@@ -79,6 +84,49 @@ class RoutesTest {
                 .isEqualTo("{'method':'Bank.transfer','time':'2030-01-01T00:00:00Z','result':'0'}");
         assertThat(text(call("transfer", OVERDRAW, "k"))).contains("key-conflict", "422");
         assertThat(text(call("transfer", PAY))).isEqualTo("'1'");
+    }
+
+    @Test
+    void whereKeysAreRequiredAWriteWithoutOneIsNotSent() {
+        ScriptedClient client = new ScriptedClient();
+        routes = new Routes(client, List.of(Api.of(Bank.class).requiringKeys()));
+
+        for (String path : List.of("transfer", "transfer/receipt")) {
+            CompletableFuture<Route.Reply> reply = call(path, PAY);
+            assertThat(client.calls).isEmpty();
+            assertThat(text(reply)).contains("'status':400,'outcome':'refused'", "requires the header Idempotency-Key");
+        }
+    }
+
+    @Test
+    void whereKeysAreRequiredKeyedWritesAndAllReadsWork() {
+        routes = new Routes(Bank.local(), List.of(Api.of(Bank.class).requiringKeys()));
+
+        assertThat(text(call("transfer", PAY, "k"))).isEqualTo("'0'");
+        assertThat(text(call("balance", "{'account':'ann'}"))).isEqualTo("'9007199254740993'");
+        assertThat(text(watch("balances", Map.of()))).contains("event: start");
+    }
+
+    @Test
+    void theDescriptionSaysWhetherWritesNeedKeys() {
+        assertThat(pathsThatNeedAKey()).containsExactly("/outcome");
+        assertThat(pathsThatNeedAKey("--require-idempotency-key"))
+                .contains("/Bank/transfer", "/Bank/transfer/receipt", "/Bank/repeat_String")
+                .noneMatch(path -> path.startsWith("/Bank/balance"));
+    }
+
+    private static List<String> pathsThatNeedAKey(String... options) {
+        StringWriter out = new StringWriter();
+        new CommandLine(new GatewayCommand(Bank.class))
+                .setOut(new PrintWriter(out))
+                .execute(Stream.concat(Stream.of("--openapi"), Stream.of(options))
+                        .toArray(String[]::new));
+        return Json.read(out.toString()).get("paths").properties().stream()
+                .filter(path -> path.getValue().findParents("in").stream()
+                        .anyMatch(parameter -> parameter.get("name").asText().equals(CallRoute.KEY)
+                                && parameter.path("required").asBoolean()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     @Test
