@@ -196,8 +196,23 @@ public interface BftClient extends AutoCloseable {
     }
 
     /**
-     * Ends the session; pending operations complete with {@link InvocationException.Reason#CLOSED}. From feature level 4 on, a
-     * client that has made ordered calls frees its session with one more request, and waits up to a second for the answer.
+     * Registers an action with which a library gives back what it holds at the replicas. {@link #close} runs it once, on the
+     * closing thread, and still sends the operations that it {@linkplain #invoke invokes} on that thread. The action must not
+     * block. It never runs if the client is already closed. By default, it is ignored, so a wrapper must forward this method.
+     *
+     * @return a task that unregisters the action
+     */
+    default Runnable beforeClose(Runnable action) {
+        return () -> {};
+    }
+
+    /**
+     * Ends the session, and any watches and backup. Pending and later operations complete with
+     * {@link InvocationException.Reason#CLOSED}. The client waits up to a second for the operations of {@link #beforeClose}. From
+     * feature level 4 on, a client that has made ordered calls then frees its session with one more request, and waits up to a
+     * second for that answer.
+     *
+     * <p>It may be called repeatedly, and by an interrupted thread, which keeps its flag. In a callback, it returns without waiting.
      */
     @Override
     void close();

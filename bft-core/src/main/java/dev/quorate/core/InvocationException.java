@@ -25,7 +25,10 @@ public final class InvocationException extends RuntimeException {
         NUMBER_TOO_OLD(false),
         /** Not enough replicas answered in time. */
         TIMEOUT(false),
-        /** The client was closed. */
+        /**
+         * The client was closed, or the thread of a blocking call was interrupted. In that case, the cause is an
+         * {@link InterruptedException}, the thread keeps its interrupt flag, and the client stays open.
+         */
         CLOSED(false),
         /**
          * The client has more operations than the cluster can handle, and did not send this one. Reduce the load and retry later:

@@ -8,6 +8,7 @@ import dev.quorate.core.BackupListener;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.InvocationException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
@@ -120,6 +121,32 @@ class BackupTest {
             assertThat(backup.config().epoch()).isEqualTo(cluster.config().epoch());
             assertThat(Backup.verify(folder.resolve("a"), earlier).isConfigProven())
                     .isTrue();
+        }
+    }
+
+    @Test
+    void aClientThatClosesDuringABackupDoesNotBlockTheNextOne() throws Exception {
+        try (TestCluster cluster = TestCluster.of(Values::new)
+                .replicas(1)
+                .limit(Limit.CLIENT_TIMEOUT, 600_000)
+                .open()) {
+            cluster.change(change -> change.mayBackUp(new ClientId(0), true));
+            write(cluster.client(0), KEYS);
+            BftClient closing = cluster.connect(0);
+            BackupListener closes = meanwhile(closing::close, new ArrayList<>());
+            assertThatThrownBy(() -> closing.backUp(folder.resolve("a"), Map.of(), closes))
+                    .hasFieldOrPropertyWithValue("reason", InvocationException.Reason.CLOSED);
+
+            BackupListener neverRetries = new BackupListener() {
+                @Override
+                public void onRetry(String reason) {
+                    throw new AssertionError(reason);
+                }
+            };
+            assertThat(cluster.client(0)
+                            .backUp(folder.resolve("b"), Map.of(), neverRetries)
+                            .entries())
+                    .isEqualTo(KEYS);
         }
     }
 

@@ -7,14 +7,18 @@ import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
+import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.message.Watch;
 import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
@@ -24,6 +28,7 @@ import dev.quorate.testing.ClusterKeys;
 import dev.quorate.testing.Counter;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -114,10 +119,21 @@ class ClientTest {
         return request;
     }
 
+    private static void awaitWatch(ClusterKeys keys, TestPeer replica, Watch.Kind kind) throws IOException {
+        Message message;
+        do {
+            message = receiveAny(keys, replica);
+        } while (!(message instanceof Watch watch && watch.kind() == kind));
+    }
+
     private static Request receive(ClusterKeys keys, TestPeer replica) throws IOException {
+        return (Request) receiveAny(keys, replica);
+    }
+
+    private static Message receiveAny(ClusterKeys keys, TestPeer replica) throws IOException {
         MessageValidator validator = new MessageValidator(keys.config(), message -> Optional.empty());
         Validation validation = validator.validate(replica.receive(), new Peer.OfClient(new ClientId(0)));
-        return (Request) ((Validation.Accepted) validation).message().message();
+        return ((Validation.Accepted) validation).message().message();
     }
 
     private static void answer(ClusterKeys keys, TestPeer replica, int id, RequestId question) throws IOException {
@@ -226,6 +242,66 @@ class ClientTest {
         inspections.values().forEach(answer -> assertFails(answer::join, Reason.CLOSED));
         assertFails(() -> client.invoke(new byte[0]).join(), Reason.CLOSED);
         client.inspect().values().forEach(answer -> assertFails(answer::join, Reason.CLOSED));
+    }
+
+    @Test
+    void closeSendsTheCallsOfItsActionsAndNoOthers() {
+        start(1, Patience.limits());
+        BftClient client = cluster.connect(0);
+        client.invoke(Counter.add(1)).join();
+        Runnable unregister = client.beforeClose(() -> {
+            var unused = client.invoke(Counter.add(1000));
+        });
+        unregister.run();
+        client.beforeClose(() -> {
+            throw new IllegalStateException("a test says so");
+        });
+        client.beforeClose(() -> {
+            client.close();
+            CompletableFuture.runAsync(() -> {
+                        var unused = client.invoke(Counter.add(100));
+                    })
+                    .join();
+            var unused = client.invoke(Counter.add(10));
+        });
+
+        Thread.currentThread().interrupt();
+        client.close();
+        client.close();
+
+        assertThat(Thread.interrupted()).isTrue();
+        cluster.await(
+                "the last call",
+                () -> Counter.sum(cluster.client(0).invoke(Counter.add(0)).join()) == 11);
+    }
+
+    @Test
+    void closeEndsThoughItsLastCallsGetNoAnswer() throws IOException {
+        BftClient client = ClusterKeys.of(4, 1, Patience.limits().with(Limit.CLIENT_TIMEOUT, 600_000))
+                .connect(0);
+        CompletableFuture<CompletableFuture<byte[]>> last = new CompletableFuture<>();
+        client.beforeClose(() -> last.complete(client.invoke(new byte[0])));
+
+        client.close();
+
+        assertFails(last.join()::join, Reason.CLOSED);
+    }
+
+    @Test
+    void closeCancelsWatchesAtTheReplicas() throws IOException {
+        ClusterKeys keys = ClusterKeys.of(4, 1, Patience.limits());
+        try (SSLServerSocket socket = TestPeer.listen(keys.port(0), keys.replica(0))) {
+            BftClient client = keys.connect(0);
+            var unused = client.watch(KeyRange.key(Bytes.EMPTY), SequenceNumber.ZERO, Duration.ofHours(1));
+            try (TestPeer replica = TestPeer.accept(socket)) {
+                replica.greet(keys.config(), 0);
+                awaitWatch(keys, replica, Watch.Kind.HOLD);
+
+                client.close();
+
+                awaitWatch(keys, replica, Watch.Kind.CANCEL);
+            }
+        }
     }
 
     @Test

@@ -98,6 +98,11 @@ public final class RunningBackup {
         new RunningBackup(channel, serviceFiles, listener).write(target);
     }
 
+    /** Ends the holds of a backup whose client closes, without waiting for confirmations. */
+    public static void abandon(BackupChannel channel, ClusterConfig config, SequenceNumber at) {
+        new HoldRelease(channel, config, at).ask();
+    }
+
     private void write(Destination file) throws IOException, InterruptedException {
         long beganMillis = channel.nowMillis();
         int failures = 0;

@@ -93,6 +93,15 @@ public final class Failures {
         return failure;
     }
 
+    /** A blocking call has given up. A new reason would break exhaustive switches, and programs do not retry this one. */
+    public static InvocationException interrupted() {
+        InvocationException failure = new InvocationException(
+                Reason.CLOSED,
+                "the thread was interrupted, so the call's outcome is unknown: it may have been executed, or may yet be");
+        failure.initCause(new InterruptedException());
+        return failure;
+    }
+
     /** The cluster goes on without this client. */
     public static InvocationException notAdmitted() {
         return new InvocationException(

@@ -110,6 +110,11 @@ public abstract class ClientView implements BftClient {
     }
 
     @Override
+    public Runnable beforeClose(Runnable action) {
+        return client.beforeClose(action);
+    }
+
+    @Override
     public void close() {
         // The client stays open for other calls.
     }

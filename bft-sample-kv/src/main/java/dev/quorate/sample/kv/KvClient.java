@@ -9,6 +9,7 @@ import dev.quorate.core.MapChanges;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateProof;
+import dev.quorate.core.runtime.Blocking;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KvResult.Applied;
 import dev.quorate.sample.kv.KvResult.Count;
@@ -219,10 +220,9 @@ public final class KvClient implements AutoCloseable {
             late.initCause(e);
             throw late;
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof RuntimeException cause) {
-                throw cause;
-            }
-            throw new IllegalStateException(e.getCause());
+            throw e.getCause() instanceof RuntimeException cause
+                    ? Blocking.withCallersStack(cause)
+                    : new IllegalStateException(e.getCause());
         }
     }
 

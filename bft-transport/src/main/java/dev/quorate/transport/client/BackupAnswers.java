@@ -2,9 +2,10 @@ package dev.quorate.transport.client;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.BackupPart;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -16,7 +17,9 @@ final class BackupAnswers {
     private static final int MAX_ANSWERS = 32;
     private static final int MAX_BYTES = 4 << 20;
 
-    private final Deque<BackupPart> waiting = new ArrayDeque<>();
+    /** An empty element only wakes the thread. Unlike a monitor, the queue does not pin a virtual thread that waits. */
+    private final BlockingQueue<Optional<BackupPart>> waiting = new LinkedBlockingQueue<>();
+
     private boolean isOpen;
 
     /** A backup begins. Throws {@link IllegalStateException} if another one is running. */
@@ -34,15 +37,19 @@ final class BackupAnswers {
 
     synchronized void offer(BackupPart answer) {
         if (isOpen && hasRoomFor(answer.replica())) {
-            waiting.add(answer);
-            notifyAll();
+            waiting.add(Optional.of(answer));
         }
+    }
+
+    /** Ends the wait in {@link #take}. */
+    void wake() {
+        waiting.add(Optional.empty());
     }
 
     private boolean hasRoomFor(ReplicaId replica) {
         int answers = 0;
         long bytes = 0;
-        for (BackupPart answer : waiting) {
+        for (BackupPart answer : waiting.stream().flatMap(Optional::stream).toList()) {
             if (answer.replica().equals(replica)) {
                 answers++;
                 bytes += answer.content().length()
@@ -55,14 +62,7 @@ final class BackupAnswers {
     }
 
     /** The oldest answer; empty if none arrives in that time. */
-    synchronized Optional<BackupPart> take(long timeoutMillis) throws InterruptedException {
-        if (Thread.interrupted()) {
-            throw new InterruptedException();
-        }
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-        for (long left = end - System.nanoTime(); waiting.isEmpty() && left > 0; left = end - System.nanoTime()) {
-            TimeUnit.NANOSECONDS.timedWait(this, left);
-        }
-        return Optional.ofNullable(waiting.poll());
+    Optional<BackupPart> take(long timeoutMillis) throws InterruptedException {
+        return Objects.requireNonNullElse(waiting.poll(timeoutMillis, TimeUnit.MILLISECONDS), Optional.empty());
     }
 }

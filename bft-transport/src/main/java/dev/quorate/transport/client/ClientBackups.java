@@ -5,7 +5,6 @@ import dev.quorate.core.BackupListener;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Epoch;
-import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
@@ -16,14 +15,15 @@ import dev.quorate.core.client.Failures;
 import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.runtime.Blocking;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Takes the backups of one client, one at a time. They run on the caller's thread, so that a slow disk blocks no event loop. */
 final class ClientBackups implements BackupChannel {
@@ -32,8 +32,10 @@ final class ClientBackups implements BackupChannel {
     private final NettySession driver;
     private final OpenCalls calls;
 
-    /** Guarded by {@link BackupAnswers#open}. */
-    private long lastNumber;
+    private final AtomicLong lastNumber = new AtomicLong();
+
+    /** Ends the replicas' holds for the running backup. */
+    private volatile Runnable abandon = () -> {};
 
     ClientBackups(ClientId client, long session, NettySession driver, OpenCalls calls) {
         this.client = client;
@@ -45,9 +47,16 @@ final class ClientBackups implements BackupChannel {
     Backup take(BackupTarget target, Map<String, Bytes> serviceFiles, BackupListener listener)
             throws IOException, InterruptedException {
         driver.backupAnswers().open();
+        // The backup's own thread may notice the close only when the channels are gone.
+        Runnable unregister = calls.beforeClose(() -> {
+            abandon.run();
+            driver.backupAnswers().wake();
+        });
         try {
             return RunningBackup.take(this, target, serviceFiles, listener);
         } finally {
+            unregister.run();
+            abandon = () -> {};
             driver.backupAnswers().close();
         }
     }
@@ -62,16 +71,15 @@ final class ClientBackups implements BackupChannel {
         CompletableFuture<byte[]> result = new CompletableFuture<>();
         Bytes fingerprint = config.fingerprint().toBytes();
         var unused = calls.start(result, () -> driver.orderBackup(fingerprint, result));
-        try {
-            return new SequenceNumber(ByteBuffer.wrap(result.get()).getLong());
-        } catch (ExecutionException e) {
-            throw (InvocationException) e.getCause();
-        }
+        SequenceNumber at =
+                new SequenceNumber(ByteBuffer.wrap(Blocking.get(result)).getLong());
+        abandon = () -> RunningBackup.abandon(this, config, at);
+        return at;
     }
 
     @Override
     public RequestId nextId() {
-        return new RequestId(client, session, ++lastNumber);
+        return new RequestId(client, session, lastNumber.incrementAndGet());
     }
 
     @Override

@@ -25,6 +25,7 @@ import dev.quorate.core.client.Failures;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.receipt.Receipt;
+import dev.quorate.core.runtime.Blocking;
 import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.core.runtime.ClientView;
 import dev.quorate.core.wire.Peer;
@@ -40,7 +41,6 @@ import dev.quorate.transport.channel.Rejections;
 import dev.quorate.transport.channel.Traffic;
 import dev.quorate.transport.channel.TransportLimits;
 import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.Promise;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -60,7 +60,7 @@ import java.util.function.Function;
 
 /** A client in production: hands over from the application's threads to the client's event loop. Thread-safe. */
 public final class ClientRuntime implements BftClient {
-    private static final long STOP_TIMEOUT_MILLIS = 2000;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
     /** A longer wait would overflow a timer. */
     private static final Duration LONGEST_WAIT = Duration.ofDays(36_500);
     /** Messages cannot carry a much higher position, and no cluster reaches this one. */
@@ -78,6 +78,7 @@ public final class ClientRuntime implements BftClient {
     private final Watchdog.Client watched;
     private final ClientBackups backups;
     private final AtomicBoolean closed = new AtomicBoolean();
+    private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
 
     private ClientRuntime(
             ClusterConfig config,
@@ -326,26 +327,43 @@ public final class ClientRuntime implements BftClient {
     }
 
     @Override
+    public Runnable beforeClose(Runnable action) {
+        return calls.beforeClose(Objects.requireNonNull(action, "action"));
+    }
+
+    @Override
     public void close() {
-        if (!closed.compareAndSet(false, true)) {
-            return;
+        if (closed.compareAndSet(false, true)) {
+            closeOnce();
+        } else if (!threads.inEventLoop() && !calls.isInCloseAction()) {
+            // The process may exit when this returns.
+            Blocking.awaitUninterruptibly(disconnected, NettySession.LAST_CALLS.plus(STOP_TIMEOUT));
         }
-        calls.end(Failures.of(Reason.CLOSED));
-        session.abandonSigner();
-        Promise<Void> done = loop.newPromise();
+    }
+
+    private void closeOnce() {
+        List<OpenCalls.Call> lastCalls = calls.close(Failures.of(Reason.CLOSED));
+        if (lastCalls.isEmpty()) {
+            session.abandonSigner();
+        }
         calls.execute(() -> {
-            CompletableFuture<Void> unused = session.close().thenRun(() -> done.setSuccess(null));
+            CompletableFuture<Void> unused = session.close(lastCalls).thenRun(() -> disconnected.complete(null));
         });
         if (threads.inEventLoop()) {
-            Promise<Void> unused = done.addListener(ended -> release());
-        } else {
-            done.awaitUninterruptibly(STOP_TIMEOUT_MILLIS);
-            release();
+            CompletableFuture<Void> unused = disconnected.thenRun(this::release);
+            return;
         }
+        if (!lastCalls.isEmpty()) {
+            Blocking.awaitUninterruptibly(disconnected, NettySession.LAST_CALLS);
+            session.abandonSigner();
+        }
+        Blocking.awaitUninterruptibly(disconnected, STOP_TIMEOUT);
+        release();
     }
 
     private void release() {
         calls.failAll(Failures.of(Reason.CLOSED), Runnable::run); // None are left, unless the event loop is blocked.
+        disconnected.complete(null);
         threads.watchdog().remove(watched);
         threads.release();
     }

@@ -4,14 +4,17 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Limits;
 import dev.quorate.core.message.Handover;
+import dev.quorate.core.runtime.Blocking;
 import dev.quorate.crypto.ExternalKey;
 import dev.quorate.transport.channel.DialLimit;
 import dev.quorate.transport.thread.EventLoops;
 import dev.quorate.transport.thread.IoThreads;
 import io.netty.channel.EventLoop;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -81,7 +84,10 @@ final class ClientThreads {
         helper.shutdown();
         var end = loops.shutdownGracefully(0, STOP_TIMEOUT_MILLIS / 2, TimeUnit.MILLISECONDS);
         if (!inEventLoop()) {
-            end.awaitUninterruptibly(STOP_TIMEOUT_MILLIS);
+            // Netty's own wait holds a monitor, which pins a virtual thread.
+            CompletableFuture<Void> ended = new CompletableFuture<>();
+            var unused = end.addListener(any -> ended.complete(null));
+            Blocking.awaitUninterruptibly(ended, Duration.ofMillis(STOP_TIMEOUT_MILLIS));
         }
     }
 

@@ -44,6 +44,7 @@ import dev.quorate.transport.report.FaultyPeers;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -66,6 +67,9 @@ final class NettySession {
 
     /** An external signature is expensive, so a busy client waits this long for more calls to share it. */
     private static final long LINGER_MILLIS = 1;
+
+    /** How long a closing client waits for the calls of its close actions. */
+    static final Duration LAST_CALLS = Duration.ofSeconds(1);
 
     private final EventLoop loop;
     private final Executor afterCalls;
@@ -278,19 +282,48 @@ final class NettySession {
     }
 
     /**
-     * Whatever has not completed completes with {@link Reason#CLOSED}. The channels stay open for a moment, to free the session.
+     * Whatever has not completed completes with {@link Reason#CLOSED}. The channels stay open for a moment: for the last calls, and
+     * then to free the session.
      *
      * @return completes when they are closed, too
      */
-    CompletableFuture<Void> close() {
-        if (closed.isEmpty()) {
-            failAll(Failures.of(Reason.CLOSED));
+    CompletableFuture<Void> close(List<OpenCalls.Call> lastCalls) {
+        InvocationException why = Failures.of(Reason.CLOSED);
+        List<Long> tickets =
+                invocations.keySet().stream().sorted(Comparator.reverseOrder()).toList();
+        List<Long> watched = watches.tickets();
+        failOpen(why);
+        watched.forEach(ticket -> handle(new ClientEvent.CancelWatch(ticket)));
+        if (lastCalls.isEmpty()) {
+            free(why);
+            return disconnected;
+        }
+        // Newest first, so that none moves up and is sent.
+        tickets.forEach(ticket -> handle(new ClientEvent.Cancel(ticket)));
+        lastCalls.forEach(Runnable::run);
+        closed = closed.or(() -> Optional.of(why));
+        CompletableFuture<Void> ended = CompletableFuture.allOf(
+                lastCalls.stream().map(OpenCalls.Call::result).toArray(CompletableFuture<?>[]::new));
+        Future<?> timer = loop.schedule(() -> ended.complete(null), LAST_CALLS.toNanos(), TimeUnit.NANOSECONDS);
+        CompletableFuture<Void> unused = ended.whenComplete((all, failure) -> afterCalls.execute(() -> {
+            cancel(timer);
+            free(why);
+        }));
+        return disconnected;
+    }
+
+    /** Orders the session's last request, and then disconnects. */
+    private void free(InvocationException why) {
+        if (!disconnected.isDone()) {
+            failAll(why);
             CompletableFuture<byte[]> freed = new CompletableFuture<>();
-            CompletableFuture<byte[]> unused = freed.whenComplete((result, failure) -> disconnect());
+            CompletableFuture<byte[]> unused = freed.whenComplete((result, failure) -> {
+                List.copyOf(connections.values()).forEach(Connection::flushNow); // The ends of watches and backups.
+                disconnect();
+            });
             invocations.put(++lastTicket, freed);
             handle(new ClientEvent.Close(lastTicket));
         }
-        return disconnected;
     }
 
     /** Why the session is in an unknown state; empty if it is not. On any thread. */
@@ -325,6 +358,10 @@ final class NettySession {
     private void failAll(InvocationException why) {
         closed = Optional.of(why);
         isRefusing = false;
+        failOpen(why);
+    }
+
+    private void failOpen(InvocationException why) {
         inspections.close();
         // A copy: completing may have the application call this client again.
         Map<Long, CompletableFuture<byte[]>> open = new TreeMap<>(invocations);

@@ -1,7 +1,12 @@
 package dev.quorate.transport.client;
 
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.service.LogText;
 import io.netty.channel.EventLoop;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +16,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Hands a client's calls to its event loop, in order, and remembers them until they end. So another thread can fail them if that loop
@@ -18,10 +25,12 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
 final class OpenCalls implements Executor {
+    private static final Logger LOG = LoggerFactory.getLogger(OpenCalls.class);
+
     /** After so many tasks, the event loop looks after its channels and its other clients. */
     private static final int TASKS_IN_A_ROW = 256;
 
-    private record Call(CompletableFuture<?> result, Runnable step) implements Runnable {
+    record Call(CompletableFuture<?> result, Runnable step) implements Runnable {
         @Override
         public void run() {
             step.run();
@@ -37,6 +46,15 @@ final class OpenCalls implements Executor {
     /** What new calls fail with; null while the client is open. */
     private final AtomicReference<InvocationException> end = new AtomicReference<>();
 
+    /** By a key for each registration. Guarded by this. */
+    private final Map<Object, Runnable> closeActions = new LinkedHashMap<>();
+
+    /** The thread that runs the close actions; null at other times. */
+    private volatile Thread closer;
+
+    /** The calls of the close actions. For their thread. */
+    private final List<Call> lastCalls = new ArrayList<>();
+
     OpenCalls(EventLoop loop) {
         this.loop = loop;
     }
@@ -47,6 +65,8 @@ final class OpenCalls implements Executor {
         open.add(result);
         if (end.get() == null) {
             execute(new Call(result, step));
+        } else if (isInCloseAction()) {
+            lastCalls.add(new Call(result, step));
         } else {
             result.completeExceptionally(end.get());
         }
@@ -99,6 +119,43 @@ final class OpenCalls implements Executor {
     /** Later calls fail at once, with the reason that was given first. */
     void end(InvocationException why) {
         end.compareAndSet(null, why);
+    }
+
+    /** See {@link dev.quorate.core.BftClient#beforeClose}. */
+    synchronized Runnable beforeClose(Runnable action) {
+        Object key = new Object();
+        if (!hasEnded()) {
+            closeActions.put(key, action);
+        }
+        return () -> unregister(key);
+    }
+
+    private synchronized void unregister(Object key) {
+        closeActions.remove(key);
+    }
+
+    /** Ends, runs the close actions, and returns their calls, which the caller has to start. Once. */
+    List<Call> close(InvocationException why) {
+        List<Runnable> actions;
+        synchronized (this) { // A thread that sees the end must be too late to unregister its action.
+            end(why);
+            actions = List.copyOf(closeActions.values());
+            closeActions.clear();
+        }
+        closer = Thread.currentThread();
+        for (Runnable action : actions) {
+            try {
+                action.run();
+            } catch (RuntimeException | Error e) {
+                LOG.warn("An action of beforeClose has failed", LogText.of(e));
+            }
+        }
+        closer = null;
+        return List.copyOf(lastCalls);
+    }
+
+    boolean isInCloseAction() {
+        return Thread.currentThread().equals(closer);
     }
 
     /** Fails the calls that are open now, each in a task that also runs its callbacks. Those that the event loop has not taken are never sent. */

@@ -21,6 +21,10 @@ final class OpenWatches {
         return Optional.ofNullable(futures.remove(ticket));
     }
 
+    List<Long> tickets() {
+        return List.copyOf(futures.keySet());
+    }
+
     void failAll(InvocationException why) {
         List<CompletableFuture<MapChanges>> all = List.copyOf(futures.values());
         futures.clear();

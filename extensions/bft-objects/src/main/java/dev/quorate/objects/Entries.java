@@ -10,6 +10,7 @@ import dev.quorate.core.RejectionReason;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.receipt.ClusterHistory;
+import dev.quorate.core.runtime.Blocking;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Codecs;
 import dev.quorate.objects.codec.Names;
@@ -95,7 +96,7 @@ public final class Entries<K, V> {
      * @throws InvocationException if the watch is refused, or the cluster does not answer
      */
     public Watch<K, V> watch(BftClient client, Span<K> span) throws InterruptedException {
-        return Watch.await(watchAsync(client, span));
+        return Blocking.get(watchAsync(client, span));
     }
 
     /** Starts {@linkplain #watch(BftClient, Span) watching keys} without blocking. */
@@ -110,7 +111,7 @@ public final class Entries<K, V> {
 
     /** Starts watching the keys with a prefix: see {@link #watch(BftClient, Span)}. */
     public Watch<K, V> watch(BftClient client, Prefix<K> prefix) throws InterruptedException {
-        return Watch.await(watchAsync(client, prefix));
+        return Blocking.get(watchAsync(client, prefix));
     }
 
     /** Starts watching the keys with a prefix, without blocking. */

@@ -3,6 +3,7 @@ package dev.quorate.objects;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.runtime.Blocking;
 import dev.quorate.objects.codec.UnfitException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -11,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -26,7 +26,8 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>A proxy is thread-safe. A call returns what the object returned, and throws the declared exceptions that the object threw.
  * Any other failure, such as too few replicas answering, is an {@link InvocationException}, which tells whether the call may have
- * been executed.
+ * been executed. If the calling thread is interrupted, the call gets one more second, and then fails with
+ * {@link InvocationException.Reason#CLOSED}.
  *
  * <p>A method that returns a {@link CompletableFuture} returns immediately, and the future completes in the same ways. A blocking
  * call on the thread that completes such a future throws an {@link IllegalStateException}.
@@ -119,19 +120,7 @@ public final class ObjectClient {
             CompletableFuture<byte[]> answer = signature.isReadOnly() ? client.read(call) : client.invoke(call);
             return method.getReturnType() == CompletableFuture.class
                     ? later(signature, answer)
-                    : signature.answer(join(answer));
-        }
-
-        private static byte[] join(CompletableFuture<byte[]> answer) {
-            try {
-                return answer.join();
-            } catch (CompletionException e) {
-                if (e.getCause() instanceof InvocationException failure) {
-                    failure.fillInStackTrace(); // Show the caller's stack, not that of the client's thread.
-                    throw failure;
-                }
-                throw e;
-            }
+                    : signature.answer(Blocking.join(answer));
         }
 
         /** Cancelling the result cancels the call. */

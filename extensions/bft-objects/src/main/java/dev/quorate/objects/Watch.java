@@ -5,12 +5,11 @@ import dev.quorate.core.InvocationException;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.runtime.Blocking;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 
 /**
  * Reports changes to a range of keys in a stored collection, in order. Each report is confirmed by f+1 replicas. A watch holds no
@@ -50,7 +49,7 @@ public final class Watch<K, V> {
      * @throws InvocationException if the watch is refused, or the client is closed
      */
     public Changes<K, V> next(Duration wait) throws InterruptedException {
-        return accept(await(ask(wait)));
+        return accept(Blocking.get(ask(wait)));
     }
 
     /**
@@ -95,20 +94,5 @@ public final class Watch<K, V> {
      */
     public SequenceNumber position() {
         return position;
-    }
-
-    static <T> T await(CompletableFuture<T> future) throws InterruptedException {
-        try {
-            return future.get();
-        } catch (InterruptedException e) {
-            future.cancel(false);
-            throw e;
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof InvocationException failure) {
-                failure.fillInStackTrace(); // Show the caller's stack, not that of the client's thread.
-                throw failure;
-            }
-            throw new CompletionException(e.getCause());
-        }
     }
 }

@@ -7,6 +7,7 @@ import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.runtime.Blocking;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.tools.Refusal.Why;
 import dev.quorate.objects.tools.ToolboxCalls.Later;
@@ -15,10 +16,13 @@ import dev.quorate.objects.tools.legacy.Leases;
 import dev.quorate.objects.tools.legacy.Maps;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Sends the calls of one {@link Toolbox}, and moves the data of the earlier release when the replicas ask for that. */
@@ -69,6 +73,15 @@ final class Caller {
         return releases;
     }
 
+    /** See {@link BftClient#beforeClose}, which a program's own proxy or mock may not know. */
+    Runnable beforeClose(Runnable action) {
+        try {
+            return Objects.requireNonNullElse(client.beforeClose(action), () -> {});
+        } catch (UnsupportedOperationException e) {
+            return () -> {};
+        }
+    }
+
     /** Logs a failure that no caller is told of. Names of objects may come from anybody, so they cannot begin a line. */
     void warn(Waiter.LeaseFailure failure, long fencing, String message) {
         waiter.warn(failure, fencing, message.replaceAll("\\p{Cc}", "?"));
@@ -91,8 +104,9 @@ final class Caller {
     }
 
     <T> CompletableFuture<T> send(Function<Later, CompletableFuture<T>> call) {
-        return call.apply(calls)
-                .exceptionallyCompose(failure -> refusal(failure, Why.MOVING).isPresent()
+        return recover(
+                call.apply(calls),
+                failure -> refusal(failure, Why.MOVING).isPresent()
                         ? move(movers()).thenCompose(done -> call.apply(calls))
                         : CompletableFuture.failedFuture(failure));
     }
@@ -103,10 +117,23 @@ final class Caller {
     }
 
     private <T> CompletableFuture<T> sendIdempotent(Function<Later, CompletableFuture<T>> call, int attempts) {
-        return send(call)
-                .exceptionallyCompose(failure -> attempts > 1 && isForgotten(failure)
+        return recover(
+                send(call),
+                failure -> attempts > 1 && isForgotten(failure)
                         ? sendIdempotent(call, attempts - 1)
                         : CompletableFuture.failedFuture(failure));
+    }
+
+    /** Like {@link CompletableFuture#exceptionallyCompose}, but cancelling the result cancels the attempt that is under way. */
+    static <T> CompletableFuture<T> recover(CompletableFuture<T> call, Function<Throwable, CompletableFuture<T>> next) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        UnaryOperator<CompletableFuture<T>> cancellable = attempt -> {
+            var unused = over.thenRun(() -> attempt.cancel(false));
+            return attempt;
+        };
+        CompletableFuture<T> result = cancellable.apply(call).exceptionallyCompose(next.andThen(cancellable));
+        var unused = result.handle((value, failure) -> result.isCancelled() && over.complete(null));
+        return result;
     }
 
     /** Sends a call, and waits for its result. */
@@ -145,18 +172,24 @@ final class Caller {
         return failure instanceof CompletionException ? failure.getCause() : failure;
     }
 
-    /** Waits for a result, and throws what the user is to get. */
-    static <T> T join(CompletableFuture<T> future) {
+    /** Waits for a result as {@link Blocking#join} does, and throws what the user is to get. */
+    static <T> T join(CompletableFuture<T> call) {
+        return forUser(() -> Blocking.join(call));
+    }
+
+    /** Returns the result of a call that has ended, or throws what the user is to get. */
+    static <T> T resultOf(CompletableFuture<T> ended) {
+        return forUser(() -> Blocking.resultOf(ended));
+    }
+
+    private static <T> T forUser(Supplier<T> result) {
         try {
-            return future.join();
+            return result.get();
         } catch (CompletionException e) {
             if (e.getCause() instanceof Refusal refusal) {
                 throw refusal.forUser();
-            } else if (e.getCause() instanceof RuntimeException failure) {
-                failure.fillInStackTrace(); // Where it was called, not where the client noticed.
-                throw failure;
             }
-            throw e;
+            throw e.getCause() instanceof RuntimeException failure ? Blocking.withCallersStack(failure) : e;
         }
     }
 
@@ -177,7 +210,7 @@ final class Caller {
             CompletableFuture<T> answer = sendIdempotent(call);
             waiter.await(answer, Waiter.NEVER);
             try {
-                return join(answer);
+                return resultOf(answer);
             } catch (InvocationException e) {
                 if (!isPassing(e) || waiter.now() >= deadline) {
                     throw e;

@@ -88,7 +88,7 @@ final class Feed<K, V> implements AutoCloseable {
             if (e instanceof InvocationException failure && failure.reason() == InvocationException.Reason.CLOSED) {
                 throw e;
             }
-            pause = caller.waiters().pause(caller.waiter());
+            pause = caller.waiters().pause(caller);
             isAsking = true;
             return Optional.empty();
         }
@@ -98,7 +98,7 @@ final class Feed<K, V> implements AutoCloseable {
         List<Watch.Change<K, V>> changes = new ArrayList<>();
         boolean hasGap = false;
         for (; unread.hasArrived(); unread = unread.next()) {
-            Changes<K, V> told = Caller.join(unread.ask());
+            Changes<K, V> told = Caller.resultOf(unread.ask());
             changes.addAll(told.changes());
             hasGap |= told.hasGap();
         }

@@ -27,6 +27,8 @@ import java.util.concurrent.atomic.AtomicLong;
  *     archive.write(bill, lease.fencing());
  * }
  * }</pre>
+ *
+ * <p>Closing the client does not release a lease, because a thread may still rely on it. Close the lease first.
  */
 public final class Lease implements AutoCloseable {
     /** The least time between two attempts of a renewal. */
@@ -114,7 +116,7 @@ public final class Lease implements AutoCloseable {
     }
 
     /**
-     * Renews the lease in the background until it is closed or this process ends, as leaders and group members need. Returns this
+     * Renews the lease in the background until it or its client is closed, as leaders and group members need. Returns this
      * lease. A failed renewal is retried for as long as the lease lasts. If none arrives in time, the lease is lost, and a
      * warning is logged. Check {@link #isHeld} before each step that only a holder may take.
      *
@@ -177,37 +179,43 @@ public final class Lease implements AutoCloseable {
     }
 
     /**
-     * Releases the lease for the next client, and waits for the cluster's answer. If the call times out or the client is
-     * overloaded, this logs a warning and returns. The release is then retried in the background, until it arrives or the client
-     * is closed.
+     * Releases the lease for the next client, and waits for the cluster's answer, except in a client callback. If the call times
+     * out, the client is overloaded, or the thread has been interrupted for a second, this logs a warning and returns. The release
+     * is then retried in the background, until it arrives or the client is closed.
      */
     @Override
     public void close() {
         if (!isReleased.getAndSet(true) && !hasRunOut) {
-            try {
-                release(Fate.RETURNED);
-            } catch (InvocationException e) {
-                if (Caller.isPassing(e)) { // Releases reports the others.
-                    caller.warn(
-                            LeaseFailure.NOT_RELEASED,
-                            fencing(),
-                            "The " + id + " with fencing token " + fencing()
-                                    + " is not released yet, and the release will be retried: " + e.getMessage());
-                }
-            }
+            awaitRelease(release(Fate.RETURNED));
         }
         dropTimers();
+    }
+
+    private void awaitRelease(CompletableFuture<Boolean> release) {
+        try {
+            Caller.join(release);
+        } catch (InvocationException e) {
+            if (Caller.isPassing(e) || e.getCause() instanceof InterruptedException) { // Releases reports the others.
+                caller.warn(
+                        LeaseFailure.NOT_RELEASED,
+                        fencing(),
+                        "The " + id + " with fencing token " + fencing()
+                                + " is not released yet, and the release will be retried: " + e.getMessage());
+            }
+        } catch (IllegalStateException e) {
+            // A client callback must not wait. The release continues, and Releases reports if it fails.
+        }
     }
 
     /** Removes an item for good; false if the replicas no longer had the lease, so that somebody else may get the item. */
     boolean done() {
         isReleased.set(true);
-        return release(Fate.DONE);
+        return Caller.join(release(Fate.DONE));
     }
 
-    private boolean release(Fate fate) {
+    private CompletableFuture<Boolean> release(Fate fate) {
         dropTimers();
-        return Caller.join(caller.releases().send(new Releases.Release(id, ticket, fencing(), fate)));
+        return caller.releases().send(new Releases.Release(id, ticket, fencing(), fate));
     }
 
     @Override

@@ -5,7 +5,6 @@ import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.objects.Entries;
 import dev.quorate.objects.Span;
 import dev.quorate.objects.tools.Refusal.Why;
-import dev.quorate.objects.tools.ToolboxCalls.Fate;
 import dev.quorate.objects.tools.ToolboxCalls.Turn;
 import dev.quorate.objects.tools.ToolboxCalls.Use;
 import dev.quorate.objects.tools.ToolboxCalls.Wish;
@@ -19,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * One request for a lease, at its client: joins the wait queue, watches its ticket, and takes the lease or leaves. For one
- * thread.
+ * thread. Behind another of this client's {@link Waiters}, it asks without a place, and waits in the client.
  */
 final class Line {
     private static final Entries<TicketKey, Ticket> TICKETS =
@@ -43,8 +42,8 @@ final class Line {
     private final Waiters.Place amongWaiters;
     private UUID ticket;
 
-    /** The latest call, while the replicas may have this ticket. Otherwise null. */
-    private CompletableFuture<Turn> asking;
+    /** Null unless the replicas may have this ticket. */
+    private Claim claim;
     /** Null unless it is the first of this client's waiters. */
     private LeaseWaiter<TicketKey, Ticket> leaseWaiter;
 
@@ -55,7 +54,7 @@ final class Line {
         this.typed = typed;
         this.lease = lease;
         this.ticket = waiter.newTicket();
-        this.amongWaiters = caller.waiters().new Place(use.id());
+        this.amongWaiters = caller.waiters().new Place(new Waiters.Terms(use, caller.owner(), lease));
     }
 
     /** A lease, or empty if this client's turn did not come within {@code wait}. Without a wait, it still awaits one answer. */
@@ -85,30 +84,67 @@ final class Line {
     }
 
     private Optional<Lease> await(long deadline, long giveUp) throws InterruptedException {
-        long renewal = (use.id().kind() == ObjectId.Kind.BARRIER ? BARRIER_RENEWAL : RENEWAL).toNanos();
+        long renewal = (isBarrier() ? BARRIER_RENEWAL : RENEWAL).toNanos();
         while (true) {
             long asked = waiter.now();
-            Duration place = Duration.ofNanos(Math.max(0, Math.min(2 * renewal, deadline - asked)));
-            asking = ask(new Wish(caller.owner(), lease, place, caller.margin()), MAX_SWEEPS);
+            boolean isLast = asked >= deadline;
+            boolean wantsPlace = !isLast && (isBarrier() || amongWaiters.take(0).isDone());
+            Duration place = Duration.ofNanos(wantsPlace ? Math.min(2 * renewal, deadline - asked) : 0);
+            CompletableFuture<Turn> asking = claim(new Wish(caller.owner(), lease, place, caller.margin()));
             if (!waiter.await(asking, giveUp)) {
                 return Optional.empty();
             }
-            Turn turn = Caller.join(asking);
+            Turn turn = Caller.resultOf(asking);
             amongWaiters.wakeServed(turn.line());
             if (turn.fencing() > 0) {
-                asking = null;
+                settle();
                 return Optional.of(new Lease(caller, use.id(), ticket, turn, lease, asked));
-            } else if (place.isZero()) {
-                asking = null;
-                return Optional.empty();
+            } else if (wantsPlace) {
+                awaitNews(turn, Math.min(deadline, asked + renewal));
+                if (!isBarrier() && waiter.now() >= deadline && amongWaiters.bequeath(claim)) {
+                    claim = null;
+                    return Optional.empty();
+                }
+            } else {
+                settle();
+                if (isLast) {
+                    return Optional.empty();
+                }
+                waiter.await(amongWaiters.take(0), deadline);
             }
-            awaitNews(turn, Math.min(deadline, asked + renewal));
+        }
+    }
+
+    private boolean isBarrier() {
+        return use.id().kind() == ObjectId.Kind.BARRIER;
+    }
+
+    /** Asks with this thread's ticket, or with one that it has inherited. */
+    private CompletableFuture<Turn> claim(Wish wish) {
+        amongWaiters.inherit().ifPresent(inherited -> {
+            giveUp();
+            claim = inherited;
+            ticket = inherited.ticket();
+        });
+        if (claim == null) {
+            claim = new Claim(caller, use.id(), ticket);
+        }
+        CompletableFuture<Turn> asking = ask(wish, MAX_SWEEPS);
+        claim.onCall(asking);
+        return asking;
+    }
+
+    private void settle() {
+        boolean isOpen = claim.settle();
+        claim = null;
+        if (!isOpen) {
+            throw new InvocationException(Reason.CLOSED, "the client has been closed");
         }
     }
 
     /** Returns when it is time to ask again. Only the first of this client's waiters watches the replicas. */
     private void awaitNews(Turn turn, long end) throws InterruptedException {
-        CompletableFuture<Waiters.Wake> woken = amongWaiters.take(turn.place());
+        CompletableFuture<Waiters.Wake> woken = amongWaiters.take(isBarrier() ? turn.place() : 0);
         if (!woken.isDone()) {
             stopWatching();
         }
@@ -128,7 +164,7 @@ final class Line {
     private void startOver() {
         stopWatching();
         ticket = waiter.newTicket();
-        asking = null;
+        settle();
     }
 
     /** Leases that have expired may be what is in the way, and a refused call cannot end them. */
@@ -165,10 +201,14 @@ final class Line {
     private void leave() {
         stopWatching();
         amongWaiters.leave();
-        if (asking != null) {
-            var unused = asking.handle((turn, failure) -> ticket)
-                    .thenCompose(same -> caller.releases()
-                            .send(new Releases.Release(use.id(), ticket, ToolboxCalls.ANY, Fate.RETURNED)));
+        giveUp();
+        amongWaiters.inherit().ifPresent(Claim::giveUp);
+    }
+
+    private void giveUp() {
+        if (claim != null) {
+            claim.giveUp();
+            claim = null;
         }
     }
 }

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 
 /**
  * Permits that a set number of clients may hold at a time, with the holders visible to all: a lock, a semaphore, leadership or
- * group membership. First come, first served. Thread-safe; not reentrant: each lease is independent.
+ * group membership. Clients take turns, and the threads of each wait in order of arrival. Thread-safe; not reentrant: each lease is independent.
  *
  * <pre>{@code
  * try (Lease lease = tools.lock("billing").acquire(Duration.ofSeconds(30))) {

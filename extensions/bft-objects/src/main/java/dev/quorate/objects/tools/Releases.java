@@ -13,7 +13,7 @@ import java.util.function.Function;
 /**
  * Gives up the leases and places of one {@link Toolbox}. A release that fails is retried until it arrives or the client closes:
  * even after a long outage, a delayed request may still get or renew its lease. Only a few are retried at a time, so that they do
- * not overload the client. Thread-safe.
+ * not overload the client. A closing client makes one last attempt at each. Thread-safe.
  */
 final class Releases {
     private static final int AT_A_TIME = 32;
@@ -24,24 +24,44 @@ final class Releases {
     /** @param fencing {@link ToolboxCalls#ANY} for whatever the ticket has */
     record Release(ObjectId id, UUID ticket, long fencing, Fate fate) {}
 
+    /** A release that has not arrived yet. */
+    private final class Pending {
+        private final Release release;
+        private final Runnable unregister;
+        private volatile boolean hasLastAttempt;
+
+        Pending(Release release) {
+            this.release = release;
+            this.unregister = caller.beforeClose(() -> {
+                hasLastAttempt = true;
+                var unused = send(release);
+            });
+        }
+    }
+
     private final Caller caller;
 
     // Guarded by this.
-    private final Deque<Release> waiting = new ArrayDeque<>();
+    private final Deque<Pending> waiting = new ArrayDeque<>();
     private boolean isRepeating;
 
     Releases(Caller caller) {
         this.caller = caller;
     }
 
-    /** Ends with the first attempt. The result is false if the replicas did not have the ticket any more. */
+    /** Ends with the first attempt. The result is false if the replicas did not have the ticket any more. Cancelling it does not stop the release. */
     CompletableFuture<Boolean> send(Release release) {
+        return send(new Pending(release)).copy();
+    }
+
+    private CompletableFuture<Boolean> send(Pending pending) {
+        Release release = pending.release;
         return attempt(release).whenComplete((wasThere, failure) -> {
-            if (failure == null) {
+            if (Caller.isPassing(failure) && repeatLater(pending)) {
                 return;
             }
-            boolean isRepeated = Caller.isPassing(failure) && repeatLater(release);
-            if (!isRepeated && release.fencing != ToolboxCalls.ANY) {
+            pending.unregister.run();
+            if (failure != null && release.fencing != ToolboxCalls.ANY && !pending.hasLastAttempt) {
                 caller.warn(
                         LeaseFailure.NOT_RELEASED,
                         release.fencing,
@@ -66,7 +86,7 @@ final class Releases {
     }
 
     /** Returns false if too many wait. */
-    private synchronized boolean repeatLater(Release release) {
+    private synchronized boolean repeatLater(Pending release) {
         if (waiting.size() >= MOST_WAITING) {
             return false;
         }
@@ -79,7 +99,7 @@ final class Releases {
     }
 
     private void repeat() {
-        List<Release> round = takeRound();
+        List<Pending> round = takeRound();
         if (!round.isEmpty()) {
             var unused = CompletableFuture.allOf(round.stream().map(this::send).toArray(CompletableFuture<?>[]::new))
                     .whenComplete((all, failure) ->
@@ -87,8 +107,8 @@ final class Releases {
         }
     }
 
-    private synchronized List<Release> takeRound() {
-        List<Release> round = new ArrayList<>();
+    private synchronized List<Pending> takeRound() {
+        List<Pending> round = new ArrayList<>();
         while (round.size() < AT_A_TIME && !waiting.isEmpty()) {
             round.add(waiting.remove());
         }

@@ -37,6 +37,9 @@ import java.util.Optional;
  *
  * <p>A wrong argument, count or type causes an {@link IllegalArgumentException}. A missing permission or an exhausted quota
  * causes an {@link InvocationException} with the reason {@code REFUSED}. Neither changes anything.
+ *
+ * <p>A method that declares {@link InterruptedException} throws it promptly. Any other call of an interrupted thread gets one more
+ * second, and then fails with the reason {@code CLOSED}.
  */
 public final class Toolbox {
     static final Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);

@@ -34,8 +34,9 @@ final class Typed<T> {
 
     /** Makes a call that depends on the object's type. */
     <R> CompletableFuture<R> send(Function<Use, CompletableFuture<R>> call) {
-        return call.apply(use())
-                .exceptionallyCompose(failure -> Caller.refusal(failure, Why.TYPE)
+        return Caller.recover(
+                call.apply(use()),
+                failure -> Caller.refusal(failure, Why.TYPE)
                         .map(refusal -> call.apply(accept(refusal.text())))
                         .orElseGet(() -> CompletableFuture.failedFuture(failure)));
     }

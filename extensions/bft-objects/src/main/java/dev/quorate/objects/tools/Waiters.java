@@ -3,18 +3,19 @@ package dev.quorate.objects.tools;
 import dev.quorate.core.BftClient;
 import dev.quorate.objects.Entries;
 import dev.quorate.objects.Span;
-import dev.quorate.objects.tools.host.Waiter;
+import dev.quorate.objects.tools.ToolboxCalls.Use;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * The threads of one client that wait, in all of its toolboxes. Many of them cost the replicas about what one does. Thread-safe.
@@ -22,6 +23,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * <ul>
  *   <li>Threads that watch the same keys share one watch.
  *   <li>Of the threads in one wait queue, only the first watches: the replicas serve none of the others before it.
+ *   <li>Only that thread has a place at the replicas, so a client that dies delays the others by one offer. At a barrier, which makes
+ *       no offers, each thread has a place.
  *   <li>Threads that get no watch ask less often the more they are.
  * </ul>
  */
@@ -39,19 +42,22 @@ final class Waiters {
     enum Wake {
         /** No thread of this client is before it. */
         FIRST,
-        /** The replicas have served or ended its place. */
+        /** The replicas have served or ended its place, or have something to spare. */
         SERVED
     }
+
+    /** Threads with equal terms can use the same ticket, because even a late call of one does no harm to the other's lease. */
+    record Terms(Use use, String holder, Duration lease) {}
 
     private record Topic(Entries<?, ?> entries, Span<?> span) {}
 
     private final AtomicInteger pollers = new AtomicInteger();
-    private final AtomicLong arrivals = new AtomicLong();
 
     // Guarded by this.
     private final Map<Topic, SharedWatch<?, ?>> watches = new HashMap<>();
     private final Map<Topic, Integer> watchers = new HashMap<>();
     private final Map<ObjectId, NavigableSet<Place>> lines = new HashMap<>();
+    private long arrivals;
 
     static Waiters of(BftClient client) {
         return OF_CLIENTS.computeIfAbsent(client, any -> new Waiters());
@@ -73,11 +79,15 @@ final class Waiters {
     }
 
     /** The pause of a thread that has no watch, before it asks the replicas. Cancel it if the thread stops waiting. */
-    CompletableFuture<Void> pause(Waiter waiter) {
+    CompletableFuture<Void> pause(Caller caller) {
         CompletableFuture<Void> pause = new CompletableFuture<>();
         long nanos = Math.max(Feed.RETRY.toNanos(), pollers.incrementAndGet() * POLL_SPACING.toNanos());
-        var unused = pause.whenComplete((over, cancelled) -> pollers.decrementAndGet());
-        waiter.later(Math.min(nanos, LONGEST_PAUSE.toNanos()), () -> pause.complete(null));
+        Runnable unregister = caller.beforeClose(() -> pause.complete(null));
+        var unused = pause.whenComplete((over, cancelled) -> {
+            pollers.decrementAndGet();
+            unregister.run();
+        });
+        caller.waiter().later(Math.min(nanos, LONGEST_PAUSE.toNanos()), () -> pause.complete(null));
         return pause;
     }
 
@@ -87,22 +97,26 @@ final class Waiters {
                 Comparator.<Place>comparingLong(place -> place.number).thenComparingLong(place -> place.arrival);
 
         private final ObjectId id;
-        private final long arrival = arrivals.incrementAndGet();
+        private final Terms terms;
 
         // Guarded by the enclosing instance.
         private long number;
+        private long arrival;
         private CompletableFuture<Wake> woken;
+        private Claim inherited;
 
-        Place(ObjectId id) {
-            this.id = id;
+        Place(Terms terms) {
+            this.id = terms.use().id();
+            this.terms = terms;
         }
 
-        /** The replicas have given it this number in their wait queue. */
+        /** Joins the threads that wait, or stays among them. They are ordered by {@code place}, and then by arrival. */
         CompletableFuture<Wake> take(long place) {
             synchronized (Waiters.this) {
                 NavigableSet<Place> line = lines.computeIfAbsent(id, any -> new TreeSet<>(ORDER));
                 line.remove(this);
                 number = place;
+                arrival = arrival == 0 ? ++arrivals : arrival;
                 woken = new CompletableFuture<>();
                 line.add(this);
                 line.first().woken.complete(Wake.FIRST);
@@ -110,12 +124,43 @@ final class Waiters {
             }
         }
 
-        /** Passes on an answer of the replicas, which may have served many at once. */
+        /** Passes on an answer of the replicas, which may have served many at once, or have enough for many. */
         void wakeServed(LineState told) {
             synchronized (Waiters.this) {
-                lines.getOrDefault(id, Collections.emptyNavigableSet()).stream()
-                        .takeWhile(place -> told.hasPassed(place.number))
-                        .forEach(place -> place.woken.complete(Wake.SERVED));
+                Stream<Place> others = lines.getOrDefault(id, Collections.emptyNavigableSet()).stream()
+                        .filter(place -> place != this);
+                Stream<Place> served =
+                        switch (id.kind()) {
+                            case BARRIER -> others.takeWhile(place -> told.hasPassed(place.number));
+                            case QUEUE -> others.limit(told.free());
+                            default -> others.limit(Math.max(0, terms.use().count() - told.held()));
+                        };
+                served.forEach(place -> place.woken.complete(Wake.SERVED));
+            }
+        }
+
+        /**
+         * Leaves this client's place at the replicas to the next thread. Otherwise threads with short waits would keep sending their
+         * client to the back. Returns false if that thread cannot use it.
+         */
+        boolean bequeath(Claim claim) {
+            synchronized (Waiters.this) {
+                Place heir = lines.get(id).higher(this);
+                if (heir == null || !heir.terms.equals(terms)) {
+                    return false;
+                }
+                heir.inherited = claim;
+                leave();
+                return true;
+            }
+        }
+
+        /** Takes what the thread before this one has left to it. */
+        Optional<Claim> inherit() {
+            synchronized (Waiters.this) {
+                Optional<Claim> claim = Optional.ofNullable(inherited);
+                inherited = null;
+                return claim;
             }
         }
 

@@ -7,6 +7,7 @@ import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.Versions;
 import dev.quorate.core.receipt.Receipt;
+import dev.quorate.core.runtime.Blocking;
 import dev.quorate.crypto.Digest;
 import dev.quorate.objects.journal.Journal;
 import dev.quorate.objects.journal.store.JournalHead;
@@ -206,11 +207,11 @@ final class JournalExporter {
 
     private static <T> T await(CompletableFuture<T> read) {
         try {
-            return read.join();
+            return Blocking.join(read);
+        } catch (InvocationException e) {
+            throw unreadable(e);
         } catch (CompletionException e) {
-            throw e.getCause() instanceof InvocationException failure
-                    ? unreadable(failure)
-                    : CliException.failure(NO_JOURNAL, e);
+            throw CliException.failure(NO_JOURNAL, e);
         }
     }
 

@@ -1,0 +1,109 @@
+package dev.quorate.core.runtime;
+
+import dev.quorate.core.InvocationException;
+import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.core.client.Failures;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * How the blocking methods of a client wait for a call. No monitor is held meanwhile, so virtual threads are not pinned.
+ *
+ * <p>A failed call throws its {@link InvocationException} with the caller's stack, or a {@link CompletionException} around any
+ * other failure.
+ */
+public final class Blocking {
+    /** Lets an interrupted thread finish its work, or clean up in {@code finally}, while the cluster answers. */
+    private static final Duration GRACE = Duration.ofSeconds(1);
+
+    private Blocking() {}
+
+    /** Waits in a method that declares {@link InterruptedException}. An interrupt cancels the call at once. */
+    public static <T> T get(CompletableFuture<T> call) throws InterruptedException {
+        try {
+            return call.get();
+        } catch (InterruptedException e) {
+            call.cancel(false);
+            throw e;
+        } catch (ExecutionException e) {
+            return resultOf(call);
+        }
+    }
+
+    /**
+     * Waits in a method that cannot throw {@link InterruptedException}. An interrupted thread keeps its flag and waits one more
+     * second. Then the call is cancelled, and fails with {@link Reason#CLOSED}.
+     */
+    public static <T> T join(CompletableFuture<T> call) {
+        try {
+            return call.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            if (!awaitUninterruptibly(call, GRACE) && call.cancel(false)) {
+                throw Failures.interrupted();
+            }
+        } catch (ExecutionException e) {
+            // Thrown below.
+        }
+        try {
+            return resultOf(call);
+        } catch (InvocationException e) {
+            // A loop that retries timeouts must end even if they are shorter than the grace period.
+            throw e.reason() == Reason.TIMEOUT && Thread.currentThread().isInterrupted() ? Failures.interrupted() : e;
+        }
+    }
+
+    /** Returns the result of a call that has ended, or throws its failure. */
+    public static <T> T resultOf(CompletableFuture<T> ended) {
+        try {
+            return ended.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof InvocationException failure
+                    ? withCallersStack(failure)
+                    : new CompletionException(e.getCause());
+        }
+    }
+
+    /** Gives a failure this thread's stack. An {@link InvocationException} is copied, because many calls may share it. */
+    public static RuntimeException withCallersStack(RuntimeException thrown) {
+        if (!(thrown instanceof InvocationException failure)) {
+            thrown.fillInStackTrace();
+            return thrown;
+        }
+        byte[] refusal = failure.refusal();
+        InvocationException copy = refusal.length > 0
+                ? InvocationException.refused(refusal)
+                : new InvocationException(failure.reason(), failure.getMessage());
+        if (failure.getCause() != null) {
+            copy.initCause(failure.getCause());
+        }
+        return copy;
+    }
+
+    /** Returns whether a future has ended, in whichever way, within {@code timeout}. The thread keeps its interrupt flag. */
+    public static boolean awaitUninterruptibly(CompletableFuture<?> future, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        boolean isInterrupted = false;
+        try {
+            while (true) {
+                try {
+                    future.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+                    return true;
+                } catch (InterruptedException e) {
+                    isInterrupted = true;
+                } catch (ExecutionException | CancellationException | TimeoutException e) {
+                    return future.isDone();
+                }
+            }
+        } finally {
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}
