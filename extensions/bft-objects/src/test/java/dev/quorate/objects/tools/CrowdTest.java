@@ -61,6 +61,7 @@ class CrowdTest {
     }
 
     private void assertShareWatches(int count, Wait wait, Callable<?> wake) throws Exception {
+        host.usage(); // Otherwise each thread may repeat the calls of a Toolbox's first use.
         List<Future<Boolean>> waiting = Stream.generate(
                         () -> threads.submit(() -> wait.in(Toolbox.of(counting, "thread"))))
                 .limit(count)
