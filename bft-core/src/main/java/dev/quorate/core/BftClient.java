@@ -29,7 +29,8 @@ public interface BftClient extends AutoCloseable {
      * <p>The future completes with the result that at least one correct replica vouches for, or exceptionally with an
      * {@link InvocationException}: at the latest after {@code clientTimeoutMillis}. It completes on a client thread, so callbacks
      * must return quickly. Cancelling it withdraws an operation that is still queued in the client. One that has been sent
-     * proceeds, and the caller cannot tell which of the two happened.
+     * may proceed, and the caller cannot tell which of the two happened. From feature level 7 on, it runs within its lifetime, by
+     * default an hour of agreed time, or never.
      *
      * <p>{@link InvocationException.Reason#OVERLOADED} means that the operation was not sent, so it is safe to retry later. It would
      * have missed its deadline, or 64 times {@code requestsPerSession} operations were already queued.

@@ -21,7 +21,8 @@ import java.util.concurrent.CompletionException;
  * }</pre>
  *
  * <p>Replicated objects and the sample service support keys, as does any service that uses {@link KeyedCalls}. Keys are scoped to
- * a client. Outcomes are retained for {@link Limit#KEYED_CALL_SECONDS}, after which the key counts as new.
+ * a client. Outcomes are retained for {@link Limit#KEYED_CALL_SECONDS}, after which the key counts as new. Stop retrying three
+ * hours before that, because a request stays valid for a while.
  *
  * @param text from 1 to {@value #MAX_BYTES} bytes in UTF-8
  */

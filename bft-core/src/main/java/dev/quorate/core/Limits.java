@@ -19,7 +19,7 @@ public final class Limits {
     /** What a frame has around an operation, at most. */
     private static final int FRAME_OVERHEAD = 1024;
     /**
-     * What a request has around its operation is less than this: 87 bytes, a signature of up to 128, and beside it tags for the
+     * The most that a request has around its operation: 96 bytes, a signature of up to 128, and beside it tags for the
      * replicas or a place among other requests, 288 at most.
      */
     static final int AROUND_OPERATION = 512;

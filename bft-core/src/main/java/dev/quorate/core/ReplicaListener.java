@@ -48,8 +48,9 @@ public interface ReplicaListener {
     default void requestDropped(RequestKey request, RejectionReason reason) {}
 
     /**
-     * Called when an ordered request is not the next in its session, so all replicas skip it. This happens if it was executed
-     * before, or after a view change. A request that has not been executed yet will be executed later.
+     * Called when all replicas skip an ordered request: it was executed before, is not yet the next in its session, or has
+     * expired. One that came too early will be executed later. If the caller of an expired one still waits, its client sends a new
+     * request.
      */
     default void requestPassedOver(RequestKey request, SequenceNumber sequenceNumber) {}
 

@@ -12,7 +12,7 @@ public record Versions(int level, int service) {
     public static final Versions FIRST = new Versions(1, 0);
 
     private static final int OLDEST_LEVEL = 1;
-    private static final int NEWEST_LEVEL = 6;
+    private static final int NEWEST_LEVEL = 7;
 
     /** The features that each level adds. Later releases may add constants. */
     public enum Feature {
@@ -104,7 +104,9 @@ public record Versions(int level, int service) {
         /** Level 6: a signature may cover the tagged digest of a long message, so that an external signer sees at most 1 KiB. */
         PREHASHED_SIGNATURES(6),
         /** Level 6: the refusal of a call with mismatched types begins with the likely remedy. */
-        LEADING_REMEDIES(6);
+        LEADING_REMEDIES(6),
+        /** Level 7: a request names the last agreed time at which it may run. */
+        EXPIRING_REQUESTS(7);
 
         private final int level;
 

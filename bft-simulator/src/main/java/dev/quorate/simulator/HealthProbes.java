@@ -245,6 +245,8 @@ final class HealthProbes {
             wrong.setWallClockOffset(
                     right.plus(config.limits().period(Limit.MAX_CLOCK_SKEW).multipliedBy(random.chance(0.5) ? 3 : -3)));
             stepper.runUntil(world.now() + checker.toleranceNanos(), () -> false);
+            // On a thin link, the time may still be queued behind the last proposals.
+            stepper.runUntil(world.now() + world.network().queueNanos(new Places(config).all()), () -> false);
             Optional<Violation> unnoticed = reports()
                     .flatMap(report -> HealthChecker.tooGoodForClock(report, wrong.peer()).stream())
                     .findFirst();

@@ -97,8 +97,10 @@ class FailingServiceTest {
         for (int i = 1; i <= 10; i++) {
             add(1, 17 + i);
         }
-        eventually().until(() -> hanging.status().ordered().value() >= 11);
-        assertThat(hanging.status().executed().value()).isZero();
+        eventually().until(() -> hanging.status().ordered().value() >= 12);
+        assertThat(hanging.status().executed().value())
+                .as("only the request for the time")
+                .isOne();
 
         // Its vote is needed: without the primary there are no more than a quorum.
         cluster.kill(0);

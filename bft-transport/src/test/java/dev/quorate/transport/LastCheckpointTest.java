@@ -51,6 +51,7 @@ class LastCheckpointTest {
         logger.setLevel(level);
     }
 
+    /** The first operation is at position 2, after the request for the time. */
     private void execute(int operations) throws Exception {
         BftClient client = cluster.client(0); // It stays open, because closing takes a position.
         for (int i = 0; i < operations; i++) {
@@ -67,7 +68,7 @@ class LastCheckpointTest {
     /** After the checkpoint at 4, the primary orders the starts of the streams at 5. */
     @Test
     void aBatchWithoutOperationsIsNoReasonToWarn() throws Exception {
-        execute(4);
+        execute(3);
         eventually().until(() -> cluster.replica(0).status().executed().value() == 5);
         eventually().until(() -> cluster.replica(1).status().stable().value() == 4);
 
@@ -79,7 +80,8 @@ class LastCheckpointTest {
 
     @Test
     void everyReplicaWithOperationsAfterItsLastCheckpointWarns() throws Exception {
-        execute(1);
+        execute(2);
+        eventually().until(() -> cluster.replica(1).status().executed().value() >= 3);
 
         cluster.kill(1);
         cluster.stop(0);

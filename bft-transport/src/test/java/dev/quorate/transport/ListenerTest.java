@@ -90,19 +90,35 @@ class ListenerTest {
         start(2, suspicions);
         start(3, suspicions);
         BftClient client = cluster.client(0);
-        add(client, 1);
+        add(client, 1); // Request 1 asks for the time, and is not reported.
         // The others may be done with a checkpoint before this replica is.
-        eventually().until(() -> heard.containsAll(List.of("stable 1", "executed 0/1 at 1")));
-        assertThat(heard).containsSubsequence("ordered 0/1 at 1", "executed 0/1 at 1");
+        eventually().until(() -> heard.containsAll(List.of("stable 2", "executed 0/2 at 2")));
+        assertThat(heard)
+                .containsSubsequence("ordered 0/2 at 2", "executed 0/2 at 2")
+                .noneMatch(words -> words.contains("0/1"));
         cluster.kill(0);
         add(client, 2);
-        eventually().until(() -> heard.contains("executed 0/2 at 2"));
+        eventually().until(() -> heard.contains("executed 0/3 at 3"));
         assertThat(heard)
                 .containsSubsequence("left for view 1", "view 1 of replica 1", "replica 1 instead of replica 0")
-                .containsSubsequence("received 0/2", "ordered 0/2 at 2", "executed 0/2 at 2");
+                .containsSubsequence("received 0/3", "ordered 0/3 at 3", "executed 0/3 at 3");
         eventually().until(() -> suspects.contains(new ReplicaId(0)));
         cluster.kill(1);
         assertThat(heard).endsWith("stopped");
+    }
+
+    @Test
+    void anExpiredRequestIsPassedOverAndItsCallRunsOnce() throws Exception {
+        cluster = counters().replicas(1).open();
+        start(0, new Words());
+        BftClient client = cluster.client(0);
+        add(client, 1);
+
+        cluster.advance(Duration.ofHours(2));
+        add(client, 1);
+
+        eventually().until(() -> heard.contains("executed 0/4 at 4"));
+        assertThat(heard).contains("passed over 0/3 at 3").doesNotContain("executed 0/3 at 3");
     }
 
     @Test
@@ -170,9 +186,9 @@ class ListenerTest {
         for (int i = 0; i < 3; i++) {
             client.invoke(Counter.add(1)).exceptionally(e -> null);
         }
-        String stall = "stalls at 1: [replica 0, replica 1] against [replica 2, replica 3]";
+        String stall = "stalls at 2: [replica 0, replica 1] against [replica 2, replica 3]";
         eventually().until(() -> heard.contains(stall));
-        assertThat(right.status().executed().value()).isEqualTo(2);
+        assertThat(right.status().executed().value()).isEqualTo(3);
         assertThat(NettyRuntime.metrics(right).checkpointStalls()).isPositive();
         assertThat(heard).noneMatch(words -> words.startsWith("diverged"));
     }

@@ -44,7 +44,7 @@ public sealed interface ClientEvent {
         }
     }
 
-    /** The caller has cancelled an {@link Invoke} or a {@link Read}. If it still waits in the client, it ends without any effect. */
+    /** The caller has cancelled an {@link Invoke} or a {@link Read}. It ends without an outcome, and is not sent if it still waits. */
     record Cancel(long ticket) implements ClientEvent {}
 
     /** The client closes, and frees its session if it can. This ends like an {@link Invoke}, within a second. */

@@ -115,7 +115,7 @@ public final class Failures {
             case RESULT_TOO_LARGE -> Reason.RESULT_TOO_LARGE;
             case SESSION_EVICTED -> Reason.SESSION_EVICTED;
             case NUMBER_TOO_OLD -> Reason.NUMBER_TOO_OLD;
-            case OK, REFUSED, STATED -> throw new IllegalArgumentException(outcome + " comes with a value");
+            case OK, REFUSED, STATED, EXPIRED -> throw new IllegalArgumentException(outcome + " is no such failure");
         };
     }
 
@@ -127,7 +127,7 @@ public final class Failures {
             case SESSION_EVICTED ->
                 "the cluster has evicted this session, because too many others use the same key. The client continues "
                         + "with a new session: give each program its own key, or raise sessionsPerClient";
-            case NUMBER_TOO_OLD -> "executed so long ago that the reply is no longer kept";
+            case NUMBER_TOO_OLD -> "the replicas no longer keep its result; it may have been executed";
             case TIMEOUT -> "not enough replicas answered in time; it may have been executed, or may yet be";
             case CLOSED -> "the client has been closed";
             case OVERLOADED ->

@@ -229,6 +229,8 @@ public final class Rounds {
             onOrdered(done.request(), done.sequenceNumber());
         } else if (notice instanceof Notice.SessionClosed closed) {
             onOrdered(closed.request(), closed.sequenceNumber());
+        } else if (notice instanceof Notice.RequestExpired expired) {
+            onOrdered(expired.request(), expired.sequenceNumber());
         } else if (notice instanceof Notice.RequestSkipped skipped) {
             onOrdered(skipped.request(), skipped.sequenceNumber());
         } else if (notice instanceof Notice.ViewLeft || notice instanceof Notice.ViewEntered) {

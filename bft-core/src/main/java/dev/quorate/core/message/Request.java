@@ -1,14 +1,22 @@
 package dev.quorate.core.message;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
 import dev.quorate.crypto.Bytes;
 
 /**
  * REQUEST: a client asks for an operation. Signed by the client.
  *
  * @param span from level 6 on: how many of the session's latest results the client may still need, including this one; 0 for all
+ * @param deadline from level 7 on: the last agreed time at which it may run, in milliseconds since 1970; 0 for none
  */
-public record Request(RequestId id, Bytes operation, Kind kind, int span) implements ClientMessage {
+public record Request(RequestId id, Bytes operation, Kind kind, int span, long deadline) implements ClientMessage {
+    /** Two million years. A later deadline would not fit into the room that batches allow for each request. */
+    private static final long MAX_DEADLINE = (1L << 56) - 1;
+
+    private static final long HOUR_MILLIS = 3_600_000;
+    private static final int LIFETIMES_IN_RETENTION = 24;
 
     /**
      * The kinds of request, with their wire codes. Those that are not for the service are executed by the replicas
@@ -27,7 +35,9 @@ public record Request(RequestId id, Bytes operation, Kind kind, int span) implem
         /** The last request of a session, which frees the session's slot. Requires level 4. */
         CLOSE(3),
         /** A service call whose result, a {@link Statement}, the replicas sign. Requires level 4. */
-        RECEIPT(4);
+        RECEIPT(4),
+        /** Asks for the agreed time, by expiring. As a session id query, it asks for the time beside the id. Requires level 7. */
+        TIME(5);
 
         private final int code;
 
@@ -43,6 +53,11 @@ public record Request(RequestId id, Bytes operation, Kind kind, int span) implem
             return this == OPERATION || this == RECEIPT;
         }
 
+        /** Whether a program makes it. Its client sends the other kinds by itself, and they need no deadline. */
+        public boolean isCall() {
+            return this != CLOSE && this != TIME;
+        }
+
         /** Throws {@link IllegalArgumentException} if no kind has that code. */
         public static Kind ofCode(int code) {
             if (code < 0 || code >= values().length) {
@@ -53,9 +68,13 @@ public record Request(RequestId id, Bytes operation, Kind kind, int span) implem
     }
 
     public Request {
-        if (span < 0) {
-            throw new IllegalArgumentException("span " + span);
+        if (span < 0 || deadline < 0 || deadline > MAX_DEADLINE) {
+            throw new IllegalArgumentException("span " + span + ", deadline " + deadline);
         }
+    }
+
+    public Request(RequestId id, Bytes operation, Kind kind, int span) {
+        this(id, operation, kind, span, 0);
     }
 
     public Request(RequestId id, Bytes operation, Kind kind) {
@@ -65,6 +84,25 @@ public record Request(RequestId id, Bytes operation, Kind kind, int span) implem
     /** A request for the service. */
     public Request(RequestId id, Bytes operation) {
         this(id, operation, Kind.OPERATION);
+    }
+
+    /**
+     * How long a request stays valid: far less than outcomes are kept, but long enough that no primary can make a call expire before
+     * it times out.
+     */
+    public static long lifetimeMillis(Limits limits) {
+        return Math.max(
+                limits.get(Limit.CLIENT_TIMEOUT) + 3L * limits.get(Limit.MAX_CLOCK_SKEW),
+                Math.min(HOUR_MILLIS, 1000L * limits.get(Limit.KEYED_CALL_SECONDS) / LIFETIMES_IN_RETENTION));
+    }
+
+    public Request withDeadline(long agreedMillis) {
+        return new Request(id, operation, kind, span, agreedMillis);
+    }
+
+    /** Whether it only uses up its number if it is ordered at this agreed time. */
+    public boolean isExpiredAt(long agreedMillis) {
+        return kind == Kind.TIME || (deadline > 0 && agreedMillis > deadline);
     }
 
     /** The request's size for computing timeouts: its operation, plus an allowance for its signature and reply. */

@@ -1,6 +1,7 @@
 package dev.quorate.core.message;
 
 import dev.quorate.crypto.Bytes;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -8,7 +9,7 @@ import java.util.Arrays;
  * The result of a request, which is the same at every correct replica.
  *
  * @param outcome how the request ended
- * @param value the service's return value, its reason for a refusal, or a statement; empty for every other outcome
+ * @param value the service's return value, its reason for a refusal, a statement or a time; empty for every other outcome
  */
 public record Result(Outcome outcome, Bytes value) {
     /** The possible outcomes of a request, with their wire codes. */
@@ -25,7 +26,9 @@ public record Result(Outcome outcome, Bytes value) {
         /** The service refused the operation. */
         REFUSED(6),
         /** The value is a {@link Statement}, which holds the result. No service can produce this outcome. */
-        STATED(7);
+        STATED(7),
+        /** It was ordered after its deadline, and has not run. The value is the agreed time (8); a reply omits an old one. */
+        EXPIRED(8);
 
         private final int code;
 
@@ -49,8 +52,9 @@ public record Result(Outcome outcome, Bytes value) {
     }
 
     public Result {
-        if (outcome != Outcome.OK && outcome != Outcome.REFUSED && outcome != Outcome.STATED && !value.isEmpty()) {
-            throw new IllegalArgumentException(outcome + " has no value");
+        boolean isFree = outcome == Outcome.OK || outcome == Outcome.REFUSED || outcome == Outcome.STATED;
+        if (!isFree && !value.isEmpty() && (outcome != Outcome.EXPIRED || value.length() != Long.BYTES)) {
+            throw new IllegalArgumentException(outcome + " has no such value");
         }
     }
 
@@ -61,6 +65,12 @@ public record Result(Outcome outcome, Bytes value) {
     /** The service refused the operation, and tells the client this reason. */
     public static Result refused(Bytes reason) {
         return new Result(Outcome.REFUSED, reason);
+    }
+
+    public static Result expired(long agreedMillis) {
+        return new Result(
+                Outcome.EXPIRED,
+                Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(agreedMillis).array()));
     }
 
     public static Result error(Outcome outcome) {

@@ -72,7 +72,7 @@ public record ReceiptContent(
                     case REFUSED -> CallKey.Outcome.Kind.REFUSED;
                     case SERVICE_FAILED -> CallKey.Outcome.Kind.FAILED;
                     case RESULT_TOO_LARGE -> CallKey.Outcome.Kind.TOO_LARGE;
-                    case SESSION_EVICTED, NUMBER_TOO_OLD, STATED ->
+                    case SESSION_EVICTED, NUMBER_TOO_OLD, STATED, EXPIRED ->
                         throw new IllegalArgumentException("no call has its outcome");
                 };
         return new CallKey.Outcome(

@@ -6,6 +6,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Message;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Signed;
 import dev.quorate.core.wire.Verified;
@@ -59,6 +60,9 @@ public sealed interface Notice {
 
     /** A CLOSE has been executed. It is no call of a program, so no other notice lists it as ordered or executed. */
     record SessionClosed(RequestId request, SequenceNumber sequenceNumber) implements Notice {}
+
+    /** A request uses up its number without running. No other notice lists it as ordered or executed. */
+    record RequestExpired(RequestId request, Request.Kind kind, SequenceNumber sequenceNumber) implements Notice {}
 
     /** This batch drops the results of idle sessions. */
     record ResultsExpired(SequenceNumber sequenceNumber) implements Notice {}

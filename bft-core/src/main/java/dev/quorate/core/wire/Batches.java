@@ -72,9 +72,10 @@ public final class Batches {
             for (int i = 0; i < count; i++) {
                 Request request = batch.requests().get(i);
                 Bytes payload = MessageCodec.decodeEnvelope(frames.get(i)).payload();
-                // Only the kind and the span follow the operation.
+                // Only the kind, the span and the deadline follow the operation.
                 int length = request.operation().length();
-                int after = fieldBytes(request.kind().code()) + fieldBytes(request.span());
+                int after =
+                        fieldBytes(request.kind().code()) + fieldBytes(request.span()) + fieldBytes(request.deadline());
                 requests.add(
                         !request.isForService()
                                 ? request
@@ -82,7 +83,8 @@ public final class Batches {
                                         request.id(),
                                         payload.last(length + after).first(length),
                                         request.kind(),
-                                        request.span()));
+                                        request.span(),
+                                        request.deadline()));
             }
         } catch (RejectedException e) {
             throw new IllegalArgumentException("not the encoding of " + batch, e);
@@ -91,8 +93,8 @@ public final class Batches {
     }
 
     /** A tag and a number, or nothing for 0. */
-    private static int fieldBytes(int value) {
-        return value == 0 ? 0 : 1 + CodedOutputStream.computeUInt32SizeNoTag(value);
+    private static int fieldBytes(long value) {
+        return value == 0 ? 0 : 1 + CodedOutputStream.computeUInt64SizeNoTag(value);
     }
 
     private static Bytes seed(List<Verified<Request>> requests, long timeMillis, Bytes secret) {

@@ -207,7 +207,8 @@ final class MessageCodec {
                 new RequestId(new ClientId(sender), number(wire.getSession()), number(wire.getNumber())),
                 part(wire.getOperation()),
                 Request.Kind.ofCode(wire.getKind()),
-                wire.getSpan());
+                wire.getSpan(),
+                wire.getDeadline());
     }
 
     private static Reply reply(int sender, Wire.Reply wire) {

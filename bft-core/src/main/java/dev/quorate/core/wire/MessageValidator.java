@@ -444,18 +444,19 @@ public final class MessageValidator {
 
     /** A replica of an earlier release cannot decode what a later level adds, so no replica may accept that before. */
     private void requireLevel(Message message) throws RejectedException {
-        if (message instanceof Request request
-                && request.kind() == Request.Kind.CLOSE
-                && !config.versions().has(Versions.Feature.CLOSED_SESSIONS)) {
-            throw new RejectedException(RejectionReason.MALFORMED, "a request to close a session below level 4");
-        } else if (message instanceof Request request
-                && request.span() > 0
-                && !config.versions().has(Versions.Feature.DEEP_SESSIONS)) {
-            throw new RejectedException(RejectionReason.MALFORMED, "a request with a span below level 6");
-        } else if (message instanceof Request request
-                && request.kind() == Request.Kind.RECEIPT
-                && !config.versions().has(Versions.Feature.RECEIPTS)) {
-            throw new RejectedException(RejectionReason.MALFORMED, "a request for a receipt below level 4");
+        if (message instanceof Request request) {
+            Request.Kind kind = request.kind();
+            requireLevel(kind == Request.Kind.CLOSE, Versions.Feature.CLOSED_SESSIONS, "to close a session");
+            requireLevel(request.span() > 0, Versions.Feature.DEEP_SESSIONS, "with a span");
+            requireLevel(kind == Request.Kind.RECEIPT, Versions.Feature.RECEIPTS, "for a receipt");
+            requireLevel(request.deadline() > 0, Versions.Feature.EXPIRING_REQUESTS, "with a deadline");
+            requireLevel(kind == Request.Kind.TIME, Versions.Feature.EXPIRING_REQUESTS, "for the time");
+        }
+    }
+
+    private void requireLevel(boolean isUsed, Versions.Feature feature, String what) throws RejectedException {
+        if (isUsed && !config.versions().has(feature)) {
+            throw new RejectedException(RejectionReason.MALFORMED, "a request " + what + ", which needs a later level");
         }
     }
 

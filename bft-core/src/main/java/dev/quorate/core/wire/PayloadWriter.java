@@ -122,6 +122,7 @@ final class PayloadWriter {
                 .setOperation(MessageCodec.share(request.operation()))
                 .setKind(request.kind().code())
                 .setSpan(request.span())
+                .setDeadline(request.deadline())
                 .build();
     }
 

@@ -135,7 +135,7 @@ class CrossChecksTest {
 
         assertThat(compare())
                 .allSatisfy(
-                        trouble -> assertThat(trouble).endsWith("first in a call of entry by client 0 at position 2"));
+                        trouble -> assertThat(trouble).endsWith("first in a call of entry by client 0 at position 3"));
     }
 
     @ParameterizedTest

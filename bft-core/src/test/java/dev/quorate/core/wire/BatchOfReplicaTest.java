@@ -39,6 +39,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A replica that rejoins, and a certificate that says where streams begin, are ordered like requests. */
 class BatchOfReplicaTest {
@@ -164,16 +166,17 @@ class BatchOfReplicaTest {
                 .isEqualTo(RejectionReason.FORGED_REQUEST);
     }
 
-    @Test
-    void aSessionCanBeClosedFromLevel4On() {
-        Request close = new Request(new RequestId(new ClientId(1), 7, 2), Bytes.EMPTY, Request.Kind.CLOSE);
-        MessageValidator atLevel3 = WireFixture.validator(CONFIG.withVersions(new Versions(3, 0)));
-        MessageValidator atLevel4 = WireFixture.validator(CONFIG.withVersions(new Versions(4, 0)));
+    @ParameterizedTest
+    @CsvSource({"CLOSE, 0, 4", "TIME, 0, 7", "OPERATION, 1, 7"})
+    void aNewKindOrFieldOfARequestNeedsItsLevel(Request.Kind kind, long deadline, int level) {
+        Request request = new Request(new RequestId(new ClientId(1), 7, 2), Bytes.EMPTY, kind, 0, deadline);
+        MessageValidator below = WireFixture.validator(CONFIG.withVersions(new Versions(level - 1, 0)));
+        MessageValidator atLevel = WireFixture.validator(CONFIG.withVersions(new Versions(level, 0)));
 
-        assertThat(WireFixture.rejected(atLevel3.validate(seal(close).frame(), fromReplica(0))))
+        assertThat(WireFixture.rejected(below.validate(seal(request).frame(), fromReplica(0))))
                 .isEqualTo(RejectionReason.MALFORMED);
-        assertThat(WireFixture.accepted(atLevel4.validate(seal(close).frame(), fromReplica(0))))
-                .isEqualTo(close);
+        assertThat(WireFixture.accepted(atLevel.validate(seal(request).frame(), fromReplica(0))))
+                .isEqualTo(request);
     }
 
     @Test

@@ -50,12 +50,16 @@ class BatchValidationTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 127, 128, 70_000, Integer.MAX_VALUE})
-    void aBatchThatMovesIntoItsFrameKeepsItsOperationsAndSpans(int span) {
+    void aBatchThatMovesIntoItsFrameKeepsItsOperationsSpansAndDeadlines(int span) {
         List<Request> requests = new ArrayList<>();
         for (Request.Kind kind : List.of(Request.Kind.OPERATION, Request.Kind.RECEIPT)) {
             for (Bytes operation : List.of(Bytes.EMPTY, Bytes.fromHex("0102030405060708090a"))) {
-                requests.add(
-                        new Request(new RequestId(new ClientId(1), 7, requests.size() + 1), operation, kind, span));
+                requests.add(new Request(
+                        new RequestId(new ClientId(1), 7, requests.size() + 1),
+                        operation,
+                        kind,
+                        span,
+                        (long) span << 25));
             }
         }
         Sealer client = WireFixture.CLUSTER.clientSealer(1);

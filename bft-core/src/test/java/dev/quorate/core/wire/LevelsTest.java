@@ -14,11 +14,13 @@ import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Renewal;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.TestCluster;
 import dev.quorate.core.Versions;
+import dev.quorate.core.View;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Credit;
@@ -105,6 +107,7 @@ class LevelsTest {
                         signersLines(),
                         scatteredResults(),
                         spans(),
+                        deadlines(),
                         prehashes(),
                         retention(),
                         hints())
@@ -203,6 +206,18 @@ class LevelsTest {
     private static List<String> spans() {
         Request request = new Request(WireFixture.REQUEST_ID, Bytes.fromHex("01"), Request.Kind.RECEIPT, 300);
         return List.of("request with a span: " + seal(request).frame().toHex());
+    }
+
+    private static List<String> deadlines() {
+        Request request = new Request(WireFixture.REQUEST_ID, Bytes.fromHex("01"), Request.Kind.OPERATION, 3, 1L << 41);
+        Reply expired = new Reply(new ReplicaId(0), View.ZERO, WireFixture.REQUEST_ID, Result.expired(1L << 41));
+        return List.of(
+                "request with a deadline: " + seal(request).frame().toHex(),
+                "request for the time: "
+                        + seal(new Request(WireFixture.REQUEST_ID, Bytes.EMPTY, Request.Kind.TIME))
+                                .frame()
+                                .toHex(),
+                "reply to an expired request: " + seal(expired).frame().toHex());
     }
 
     private static List<String> prehashes() {
@@ -310,7 +325,8 @@ class LevelsTest {
             ClusterConfig sixth = first.withVersions(new Versions(6, 0)).toBuilder()
                     .recoveries(new Recoveries(2, new TreeMap<>()).with(3, AT))
                     .build();
-            for (ClusterConfig config : List.of(first, second, third, fourth, named, fifth, sixth)) {
+            ClusterConfig seventh = first.withVersions(new Versions(7, 0));
+            for (ClusterConfig config : List.of(first, second, third, fourth, named, fifth, sixth, seventh)) {
                 String settings = config.toYaml().replaceAll("#.*", "").replaceAll("\\s+\n", "\n");
                 facts.add("configuration of " + protocol + " at level "
                         + config.versions().level() + (config.equals(named) ? " with a name" : "") + ": fingerprint "

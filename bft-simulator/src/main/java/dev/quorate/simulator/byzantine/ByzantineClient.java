@@ -323,7 +323,10 @@ public final class ByzantineClient implements SimNetwork.Node {
                 request,
                 generator.next(random),
                 world.changes().contains(request) ? Request.Kind.CLOSE : Request.Kind.OPERATION,
-                world.members().config().versions().has(Versions.Feature.DEEP_SESSIONS) ? (int) (withNumber % 3) : 0);
+                world.members().config().versions().has(Versions.Feature.DEEP_SESSIONS) ? (int) (withNumber % 3) : 0,
+                world.members().config().versions().has(Versions.Feature.EXPIRING_REQUESTS) && withNumber % 7 == 3
+                        ? 1
+                        : 0);
     }
 
     private void toAll(Verified<? extends Message> message) {

@@ -115,6 +115,8 @@ public enum ByzantineKind {
     /** Forges statements, signatures and changes of public keys. */
     FORGES_RECEIPTS(100),
     IGNORES_TIMERS(50),
+    /** Withholds some requests, and forwards them much later. */
+    HOLDS_REQUESTS(80),
     /** Withholds, stalls, replays and corrupts stripes. */
     RELAYS_BADLY(80),
     /** As the primary, sends proposals whole, mixes the stripes of two, or signs wrong data and sizes. */
@@ -265,6 +267,7 @@ public enum ByzantineKind {
             case CODES_BADLY -> new StripeLies.BadCoder(random.pick(List.of(0.0, 0.05, 0.4)));
             case FLOODS_STRIPES -> new StripeLies.Flood(random.chance(0.2));
             case FORGES_RECEIPTS -> new ReceiptLies();
+            case HOLDS_REQUESTS -> new HoldRequests();
             case IGNORES_TIMERS -> new Refusals.IgnoreTimers();
             case LIES_IN_CROSS_CHECKS -> new CrossCheckLies(random.pick(List.of(0.0, 0.2)));
         };

@@ -34,6 +34,8 @@ public final class ExactlyOnceChecker implements Checker {
     /** The requests of correct clients that the replicas answer themselves, so that no service executes them. */
     private final Set<RequestId> notForService = new HashSet<>();
 
+    private final Set<RequestId> expired = new HashSet<>();
+
     private SequenceNumber highest = SequenceNumber.ZERO;
 
     @Override
@@ -44,6 +46,8 @@ public final class ExactlyOnceChecker implements Checker {
             return executed(executed);
         } else if (observation instanceof Observation.SubmittedToReplicas request) {
             notForService.add(request.request());
+        } else if (observation instanceof Observation.Expired request) {
+            expired.add(request.request());
         } else if (observation instanceof Observation.Applied applied
                 && applied.effect() instanceof Effect.Report report
                 && (report.notice() instanceof Notice.StateDamaged || report.notice() instanceof Notice.Diverged)) {
@@ -102,7 +106,7 @@ public final class ExactlyOnceChecker implements Checker {
         for (RequestId request : executed.requests()) {
             RequestId last = lastOfSession.put(new Session(request.client(), request.session()), request);
             long expected = last == null ? 1 : last.number() + 1;
-            while (notForService.contains(new RequestId(request.client(), request.session(), expected))) {
+            while (passesOver(new RequestId(request.client(), request.session(), expected), request)) {
                 expected++;
             }
             if (request.number() != expected) {
@@ -116,6 +120,11 @@ public final class ExactlyOnceChecker implements Checker {
             }
         }
         return Optional.empty();
+    }
+
+    /** Whether a number was used up without the service. An expired request can still be listed by a replay, which refuses it. */
+    private boolean passesOver(RequestId number, RequestId executed) {
+        return notForService.contains(number) || (expired.contains(number) && !number.equals(executed));
     }
 
     private static Optional<Violation> violation(Observation.Executed executed, String what) {

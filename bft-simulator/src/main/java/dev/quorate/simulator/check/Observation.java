@@ -159,6 +159,9 @@ public sealed interface Observation {
     /** A correct client signed a request that the replicas answer themselves: for a change, or for a checkpoint. */
     record SubmittedToReplicas(long atNanos, RequestId request) implements Observation {}
 
+    /** A request has used up its number without running, at a correct replica or in a replay. */
+    record Expired(long atNanos, RequestId request) implements Observation {}
+
     /** Where a correct replica stands: shown when that changes. */
     record StatusSampled(long atNanos, ReplicaId replica, ProtocolStatus status) implements Observation {}
 

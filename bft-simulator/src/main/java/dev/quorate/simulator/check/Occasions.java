@@ -85,6 +85,9 @@ public final class Occasions {
         if (notice instanceof Notice.CheckpointStable) {
             judgements.judged(Invariant.STABLE_QUORUM, Invariant.COUNTS_CHECKPOINTS, Invariant.BELOW_THE_CHECKPOINT);
             judgements.judged(Invariant.CHECKPOINT_ROOTS, Invariant.DIVERGED);
+        } else if (notice instanceof Notice.RequestExpired expired
+                && expired.kind().isCall()) {
+            judgements.judged(Invariant.REQUESTS_EXPIRE);
         } else if (notice instanceof Notice.ViewEntered) {
             judgements.judged(Invariant.LEAVES_WITH_SUPPORT, Invariant.VIEWS_RISE, Invariant.COMMITTED_STAYS);
         } else if (notice instanceof Notice.StateTransferFinished) {

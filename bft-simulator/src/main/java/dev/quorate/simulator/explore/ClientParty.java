@@ -22,7 +22,7 @@ final class ClientParty extends Party implements SimNetwork.Node {
 
     ClientParty(World world, ClientId id) {
         super(world, new Peer.OfClient(id));
-        driver = new SessionRun(world, id, 1, this::ended);
+        driver = new SessionRun(world, id, 1, this::ended).knowingTheTime();
         world.network().attach(peer, this);
     }
 

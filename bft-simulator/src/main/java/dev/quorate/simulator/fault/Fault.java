@@ -62,6 +62,8 @@ public record Fault(
         PAUSE("pause"),
         /** The clocks of the replicas' machines, or of clients', jump by hours or years, and are set right in the end. */
         WRONG_CLOCK("wrong clock"),
+        /** The wall clocks of all replicas gain {@code strength} seconds at once, as if the whole system had been suspended. */
+        TIME_JUMP("time jump"),
         /** The replicas crash, and start again afterwards. */
         CRASH("crash"),
         /** The replicas crash, lose their disks, and start again afterwards. */

@@ -156,6 +156,8 @@ public final class FaultInjector {
             case ONE_WAY_LINK -> within(fault, network::cut);
             case PAUSE -> replicas(fault, SimReplica::pause);
             case WRONG_CLOCK -> setClocks(fault, Duration.ofHours(fault.strength()));
+            case TIME_JUMP ->
+                world.advanceWallClocks(Duration.ofSeconds(fault.strength()).toNanos());
             case CRASH, CRASH_WITHOUT_DISK -> {
                 boolean isOrderly =
                         world.seed().stream("orderly stop", fault.index()).chance(ORDERLY_STOPS);
@@ -242,6 +244,7 @@ public final class FaultInjector {
                 });
             case PAUSE -> replicas(fault, replica -> replica.resume(fault.strength() * 1_000L));
             case WRONG_CLOCK -> setClocks(fault, Duration.ZERO);
+            case TIME_JUMP -> {}
             case CRASH -> restartInTurn(fault);
             case POWER_FAILURE -> replicas(fault, replica -> powerOn(replica, fault.strength()));
             case CORRUPT_DISK -> replicas(fault, replica -> restart(replica, true));

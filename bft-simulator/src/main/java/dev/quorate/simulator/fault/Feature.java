@@ -117,8 +117,13 @@ public enum Feature {
             .notForUsers()
             .fault()
             .excludes("the simulated parties are the first members", OPERATORS)),
-    /** Timeouts and sizes vary too. Only maxFrameBytes, quotaMib and keyedCallSeconds never do. */
+    /** Timeouts and sizes vary too. Only maxFrameBytes and quotaMib never do. */
     RARE_LIMITS(percent(85)),
+    /**
+     * Requests outlive their deadlines: half of these runs have the shortest lifetime, time jumps by up to three lifetimes, and
+     * Byzantine replicas release requests late.
+     */
+    LATE_REQUESTS(percent(25).builtIn().fault()),
     /**
      * Replicas ignore or invent complaints, and draw their allowances and cool-downs at random. Calls may take longer, but must
      * complete.

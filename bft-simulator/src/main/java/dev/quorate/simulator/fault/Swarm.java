@@ -7,6 +7,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Versions;
 import dev.quorate.core.driver.Host;
+import dev.quorate.core.message.Request;
 import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Seed;
@@ -87,6 +88,7 @@ public final class Swarm {
             case HUNG_SERVICES -> ServiceDraws::hungServices;
             case CALL_BUDGETS -> LimitDraws::callBudgets;
             case RARE_LIMITS -> LimitDraws::rare;
+            case LATE_REQUESTS -> Swarm::lateRequests;
             // Other parts, or the run itself, ask whether the plan has these.
             case OLD_LEVEL,
                     MAP,
@@ -164,6 +166,20 @@ public final class Swarm {
     private static void bulkCalls(PlanBuilder plan, Randomness random) {
         plan.addLie(ByzantineKind.DELAYS_ANSWERS, random);
         LimitDraws.patientClients(plan);
+    }
+
+    private static void lateRequests(PlanBuilder plan, Randomness random) {
+        // With operators, the calls have keys, whose outcomes must last.
+        if (plan.versions.has(Versions.Feature.KEYED_CALLS) && !plan.has(Feature.OPERATORS) && random.chance(0.5)) {
+            plan.limit(Limit.KEYED_CALL_SECONDS, 1);
+            plan.limit(Limit.MAX_CLOCK_SKEW, 2_000);
+        }
+        int lifetimeSeconds = (int) (Request.lifetimeMillis(plan.limits) / 1_000);
+        for (int jumps = random.between(1, 3); jumps > 0; jumps--) {
+            int seconds = random.between(lifetimeSeconds / 2, 3 * lifetimeSeconds);
+            plan.add(Fault.Kind.TIME_JUMP, random.between(0, plan.phaseNanos), MILLI, plan.replicas, seconds);
+        }
+        plan.addLie(ByzantineKind.HOLDS_REQUESTS, random);
     }
 
     /** The higher thresholds lie among the sizes of ordinary batches, so striped and whole proposals alternate. */

@@ -139,7 +139,9 @@ public final class RevisedHistory implements Checker {
     }
 
     private static boolean isRequest(Observation observation) {
-        return observation instanceof Observation.Submitted || observation instanceof Observation.SubmittedToReplicas;
+        return observation instanceof Observation.Submitted
+                || observation instanceof Observation.SubmittedToReplicas
+                || observation instanceof Observation.Expired;
     }
 
     /**

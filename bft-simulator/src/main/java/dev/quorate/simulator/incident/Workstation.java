@@ -151,6 +151,8 @@ public final class Workstation implements Machine, Closeable {
             scheduled = batch.requests().stream()
                     .filter(request -> !world.changes().contains(request))
                     .toList();
+        } else if (effect instanceof Effect.Report report && report.notice() instanceof Notice.RequestExpired expired) {
+            world.show(new Observation.Expired(world.now(), expired.request()));
         } else if (effect instanceof Effect.Execute batch) {
             replayed.add(new Observation.Executed(
                     world.now(),

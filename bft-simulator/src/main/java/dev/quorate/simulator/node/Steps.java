@@ -4,6 +4,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.simulator.check.Observation;
 import java.util.ArrayDeque;
@@ -109,6 +110,9 @@ final class Steps {
             throw new IllegalStateException("the driver applies an effect out of order: " + effect);
         }
         driver.show(new Observation.Applied(driver.now(), machine, effect));
+        if (effect instanceof Effect.Report report && report.notice() instanceof Notice.RequestExpired expired) {
+            driver.show(new Observation.Expired(driver.now(), expired.request()));
+        }
         showWhatIsDue(false);
     }
 

@@ -7,6 +7,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.runtime.ReplicaCore;
@@ -49,6 +50,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * A simulated cluster that a test drives step by step:
@@ -97,7 +99,7 @@ public final class Scenario {
                 members,
                 new NodeTiming(0, 0, builder.longestSnapshot.toNanos(), 0),
                 builder.cores,
-                SimService::new,
+                builder.services,
                 new Journal(KEPT_EVENTS));
         world.network().setConditions(new LinkConditions(100_000, 0, 0, 1, 0, 0, 0));
         cores = builder.cores;
@@ -119,7 +121,7 @@ public final class Scenario {
         }
         for (int i = 0; i < builder.clients; i++) {
             ClientId client = new ClientId(i);
-            clients.add(new ScriptedClient(world, client, correct.contains(client)));
+            clients.add(new ScriptedClient(world, client, 1, correct.contains(client)));
             world.network().attach(new Peer.OfClient(client), clients.get(i));
         }
         if (builder.starting) {
@@ -281,6 +283,11 @@ public final class Scenario {
 
     // --- other configurations
 
+    /** Opens another session with the key of a client, as a second process would. */
+    public ScriptedClient secondSession(int client) {
+        return client(client).another();
+    }
+
     /** Returns the identity of a replica or spare. From now on, messages in its name do not count as forged. */
     public Identity identity(int replica) {
         world.show(new Observation.KeyShared(world.now(), new ReplicaId(replica)));
@@ -423,6 +430,7 @@ public final class Scenario {
         private String signatures = SimulatedSignatures.NAME;
         private CoreFactory cores = CoreFactory.PRODUCTION;
         private final Map<Integer, UsigDurability> usigs = new TreeMap<>();
+        private Supplier<? extends ReplicatedService> services = SimService::new;
         private Duration longestSnapshot = Duration.ZERO;
         private boolean starting = true;
 
@@ -468,6 +476,12 @@ public final class Scenario {
         /** Sets the initial versions; the newest feature level by default. */
         public Builder versions(Versions first) {
             versions = first;
+            return this;
+        }
+
+        /** Replaces the registers with another service. */
+        public Builder service(Supplier<? extends ReplicatedService> factory) {
+            services = factory;
             return this;
         }
 

@@ -17,7 +17,9 @@ import dev.quorate.simulator.network.SimNetwork;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.node.client.SessionRun;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -29,22 +31,36 @@ public final class ScriptedClient implements SimNetwork.Node {
     private final SessionRun driver;
     private final boolean correct;
     private final SortedMap<Long, String> results = new TreeMap<>();
+    /** Further sessions, which get their packets through this one. */
+    private final List<ScriptedClient> others = new ArrayList<>();
+
     private long lastTicket;
 
-    ScriptedClient(World world, ClientId id, boolean correct) {
+    ScriptedClient(World world, ClientId id, long session, boolean correct) {
         this.world = world;
         this.id = id;
         this.correct = correct;
-        this.driver = new SessionRun(world, id, 1, this::ended);
+        this.driver = new SessionRun(world, id, session, this::ended).knowingTheTime();
     }
 
-    /** Submits an operation as a correct client would, and returns the request number. */
+    ScriptedClient another() {
+        ScriptedClient other = new ScriptedClient(world, id, driver.session() + others.size() + 1, correct);
+        others.add(other);
+        return other;
+    }
+
+    /** Submits an operation as a correct client would, and returns its ticket. */
     public long invoke(String operation) {
-        driver.invoke(++lastTicket, bytes(operation));
+        return invoke(bytes(operation));
+    }
+
+    /** The same for an operation that is no text. */
+    public long invoke(Bytes operation) {
+        driver.invoke(++lastTicket, operation);
         return lastTicket;
     }
 
-    /** Submits a reconfiguration, and returns the request number. */
+    /** Submits a reconfiguration, and returns its ticket. */
     public long change(SignedChange change) {
         driver.change(++lastTicket, change.encode());
         return lastTicket;
@@ -83,7 +99,7 @@ public final class ScriptedClient implements SimNetwork.Node {
         }
     }
 
-    /** Returns the accepted results by request number: each is the result string or the kind of error. */
+    /** Returns the accepted results by ticket: each is the result string or the kind of error. */
     public SortedMap<Long, String> results() {
         return Collections.unmodifiableSortedMap(results);
     }
@@ -110,6 +126,7 @@ public final class ScriptedClient implements SimNetwork.Node {
     @Override
     public void receive(Packet packet, long sentAtNanos) {
         driver.receive(packet);
+        others.forEach(other -> other.receive(packet, sentAtNanos));
     }
 
     @Override

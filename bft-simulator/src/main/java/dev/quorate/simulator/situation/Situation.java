@@ -176,6 +176,8 @@ public enum Situation {
 
     // --- clients
     REQUEST_SKIPPED("replica skips an ordered request that is not next in its session"),
+    REQUEST_EXPIRES("request of a call expires"),
+    OLD_TIME_WITHHELD("replica does not vouch for an old agreed time"),
     SESSION_EVICTED("client learns that its session was evicted"),
     RESULTS_EXPIRED("replica drops the results of an idle session"),
     RESULT_FORGOTTEN("client learns that its result is no longer kept"),

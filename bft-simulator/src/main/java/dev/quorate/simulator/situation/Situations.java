@@ -22,6 +22,7 @@ import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.journal.SimEvent;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -86,6 +87,10 @@ public final class Situations {
             replica.reaches(Situation.ORDERLY_STOP, notice instanceof Notice.ReadyToStop);
             replica.reaches(Situation.RESULTS_EXPIRED, notice instanceof Notice.ResultsExpired);
             replica.reaches(Situation.REQUEST_SKIPPED, notice instanceof Notice.RequestSkipped);
+            replica.reaches(
+                    Situation.REQUEST_EXPIRES,
+                    notice instanceof Notice.RequestExpired expired
+                            && expired.kind().isCall());
             views.noticed(replica, notice);
         }
     }
@@ -149,6 +154,14 @@ public final class Situations {
             at(applied.replica()).map.imports(step);
         } else if (observation instanceof Observation.ClientHandled step && acceptsProof(step)) {
             reached(Situation.PROOF_ACCEPTED);
+        } else if (observation instanceof Observation.ClientHandled step
+                && step.event() instanceof ClientEvent.ReplyReceived received
+                && received.reply()
+                        .message()
+                        .answer()
+                        .whole()
+                        .equals(Optional.of(Result.error(Result.Outcome.EXPIRED)))) {
+            reached(Situation.OLD_TIME_WITHHELD);
         } else if (observation instanceof Observation.MapStored stored) {
             at(stored.replica()).map.onStored();
         } else if (observation instanceof Observation.StateKept kept) {

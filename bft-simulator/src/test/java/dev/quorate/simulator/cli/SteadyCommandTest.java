@@ -36,13 +36,14 @@ final class SteadyCommandTest {
         assertThat(out.toString()).contains("| 60 %: **missed** |").contains("1 of 1 rows missed");
     }
 
-    /** The primary waits for nearly half of that time, and the links add a little. The run ends before the primary is replaced. */
+    /** The primary waits for nearly half of that time, and the links add a little. The first call takes two
+     * such rounds, because its session asks for the time. The run ends before the primary is replaced. */
     @Test
     void setsTheClientsRetry() {
         assertThat(run("primary-just-in-time$ --client-retry 200 --seconds 1 -f 1 --protocol minbft"))
                 .isOne();
 
-        assertThat(out.toString()).containsPattern("\\| 1[01]\\d \\| 0 \\| 0 \\| - \\| 85 %");
+        assertThat(out.toString()).containsPattern("\\| 2[012]\\d \\| 0 \\| 0 \\| - \\| 85 %");
     }
 
     @Test

@@ -35,8 +35,6 @@ final class SwarmTest {
             Limit.MAX_PAGE_ENTRIES,
             "only a service reads it",
             Limit.QUOTA_MIB,
-            "only a service reads it",
-            Limit.KEYED_CALL_SECONDS,
             "only a service reads it");
 
     private static RunPlan plan(long seed) {

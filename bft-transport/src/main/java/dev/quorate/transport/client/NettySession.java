@@ -179,9 +179,9 @@ final class NettySession {
         handle(all);
     }
 
+    /** A call that was cancelled, or that the watchdog has failed, must not start afterwards with a new timeout. */
     private boolean isWanted(long ticket) {
-        CompletableFuture<byte[]> result = invocations.get(ticket);
-        return result != null && !result.isCancelled();
+        return invocations.computeIfPresent(ticket, (same, result) -> result.isDone() ? null : result) != null;
     }
 
     void read(Bytes operation, CompletableFuture<byte[]> result) {

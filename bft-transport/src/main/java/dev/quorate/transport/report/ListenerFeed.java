@@ -48,7 +48,8 @@ final class ListenerFeed implements ReplicaObserver {
             primary = recoveredPrimary.get();
         }
         if (event instanceof Event.Received received) {
-            if (received.message().message() instanceof Request request && request.kind() != Request.Kind.CLOSE) {
+            if (received.message().message() instanceof Request request
+                    && request.kind().isCall()) {
                 ReplicaListener.RequestKey arrived = named(request.id());
                 listener.post(to -> to.requestReceived(arrived));
             } else if (fetching && received.message().message() instanceof StatePart part) {
@@ -83,6 +84,10 @@ final class ListenerFeed implements ReplicaObserver {
         } else if (notice instanceof Notice.RequestSkipped skipped) {
             ReplicaListener.RequestKey request = named(skipped.request());
             listener.post(to -> to.requestPassedOver(request, skipped.sequenceNumber()));
+        } else if (notice instanceof Notice.RequestExpired expired
+                && expired.kind().isCall()) {
+            ReplicaListener.RequestKey request = named(expired.request());
+            listener.post(to -> to.requestPassedOver(request, expired.sequenceNumber()));
         } else if (notice instanceof Notice.Rejected rejected
                 && rejected.message().message() instanceof Request message) {
             ReplicaListener.RequestKey request = named(message.id());

@@ -12,6 +12,7 @@ import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.View;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.client.ClientRules;
+import dev.quorate.core.client.Failures;
 import dev.quorate.core.client.protocol.ClientProtocol;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
@@ -86,10 +87,31 @@ class NettySessionTest {
         assertThat(loop.submit(signatures::get).get()).isEqualTo(1);
     }
 
+    @Test
+    void aCallThatHasFailedWhileTheLoopWasBlockedIsNotSent() throws Exception {
+        EventLoop loop = loops.next();
+        AtomicInteger signatures = new AtomicInteger();
+        ClientCore core = core(signatures::incrementAndGet);
+        openSession(core);
+        signatures.set(0);
+        NettySession session = new NettySession(loop, loop, core, new Rejections("a test"));
+
+        loop.submit(() -> {
+                    CompletableFuture<byte[]> result = new CompletableFuture<>();
+                    session.invoke(Request.Kind.OPERATION, Bytes.EMPTY, result);
+                    result.completeExceptionally(Failures.blocked(new Throwable()));
+                })
+                .get();
+
+        assertThat(loop.submit(signatures::get).get()).isZero();
+    }
+
     private void openSession(ClientCore core) {
         RequestId question = new RequestId(core.id(), 1, RequestId.QUESTION);
-        Result usable =
-                Result.ok(Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(1).array()));
+        Result usable = Result.ok(Bytes.wrap(ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(1)
+                .putLong(System.currentTimeMillis())
+                .array()));
         for (int replica = 0; replica < 4; replica++) {
             Reply answer = new Reply(new ReplicaId(replica), View.ZERO, question, usable);
             core.protocol()

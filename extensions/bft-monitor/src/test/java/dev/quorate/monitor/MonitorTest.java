@@ -219,8 +219,8 @@ class MonitorTest {
             client.invoke(new byte[] {1}).get();
             assertThat(service.executed).hasValue(1);
             assertThat(replica.status().ordered().value())
-                    .as("the only batch is that of this request")
-                    .isEqualTo(1);
+                    .as("the only batches are those of this call, and of its request for the time")
+                    .isEqualTo(2);
         }
     }
 

@@ -64,7 +64,7 @@ class RecoveryTermsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"PBFT, --refuse=0@1", "MINBFT, --up-to=0"})
+    @CsvSource({"PBFT, --refuse=0@2", "MINBFT, --up-to=0"})
     @Tag("long")
     void aRefusedKeyStaysRefused(Protocol protocol, String option) throws Exception {
         try (TestCluster cluster = cluster().protocol(protocol).open()) {
@@ -72,8 +72,8 @@ class RecoveryTermsTest {
             Notebook.call(once, "paid").get();
             callThriceAndKill(cluster);
 
-            assertThat(Notebook.run(0, "recover", folder(), backup(), option, "--accept-changes", "1-4"))
-                    .contains("position 1: paid by client 0");
+            assertThat(Notebook.run(0, "recover", folder(), backup(), option, "--accept-changes", "2-5"))
+                    .contains("position 2: paid by client 0");
             cluster.startAll();
 
             assertThatThrownBy(Notebook.call(once, "paid")::get).hasMessageContaining("administrators have refused");
@@ -85,7 +85,6 @@ class RecoveryTermsTest {
         try (TestCluster cluster =
                 cluster().replicas(1).limit(Limit.CHECKPOINT_INTERVAL, 2).open()) {
             Notebook.call(cluster.client(0), "first").get();
-            Notebook.call(cluster.client(0), "second").get();
             cluster.await(
                     "a checkpoint", () -> cluster.replica(0).status().stable().value() == 2);
             Notebook.call(cluster.client(0), "third").get();
@@ -103,19 +102,21 @@ class RecoveryTermsTest {
 
     @Test
     @Tag("long")
-    void theEndOfASessionIsNoCall() throws Exception {
+    void neitherTheRequestForTheTimeNorTheEndOfASessionIsACall() throws Exception {
         try (TestCluster cluster = cluster().replicas(1).open()) {
             try (BftClient brief = cluster.connect(0)) {
                 Notebook.call(brief, "first").get();
             }
             cluster.await(
                     "the end of the session",
-                    () -> cluster.replica(0).status().executed().value() == 2);
+                    () -> cluster.replica(0).status().executed().value() == 3);
             callThriceAndKill(cluster);
         }
 
-        assertThat(Notebook.run(2, "recover", folder(), backup(), "--refuse", "0@2"))
-                .contains("matches no call");
+        for (String request : List.of("0@1", "0@3")) {
+            assertThat(Notebook.run(2, "recover", folder(), backup(), "--refuse", request))
+                    .contains("matches no call");
+        }
     }
 
     /** Returns the folder of the second administrator. */
@@ -133,8 +134,8 @@ class RecoveryTermsTest {
     void nobodySignsWhatTheyHaveNotNamed() throws Exception {
         Path second = stoppedWithTwoParties();
         Path sent = second.resolve("epoch-0-admin-1.decision");
-        Notebook.run(1, "recover", second, backup(), "--up-to", 2, "--accept-changes", 3);
-        assertThat(Notebook.run(1, "recover", folder(), backup(), sent, "--accept-changes", 3))
+        Notebook.run(1, "recover", second, backup(), "--up-to", 3, "--accept-changes", 4);
+        assertThat(Notebook.run(1, "recover", folder(), backup(), sent, "--accept-changes", 4))
                 .contains("nothing has been signed");
 
         Path config = second.resolve("cluster.yaml");

@@ -34,8 +34,6 @@ public final class Call {
         ENDED
     }
 
-    private static final Consumer<List<ClientEffect>> NOTHING = effects -> {};
-
     /** Stands in for the call of a request that the client makes for itself. */
     public static final Call NONE = new Call(0, new ClientEvent.Invoke(0, Bytes.EMPTY), Optional.empty(), 0);
 
@@ -47,7 +45,7 @@ public final class Call {
     private final long deadline;
 
     private State state = State.ENDED;
-    private Consumer<List<ClientEffect>> release = NOTHING;
+    private Consumer<List<ClientEffect>> release = effects -> {};
     private boolean wasOrdered;
     boolean hasTimer;
 
@@ -90,10 +88,6 @@ public final class Call {
         return deadline;
     }
 
-    public State state() {
-        return state;
-    }
-
     public boolean hasEnded() {
         return state == State.ENDED;
     }
@@ -104,10 +98,10 @@ public final class Call {
     }
 
     public void enter(State next) {
-        enter(next, NOTHING);
+        enter(next, effects -> {});
     }
 
-    /** @param release frees what the call holds in that state, if it ends there */
+    /** Enters a state in which the call holds something. If it ends there, {@code release} frees that. */
     public void enter(State next, Consumer<List<ClientEffect>> release) {
         this.state = next;
         this.release = release;

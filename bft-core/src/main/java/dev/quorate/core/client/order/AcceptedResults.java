@@ -14,10 +14,11 @@ import java.util.TreeMap;
  * if its reply is late.
  */
 final class AcceptedResults {
-    /** Errors that even a correct replica returns for an executed request once it has dropped the result. */
+    /** Errors that even a correct replica returns for an executed request once it has dropped the result, or its time is old. */
     private static final List<Digest> FORGOTTEN = List.of(
             Answer.whole(Result.error(Result.Outcome.SESSION_EVICTED)).digest(),
-            Answer.whole(Result.error(Result.Outcome.NUMBER_TOO_OLD)).digest());
+            Answer.whole(Result.error(Result.Outcome.NUMBER_TOO_OLD)).digest(),
+            Answer.whole(Result.error(Result.Outcome.EXPIRED)).digest());
 
     private final int size;
     private final NavigableMap<Long, Digest> results = new TreeMap<>();

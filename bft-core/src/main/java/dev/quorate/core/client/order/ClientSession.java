@@ -69,7 +69,8 @@ public final class ClientSession {
     private final Caller caller;
     private final WholeResults wholes;
     private final Complaints complaints;
-    private final Repetitions repetitions = new Repetitions();
+    private final SessionDeadline deadline;
+    private Repetitions repetitions;
     private AcceptedResults accepted;
     /** The requests that the current event has started. They have the highest numbers, and are sealed together. */
     private final List<Started> started = new ArrayList<>();
@@ -85,6 +86,10 @@ public final class ClientSession {
 
     /** Whether the session id query has been sent. */
     private boolean asked;
+    /** When it was first sent. Later queries may have the same id, so an answer can be this old. */
+    private long firstAskedAt;
+    /** Whether a request for the time is outstanding. */
+    private boolean awaitsTime;
 
     /** Whether the replicas have confirmed the id, and the session has not been evicted since. */
     private boolean open;
@@ -103,6 +108,7 @@ public final class ClientSession {
         this.caller = caller;
         this.admission = new Admission(links);
         this.outstanding = new OutstandingRequests(links, admission);
+        this.deadline = new SessionDeadline(links);
         this.wholes = new WholeResults(links, this::forget);
         this.complaints = new Complaints(links, outstanding, admission);
     }
@@ -115,6 +121,7 @@ public final class ClientSession {
         view = new PresumedView(links.config());
         askedForViewAt = times.now() - times.configuredRetry();
         receipts = new PendingReceipts(links.config(), links.sealer());
+        deadline.configure();
         complaints.configure();
         admission.configure();
         outstanding.configure();
@@ -125,7 +132,13 @@ public final class ClientSession {
 
     /** Sends the outstanding requests again, in a new epoch. */
     public void startOver(List<ClientEffect> effects) {
-        outstanding.startOver(effects);
+        outstanding.startOver(deadline::renew, effects);
+    }
+
+    public void assumeTime(Bytes time) {
+        if (deadline.applies()) {
+            deadline.onTime(time, times.now());
+        }
     }
 
     public long id() {
@@ -170,6 +183,7 @@ public final class ClientSession {
 
     public void askOnce(List<ClientEffect> effects) {
         if (!asked) {
+            firstAskedAt = times.now();
             ask(effects);
         }
     }
@@ -178,16 +192,19 @@ public final class ClientSession {
     private void ask(List<ClientEffect> effects) {
         asked = true;
         open = false;
-        Verified<Request> question =
-                links.seal(new Request(new RequestId(links.self, session, RequestId.QUESTION), Credit.FIRST.encode()));
+        RequestId id = new RequestId(links.self, session, RequestId.QUESTION);
+        Request.Kind kind = deadline.applies() ? Request.Kind.TIME : Request.Kind.OPERATION;
+        Verified<Request> question = links.seal(new Request(id, Credit.FIRST.encode(), kind));
         effects.add(new ClientEffect.SendToAll(question));
         outstanding.add(new Outstanding(Call.NONE, question), effects);
     }
 
-    public void confirmIdIfStale(List<ClientEffect> effects) {
+    /** Returns whether the session may use its id now. Otherwise it has asked for it. */
+    public boolean confirmId(List<ClientEffect> effects) {
         if (open && lastNumber == 0 && times.now() - openedAt > FRESH_ID_NANOS) {
             ask(effects);
         }
+        return open;
     }
 
     /** {@code W_c}: replicas keep the results of a session's last so many requests. */
@@ -208,6 +225,21 @@ public final class ClientSession {
     /** Whether this many requests may start, as far as the capacity and the congestion window are concerned. */
     public boolean hasRoom(long requests) {
         return open && !isClosing && room() >= requests && outstanding.hasRoom();
+    }
+
+    /** Whether the next call can be given a {@linkplain SessionDeadline deadline}. */
+    public boolean hasDeadline() {
+        return !awaitsTime
+                && !deadline.needsTime()
+                && (!deadline.changes() || (started.isEmpty() && outstanding.oldestUnexecuted() == null));
+    }
+
+    /** Orders a request for the agreed time, if that is what the deadline lacks. A call itself might be too large to send twice. */
+    public void askForTime(List<ClientEffect> effects) {
+        if (!awaitsTime && deadline.needsTime() && confirmId(effects)) {
+            awaitsTime = true;
+            start(Call.NONE, Request.Kind.TIME);
+        }
     }
 
     /** Whether a call may start without {@linkplain #reserve reserving} a turn. */
@@ -232,10 +264,15 @@ public final class ClientSession {
     /** Makes a call the next request. */
     public void start(Call call) {
         call.enter(Call.State.ORDERED);
+        start(call, call.kind());
+        repetitions.onStarted(lastNumber, call);
+    }
+
+    private void start(Call call, Request.Kind kind) {
         outstanding.reserve(call.size());
         int span = releasesResults ? Math.toIntExact(span() + 1) : 0;
-        started.add(new Started(call, new Request(nextRequest(), call.operation(), call.kind(), span)));
-        repetitions.onStarted(++lastNumber, call);
+        started.add(new Started(call, new Request(nextRequest(), call.operation(), kind, span, deadline.forNew(kind))));
+        lastNumber++;
     }
 
     /** Seals and sends the started requests. Called at the end of each event. */
@@ -291,7 +328,7 @@ public final class ClientSession {
         if (request.call.kind() == Request.Kind.RECEIPT && !receipts.admits(request, reply, effects)) {
             return;
         }
-        boolean retracts = request.keep(reply);
+        boolean retracts = request.keep(id.isQuestion() ? deadline.withoutTime(reply, firstAskedAt) : reply);
         Answer agreed = request.agreed(replyQuorum);
         if (agreed == null) {
             if (request.state == Outstanding.State.EXECUTED) {
@@ -319,9 +356,12 @@ public final class ClientSession {
 
     private void complete(long number, Outstanding request, Answer agreed, List<ClientEffect> effects) {
         Result result = agreed.whole().orElseThrow();
-        if (request.call.kind().isForService() && number != RequestId.QUESTION) {
+        if (result.outcome() == Result.Outcome.EXPIRED) {
+            deadline.onTime(result.value(), request.firstSentAt);
+        } else if (request.call != Call.NONE && request.call.kind().isForService()) {
             budget.onAnswer(result.value().length());
         }
+        awaitsTime &= request.call != Call.NONE;
         outstanding.remove(request, effects);
         if (!request.call.hasEnded()) {
             if (repetitions.isDue(request, result, links.config())) {
@@ -334,6 +374,7 @@ public final class ClientSession {
             session = ByteBuffer.wrap(result.value().unsafeArray()).getLong();
             lastNumber = 0;
             accepted.clear();
+            repetitions = new Repetitions();
             open = true;
             openedAt = times.now();
         } else if (result.outcome() == Result.Outcome.SESSION_EVICTED) {

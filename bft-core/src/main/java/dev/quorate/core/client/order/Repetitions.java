@@ -6,15 +6,16 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Versions;
 import dev.quorate.core.client.call.Call;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Result;
 
 /**
- * Decides which calls the client resubmits when the replicas have dropped their session or result: reads, proofs
- * and keyed calls, provided that call order is preserved. For any other call, the caller is told that the outcome
- * is unknown.
+ * Decides which calls of a session the client resubmits. An expired call has not run, so it is always repeated. If the replicas
+ * have dropped the session or a result, only reads, proofs and keyed calls are, provided that call order is preserved. For any other
+ * call, the caller is told that the outcome is unknown.
  */
 final class Repetitions {
-    // The session's last request, and the last one that may write.
+    // The request of the session's last call, and the last one that may write.
     private long last;
     private long lastWrite;
 
@@ -22,12 +23,13 @@ final class Repetitions {
         last = number;
         if (!call.onlyReads()) {
             lastWrite = number;
-        } else if (number == 1) {
-            lastWrite = 0;
         }
     }
 
     boolean isDue(Outstanding request, Result result, ClusterConfig config) {
+        if (result.outcome() == Result.Outcome.EXPIRED) {
+            return true; // No later request has run either: see SessionDeadline.
+        }
         long number = request.id().number();
         boolean isEvicted = result.outcome() == Result.Outcome.SESSION_EVICTED;
         if (!isEvicted && result.outcome() != Result.Outcome.NUMBER_TOO_OLD) {
@@ -43,15 +45,17 @@ final class Repetitions {
     }
 
     /**
-     * Whether the call has a key that makes it safe to repeat. Stored outcomes must outlast the client's timeout,
-     * however a primary skews the agreed time.
+     * Whether the call has a key that makes it safe to repeat. Stored outcomes must outlast the client's timeout and its
+     * requests, however a primary skews the agreed time.
      */
     private static boolean hasKey(Call call, ClusterConfig config) {
         Limits limits = config.limits();
+        long margin = config.versions().has(Versions.Feature.EXPIRING_REQUESTS)
+                ? Request.lifetimeMillis(limits)
+                : limits.get(Limit.MAX_CLOCK_SKEW);
         return call.kind().isForService()
                 && CallKey.isKeyed(call.operation())
                 && config.versions().has(Versions.Feature.KEYED_CALLS)
-                && 1000L * limits.get(Limit.KEYED_CALL_SECONDS)
-                        > limits.get(Limit.CLIENT_TIMEOUT) + 3L * limits.get(Limit.MAX_CLOCK_SKEW);
+                && 1000L * limits.get(Limit.KEYED_CALL_SECONDS) > limits.get(Limit.CLIENT_TIMEOUT) + 3 * margin;
     }
 }

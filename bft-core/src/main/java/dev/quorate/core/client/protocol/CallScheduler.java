@@ -35,12 +35,16 @@ final class CallScheduler implements ClientSession.Caller {
     /** What becomes of the first call in the queue. */
     private enum Verdict {
         START,
+        /** It has timed out. After a pause of the process, a reply may be handled before the timer. */
+        OVERDUE,
         /** It would time out, and a later call would not. */
         SHED,
         /** The queue is empty, or the session is not open or has no room. */
         WAIT,
         /** The answers in flight fill the {@link AnswerBudget}. */
         WAIT_FOR_ANSWERS,
+        /** The session has to learn the agreed time, or to finish the requests with an earlier deadline. */
+        WAIT_FOR_DEADLINE,
         /** It is bulk, and the session has to reserve a turn. */
         WAIT_FOR_TURN
     }
@@ -143,16 +147,23 @@ final class CallScheduler implements ClientSession.Caller {
     public void startWaiting(List<ClientEffect> effects) {
         // Avoids TCP's silly window syndrome, in which each result starts one request with a signature of its own.
         long group = Math.min(queue.size(), Math.min(session.capacity(), budget.maxCalls()) / GROUPS_IN_A_WINDOW);
-        for (latest = verdict(group); latest == Verdict.START || latest == Verdict.SHED; latest = verdict(0)) {
-            if (latest == Verdict.START) {
-                start(queue.first(), effects);
-            } else {
-                calls.fail(queue.first(), Reason.OVERLOADED, effects);
-            }
+        latest = verdict(group);
+        while (carryOut(latest, effects)) {
+            latest = verdict(0);
         }
-        if (latest == Verdict.WAIT_FOR_TURN) {
-            session.reserve(queue.first(), queue.size(), effects);
+    }
+
+    /** Returns whether the next call gets a verdict, too. */
+    private boolean carryOut(Verdict verdict, List<ClientEffect> effects) {
+        switch (verdict) {
+            case START -> start(queue.first(), effects);
+            case OVERDUE -> calls.fail(queue.first(), Reason.TIMEOUT, effects);
+            case SHED -> calls.fail(queue.first(), Reason.OVERLOADED, effects);
+            case WAIT_FOR_DEADLINE -> session.askForTime(effects);
+            case WAIT_FOR_TURN -> session.reserve(queue.first(), queue.size(), effects);
+            case WAIT, WAIT_FOR_ANSWERS -> {}
         }
+        return verdict == Verdict.START || verdict == Verdict.OVERDUE || verdict == Verdict.SHED;
     }
 
     /** @param group how many calls must be able to start together, if more than one */
@@ -163,12 +174,16 @@ final class CallScheduler implements ClientSession.Caller {
             return Verdict.WAIT;
         } else if (!hasRoomForAnswer()) {
             return Verdict.WAIT_FOR_ANSWERS;
+        } else if (queue.first().deadline() - times.now() <= 0) {
+            return Verdict.OVERDUE;
         } else if (queue.shedsFirst(times.expectedEnd())) {
             return Verdict.SHED;
+        } else if (queue.mayReadFast(queue.first())) {
+            return Verdict.START;
+        } else if (!session.hasDeadline()) {
+            return Verdict.WAIT_FOR_DEADLINE;
         }
-        return queue.mayReadFast(queue.first()) || session.permits(queue.first())
-                ? Verdict.START
-                : Verdict.WAIT_FOR_TURN;
+        return session.permits(queue.first()) ? Verdict.START : Verdict.WAIT_FOR_TURN;
     }
 
     private int callsUnderWay() {
@@ -183,10 +198,7 @@ final class CallScheduler implements ClientSession.Caller {
     private void start(Call call, List<ClientEffect> effects) {
         if (queue.mayReadFast(call)) {
             startFirstRead(effects);
-            return;
-        }
-        session.confirmIdIfStale(effects);
-        if (session.isOpen()) {
+        } else if (session.confirmId(effects)) {
             queue.remove(call);
             // Only now is the level certain, because the client's configuration file may be outdated.
             session.refusal(call)
@@ -254,13 +266,11 @@ final class CallScheduler implements ClientSession.Caller {
         startWaiting(effects); // The next call may need no turn.
     }
 
-    /** Cancels a call that is still queued. A numbered request cannot be withdrawn, because the session's later requests wait for it. */
+    /** A request that has a number stays, because later ones wait for it. But it is not repeated, and its result is not fetched. */
     void cancel(long ticket, List<ClientEffect> effects) {
-        calls.withTicket(ticket)
-                .filter(call -> call.state() == Call.State.QUEUED)
-                .ifPresent(call -> {
-                    calls.end(call, Optional.empty(), effects);
-                    startWaiting(effects); // The rest of the queue may fit now.
-                });
+        calls.withTicket(ticket).ifPresent(call -> {
+            calls.end(call, Optional.empty(), effects);
+            startWaiting(effects); // The rest of the queue may fit now.
+        });
     }
 }

@@ -20,6 +20,7 @@ import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
 import dev.quorate.core.wire.Sealer;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +60,11 @@ public final class ClientProtocol {
         session.configure();
         reads.configure(session.id());
         watches.configure();
+    }
+
+    /** For scripts whose first request has to be their first call: the new session acts as if it had learnt this time at clock 0. */
+    public void assumeAgreedTime(long millis) {
+        session.assumeTime(Result.expired(millis).value());
     }
 
     /** The client's current configuration, with its own timeouts. */

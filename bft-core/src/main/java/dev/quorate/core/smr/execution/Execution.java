@@ -148,7 +148,7 @@ public final class Execution {
      * From now on, these requests only use up their numbers, because administrators have decided so. Calls of the service are still
      * given to its runner, which has to refuse the same ones: a key's outcome is part of the service's state.
      *
-     * @param requests is asked once for each request that is next in its session
+     * @param requests is asked once for each request that is next in its session and has not expired
      */
     public void refuse(BiPredicate<Request, SequenceNumber> requests) {
         isRefused = requests;
@@ -260,26 +260,25 @@ public final class Execution {
         AgreedValues agreed = agree(batch.values());
 
         batch.ofReplica().ifPresent(ordered -> execute(ordered, at));
-        boolean isPulse = batch.hasTime() && batch.requests().isEmpty();
-        if (isPulse) {
-            checkpointRequests.onOperation(at);
-        }
+
+        boolean hasExpiredCall = false;
         for (Request request : batch.requests()) {
             RequestId id = request.id();
             switch (sessions.schedule(id, at)) {
                 case EXECUTE -> {
-                    boolean runs = !isRefused.test(request, at);
-                    if (request.isForService()) {
-                        if (runs) {
+                    if (request.isExpiredAt(timeMillis)) {
+                        hasExpiredCall |= request.isForService();
+                        answered.put(fresh.size(), Result.expired(timeMillis));
+                        effects.report(new Notice.RequestExpired(id, request.kind(), at));
+                    } else if (request.isForService()) {
+                        if (!isRefused.test(request, at)) {
                             checkpointRequests.onOperation(at);
                         }
                         Operation call = new Operation(id.client(), at, request.operation(), agreed, operations.size())
                                 .withRules(rules);
                         operations.add(request.kind() == Request.Kind.RECEIPT ? call.withReceipt(origin -> {}) : call);
                     } else {
-                        answered.put(
-                                fresh.size(),
-                                runs ? answer(request, at) : Result.refusedByDecision(rules.maxResultBytes()));
+                        answered.put(fresh.size(), answer(request, at));
                     }
                     fresh.add(request);
                     pool.settle(id, sessions.scheduled(id));
@@ -297,6 +296,11 @@ public final class Execution {
                 }
             }
         }
+        // The primary adds no pulse to a batch with calls, so one whose calls have expired has to serve as the pulse.
+        boolean isPulse = batch.hasTime() && (batch.requests().isEmpty() || hasExpiredCall);
+        if (isPulse) {
+            checkpointRequests.onOperation(at);
+        }
         sweepIfDue(at, batch);
         // Not beside requests for the replica alone: a proof takes such a batch for one that has changed nothing.
         boolean firesTimers =
@@ -306,7 +310,7 @@ public final class Execution {
         List<RequestId> requests = fresh.stream().map(Request::id).toList();
         inService.add(
                 new InService(at, requests, fresh.stream().map(Request::span).toList(), answered));
-        effects.report(new Notice.BatchScheduled(at, answered.isEmpty() ? requests : withoutCloses(fresh)));
+        effects.report(new Notice.BatchScheduled(at, answered.isEmpty() ? requests : calls(fresh)));
         effects.add(new Effect.Execute(
                 at,
                 operations,
@@ -325,20 +329,23 @@ public final class Execution {
         }
     }
 
-    private static List<RequestId> withoutCloses(List<Request> requests) {
+    private List<RequestId> calls(List<Request> requests) {
         return requests.stream()
-                .filter(request -> request.kind() != Request.Kind.CLOSE)
+                .filter(request -> request.kind().isCall() && !request.isExpiredAt(timeMillis))
                 .map(Request::id)
                 .toList();
     }
 
     /** Executes a request that is for the replica itself. */
     private Result answer(Request request, SequenceNumber at) {
+        if (isRefused.test(request, at)) {
+            return Result.refusedByDecision(rules.maxResultBytes());
+        }
         return switch (request.kind()) {
             case CHANGE -> epochEnd.execute(request.operation(), protocolState.earliestEnd(at));
             case CHECKPOINT -> checkpointRequests.execute(request, at);
             case CLOSE -> sessions.close(request.id(), at);
-            case OPERATION, RECEIPT -> throw new IllegalArgumentException(request.id() + " is for the service");
+            case OPERATION, RECEIPT, TIME -> throw new IllegalArgumentException(request + " has no answer here");
         };
     }
 
@@ -394,10 +401,11 @@ public final class Execution {
         }
         sessions.complete(executed, requests, results, spans);
         for (int i = 0; i < requests.size(); i++) {
-            effects.report(
-                    results.get(i).outcome() == Result.Outcome.SESSION_EVICTED
-                            ? new Notice.SessionClosed(requests.get(i), event.sequenceNumber())
-                            : new Notice.RequestExecuted(requests.get(i), event.sequenceNumber()));
+            if (results.get(i).outcome() == Result.Outcome.SESSION_EVICTED) {
+                effects.report(new Notice.SessionClosed(requests.get(i), event.sequenceNumber()));
+            } else if (results.get(i).outcome() != Result.Outcome.EXPIRED) {
+                effects.report(new Notice.RequestExecuted(requests.get(i), event.sequenceNumber()));
+            }
             replies.executed(requests.get(i), results.get(i), view);
         }
         return isWhole && window.isCheckpoint(executed) ? Optional.of(bookkeeping()) : Optional.empty();

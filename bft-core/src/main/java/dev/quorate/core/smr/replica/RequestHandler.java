@@ -31,10 +31,14 @@ final class RequestHandler {
     }
 
     /** Tells a client which id a new session may use, but not until this replica knows which ones were evicted. */
-    private void answerQuestion(RequestId question) {
+    private void answerQuestion(Request question) {
         if (!parts.execution.isInstalling()) {
-            long usable = parts.sessions.usableSession(question);
-            parts.replies.toQuestion(question, usable, parts.view());
+            long usable = parts.sessions.usableSession(question.id());
+            if (question.kind() == Request.Kind.TIME) {
+                parts.replies.toQuestion(question.id(), usable, parts.execution.timeMillis(), parts.view());
+            } else {
+                parts.replies.toQuestion(question.id(), usable, parts.view());
+            }
         }
     }
 
@@ -75,7 +79,7 @@ final class RequestHandler {
         } else if (id.isQuestion()) {
             Credit.in(request.message()).ifPresent(credit -> parts.uploads.onCredit(id, credit));
             Reservation.in(request.message())
-                    .ifPresentOrElse(wish -> onReservation(request, wish), () -> answerQuestion(id));
+                    .ifPresentOrElse(wish -> onReservation(request, wish), () -> answerQuestion(request.message()));
             return;
         }
         boolean hasResult = answerAgain(id, request.isForwarded());

@@ -12,8 +12,10 @@ import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.smr.Readings;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
 import java.nio.ByteBuffer;
@@ -35,11 +37,16 @@ import java.util.function.Function;
  * for each client in an interval. More would crowd the client's other replies out of its channel.
  */
 public final class Replies {
+    /** A new session learns the agreed time only to this part of a lifetime, so that the answers of busy replicas match. */
+    private static final int ROUGH_TIMES_IN_LIFETIME = 6;
+
     private final ReplicaId self;
     private final ClusterConfig config;
     private final int wholeBytes;
     private final ReceiptSignatures signatures;
     private final Uploads uploads;
+    private final Readings readings;
+    private final long lifetimeMillis;
     private final boolean backupsSuffice;
     private final long timeoutTicks;
     /** For how many more status intervals this replica replies even as the primary. */
@@ -56,7 +63,7 @@ public final class Replies {
     /** The clients that got a reply to a forwarded request in this interval. */
     private final Set<ClientId> answeredForOthers = new LinkedHashSet<>();
 
-    public Replies(ReplicaId self, ClusterConfig config, Sealer sealer, Uploads uploads) {
+    public Replies(ReplicaId self, ClusterConfig config, Sealer sealer, Uploads uploads, Readings readings) {
         Limits limits = config.limits();
         this.self = self;
         this.config = config;
@@ -68,6 +75,8 @@ public final class Replies {
         this.wholeBytes = limits.get(Limit.WHOLE_REPLY_BYTES);
         this.signatures = new ReceiptSignatures(sealer, limits);
         this.uploads = uploads;
+        this.readings = readings;
+        this.lifetimeMillis = Request.lifetimeMillis(limits);
     }
 
     /** A request has just been executed. */
@@ -110,6 +119,20 @@ public final class Replies {
         uploads.send(question, new Reply(self, view, question, Result.ok(value)));
     }
 
+    /** Like {@link #toQuestion}, but adds the agreed time if it is recent enough that requests with it will not expire soon. */
+    public void toQuestion(RequestId question, long session, long agreedMillis, View view) {
+        long step = lifetimeMillis / ROUGH_TIMES_IN_LIFETIME;
+        long rough = agreedMillis - agreedMillis % step;
+        if (readings.wallClockMillis() - rough > 2 * step
+                || config.limits().get(Limit.MAX_RESULT_BYTES) < 2 * Long.BYTES) {
+            toQuestion(question, session, view);
+        } else {
+            ByteBuffer value =
+                    ByteBuffer.allocate(2 * Long.BYTES).putLong(session).putLong(rough);
+            uploads.send(question, new Reply(self, view, question, Result.ok(Bytes.wrap(value.array()))));
+        }
+    }
+
     /** A status interval has passed. */
     public void onTick() {
         answeredAgain.clear();
@@ -132,15 +155,23 @@ public final class Replies {
     private void reply(RequestId request, Result result, Answer answer, View view) {
         boolean isForReceipt = result.outcome() == Result.Outcome.STATED;
         Bytes signature = isForReceipt ? signatures.of(request.client(), answer.digest()) : Bytes.EMPTY;
-        send(request, answer, sent -> new Reply(self, view, request, sent, signature));
+        Answer vouched = hasOldTime(result) ? Answer.whole(Result.error(Result.Outcome.EXPIRED)) : answer;
+        send(request, vouched, sent -> new Reply(self, view, request, sent, signature));
+    }
+
+    /** Whether the result tells an agreed time that this replica must not vouch for, because a call could be backdated to it. */
+    private boolean hasOldTime(Result result) {
+        return result.outcome() == Result.Outcome.EXPIRED
+                && readings.wallClockMillis() - result.value().unsafeBuffer().getLong() > lifetimeMillis;
     }
 
     private Answer answer(RequestId request, Result result) {
         return !isLarge(result) || isChosen(request) ? Answer.whole(result) : Answer.byDigest(result);
     }
 
+    /** A client must learn of an expiry at once, or later calls could overtake the repetition. */
     private boolean isLarge(Result result) {
-        return result.value().length() > wholeBytes;
+        return result.value().length() > wholeBytes && result.outcome() != Result.Outcome.EXPIRED;
     }
 
     private boolean isChosen(RequestId request) {

@@ -87,9 +87,10 @@ class RepetitionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"40, false", "41, true"})
-    void aCallWithAKeyIsRepeatedOnlyIfItsOutcomeOutlastsTheTimeoutAndThreeSkews(int keptSeconds, boolean repeats) {
-        ClusterConfig config = ClusterChange.of(client.cluster().config())
+    @CsvSource({"6, 40, false", "6, 41, true", "7, 130, false", "7, 131, true"})
+    void aCallWithAKeyIsRepeatedOnlyIfItsOutcomeOutlastsTheTimeoutAndThreeSkewsOrLifetimes(
+            int level, int keptSeconds, boolean repeats) {
+        ClusterConfig config = ClusterChange.of(client.cluster().atLevel(level).config())
                 .limit(Limit.MAX_CLOCK_SKEW, 10_000)
                 .limit(Limit.KEYED_CALL_SECONDS, keptSeconds)
                 .next();
@@ -100,11 +101,19 @@ class RepetitionsTest {
 
     @Test
     void aWriteOfAnEarlierSessionKeepsNoReadFromBeingRepeated() {
-        Repetitions repetitions = new Repetitions();
-        repetitions.onStarted(5, call(new ClientEvent.Invoke(1, Bytes.EMPTY)));
-        ClientEvent.Invoke read = new ClientEvent.Invoke(2, Bytes.EMPTY, Request.Kind.OPERATION, true);
+        Result evicted = Result.error(Result.Outcome.SESSION_EVICTED);
+        long next = SESSION + RequestId.SESSION_STEP;
+        client.invokes(1, "put")
+                .whatever()
+                .repliesTo(0, 0, FIRST, evicted)
+                .repliesTo(1, 0, FIRST, evicted)
+                .whatever();
+        client.usesSession(next).mayUse(0, next).mayUse(1, next).reads(2, "get").whatever();
 
-        assertThat(repeatsFirst(repetitions, read, client.cluster().config())).isTrue();
+        RequestId read = new RequestId(SELF, next, 1);
+        client.repliesTo(0, 0, read, FORGOTTEN).repliesTo(1, 0, read, FORGOTTEN);
+
+        client.sends(0, 2, "get").nothingElse();
     }
 
     private static Call call(ClientEvent.Invoke invoke) {

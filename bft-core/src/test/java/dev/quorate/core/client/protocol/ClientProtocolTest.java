@@ -75,13 +75,13 @@ class ClientProtocolTest {
     @Test
     void aCancelledInvocationThatWasSentGoesOn() {
         client.invokes(11, "a").whatever();
-        client.on(new ClientEvent.Cancel(11)).nothingElse();
+        client.on(new ClientEvent.Cancel(11)).stopsTimer(-1).nothingElse();
         client.waits(100).sendsToAll(1, "a").nothingElse();
     }
 
     @Test
     void theRestOfTheQueueStartsIfItFitsAfterACancellation() {
-        ClientSteps busy = ClientSteps.withManyOutstanding();
+        ClientSteps busy = ClientSteps.withDeepPipeline(false);
         busy.invokesAll(1, Collections.nCopies(66, "a").toArray(String[]::new)).whatever();
         busy.replies(1, 1, "A")
                 .replies(3, 1, "A")

@@ -26,7 +26,7 @@ class OverloadTest {
     /** One of these fills the smallest window. */
     private static final String LARGE = "x".repeat(CongestionWindow.MIN_BYTES);
 
-    private final ClientSteps client = ClientSteps.withManyOutstanding();
+    private final ClientSteps client = ClientSteps.withDeepPipeline(false);
 
     private final Set<Long> answered = new HashSet<>();
 

@@ -172,11 +172,8 @@ class FastReadTest {
                 .waits(1)
                 .readTimerFires(1)
                 .stopsReadTimer(1)
-                .sendsToAll(RequestId.QUESTION, "")
-                .mayUse(0, ClientSteps.SESSION)
-                .mayUse(1, ClientSteps.SESSION)
-                .mayUse(2, ClientSteps.SESSION)
-                .sends(0, 1, "get")
+                .stopsTimer(-1)
+                .fails(11, InvocationException.Reason.TIMEOUT)
                 .nothingElse();
     }
 

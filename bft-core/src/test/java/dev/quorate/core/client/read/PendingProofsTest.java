@@ -109,7 +109,8 @@ class PendingProofsTest {
     void ordersARequestForACheckpointAfterItsEarlierOperations() {
         client.invokes(4, "write").whatever();
 
-        Request second = new Request(new RequestId(SELF, SESSION, 2), Bytes.EMPTY, Request.Kind.CHECKPOINT, 2);
+        Request second = new Request(
+                new RequestId(SELF, SESSION, 2), Bytes.EMPTY, Request.Kind.CHECKPOINT, 2, ClientSteps.DEADLINE);
 
         assertThat(client.on(new ClientEvent.Prove(5, QUERY, Optional.empty())).take())
                 .anyMatch(effect -> effect instanceof ClientEffect.Send send
@@ -357,7 +358,11 @@ class PendingProofsTest {
                                 .take(),
                         Request.class))
                 .containsExactly(new Request(
-                        new RequestId(ID.client(), ID.session(), 2), Bytes.EMPTY, Request.Kind.CHECKPOINT, 1));
+                        new RequestId(ID.client(), ID.session(), 2),
+                        Bytes.EMPTY,
+                        Request.Kind.CHECKPOINT,
+                        1,
+                        ClientSteps.DEADLINE));
     }
 
     @Test

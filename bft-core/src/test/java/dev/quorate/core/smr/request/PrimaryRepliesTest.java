@@ -10,6 +10,7 @@ import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Readings;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.core.smr.replica.CommonParts;
 import dev.quorate.crypto.Bytes;
@@ -47,7 +48,8 @@ class PrimaryRepliesTest extends TestParts {
                 id(0),
                 alone.config(),
                 alone.replicaSealer(0),
-                new Uploads(id(0), alone.config().limits(), alone.replicaSealer(0), parts.effects));
+                new Uploads(id(0), alone.config().limits(), alone.replicaSealer(0), parts.effects),
+                new Readings(alone.config().limits()));
         replies.executed(new RequestId(new ClientId(0), 1, 2), OK, View.ZERO);
         assertThat(step().of(Effect.SendToClient.class)).hasSize(1);
     }

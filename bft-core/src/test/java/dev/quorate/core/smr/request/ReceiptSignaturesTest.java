@@ -14,6 +14,7 @@ import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Statement;
 import dev.quorate.core.smr.Effects;
+import dev.quorate.core.smr.Readings;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
@@ -30,7 +31,11 @@ class ReceiptSignaturesTest {
     private final RecordingSigner signer = new RecordingSigner(keys.replica(1));
     private final Sealer sealer = new Sealer(keys.config(), 1, signer, Optional.empty());
     private final Replies replies = new Replies(
-            SELF, keys.config(), sealer, new Uploads(SELF, keys.config().limits(), sealer, new Effects()));
+            SELF,
+            keys.config(),
+            sealer,
+            new Uploads(SELF, keys.config().limits(), sealer, new Effects()),
+            new Readings(keys.config().limits()));
 
     private void repeat(int client, int number, boolean isForwarded) {
         RequestId request = new RequestId(new ClientId(client), 7, number);

@@ -91,7 +91,7 @@ class RestoreCommandTest {
         String said = run(0, "restore", at("new"), at("0.backup"), at("1.backup"), "--from", at("old"));
 
         assertThat(contents(directory.resolve("old"))).isEqualTo(before);
-        assertThat(said).contains("up to position " + KEYS);
+        assertThat(said).contains("up to position " + (KEYS + 1));
         ClusterConfig config = folder("new").config();
         assertThat(config.clusterId()).isNotEqualTo(folder("old").config().clusterId());
         assertThat(config.limits()).isEqualTo(folder("old").config().limits());

@@ -1,14 +1,18 @@
 package dev.quorate.simulator.check.local;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Versions;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Handover;
+import dev.quorate.core.message.Message;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.wire.Verified;
@@ -64,7 +68,11 @@ final class ClientInvariants {
             count(step, answered.get(), received.reply());
         }
         for (ClientEffect effect : step.effects()) {
-            if (effect instanceof ClientEffect.Complete complete
+            if (effect instanceof ClientEffect.Send send) {
+                sends(step.config(), send.message().message());
+            } else if (effect instanceof ClientEffect.SendToAll send) {
+                sends(step.config(), send.message().message());
+            } else if (effect instanceof ClientEffect.Complete complete
                     && (answered.isPresent() || !proofs.contains(new Call(session, complete.ticket())))) {
                 completes(step, answered, complete.result());
             } else if (effect instanceof ClientEffect.Receipted done) {
@@ -77,6 +85,14 @@ final class ClientInvariants {
                                 Answer.whole(stated).digest())),
                         stated);
             }
+        }
+    }
+
+    private void sends(ClusterConfig config, Message message) {
+        if (message instanceof Request request
+                && !request.id().isQuestion()
+                && config.versions().has(Versions.Feature.EXPIRING_REQUESTS)) {
+            facts.sent(request.id(), Request.lifetimeMillis(config.limits()));
         }
     }
 

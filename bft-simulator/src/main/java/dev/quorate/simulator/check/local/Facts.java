@@ -10,6 +10,7 @@ import dev.quorate.core.message.RequestId;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.node.Places;
+import dev.quorate.simulator.node.SimReplica;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -30,6 +31,9 @@ final class Facts {
     private final Map<ReplicaId, Long> highestStarts = new HashMap<>();
     /** The agreed time at each position that a correct replica has executed. */
     private final NavigableMap<SequenceNumber, Long> times = new TreeMap<>(Map.of(SequenceNumber.ZERO, 0L));
+
+    /** The last agreed time at which each request of a correct client may run. Looked up only. */
+    private final Map<RequestId, Long> lastRuns = new HashMap<>();
 
     Facts(Set<ClientId> correctClients) {
         this.correctClients = Set.copyOf(correctClients);
@@ -103,6 +107,20 @@ final class Facts {
         long time = Math.max(times.lowerEntry(at).getValue(), proposedMillis);
         times.put(at, time);
         return time;
+    }
+
+    /** A correct client sends a request with this lifetime, perhaps again. A script's client knows the time of the start. */
+    void sent(RequestId request, long lifetimeMillis) {
+        lastRuns.computeIfAbsent(
+                request,
+                first -> Math.max(
+                                SimReplica.WALL_CLOCK_AT_START,
+                                times.lastEntry().getValue())
+                        + lifetimeMillis);
+    }
+
+    long lastRunMillis(RequestId request) {
+        return lastRuns.getOrDefault(request, Long.MAX_VALUE);
     }
 
     void named(ReplicaId machine, long start) {

@@ -37,6 +37,7 @@ final class ReplicaMonitor {
             new BatchInvariants(),
             new ExecutionInvariants(),
             new AgreedValuesInvariants(),
+            new ExpiryInvariants(),
             restarts);
 
     private ReplicaRun run;

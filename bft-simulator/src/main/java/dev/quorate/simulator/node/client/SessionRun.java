@@ -34,6 +34,7 @@ import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.kernel.Scheduler;
 import dev.quorate.simulator.network.Packet;
 import dev.quorate.simulator.node.Places;
+import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.situation.Situation;
 import java.util.ArrayList;
@@ -117,6 +118,12 @@ public final class SessionRun {
         this.config = config;
         this.places = new Places(config);
         this.driver = new ClientDriver(newCore(), new Machine());
+    }
+
+    /** Spares the session its first request for the time, which would take the place of the call that a script is about. */
+    public SessionRun knowingTheTime() {
+        core().protocol().assumeAgreedTime(SimReplica.WALL_CLOCK_AT_START);
+        return this;
     }
 
     private ClientCore newCore() {

@@ -14,6 +14,7 @@ import static dev.quorate.simulator.fault.Feature.FAST_READS;
 import static dev.quorate.simulator.fault.Feature.FAULTY_CLIENTS;
 import static dev.quorate.simulator.fault.Feature.FAULTY_REPLICAS;
 import static dev.quorate.simulator.fault.Feature.FULL_RESTARTS;
+import static dev.quorate.simulator.fault.Feature.LATE_REQUESTS;
 import static dev.quorate.simulator.fault.Feature.MAP;
 import static dev.quorate.simulator.fault.Feature.MAP_TRANSFERS;
 import static dev.quorate.simulator.fault.Feature.OLD_LEVEL;
@@ -186,6 +187,11 @@ final class LocalFaults {
                     "the service gets no prediction",
                     new Edit("smr/execution/Execution", "[[values.prediction()]]", "values.prediction().first(0)"),
                     pbft(PREDICTIONS)),
+            new PlantedFault(
+                    Invariant.REQUESTS_EXPIRE,
+                    "a deadline is ignored",
+                    new Edit("message/Request", "[[agreedMillis > deadline]]", "false"),
+                    pbft(LATE_REQUESTS)),
             new PlantedFault(
                     Invariant.SILENT_WHILE_DIVERGED,
                     "a diverged replica goes on voting",
