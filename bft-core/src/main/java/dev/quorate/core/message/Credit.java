@@ -13,7 +13,9 @@ public record Credit(long bytes) {
 
     public static final Credit FIRST = new Credit(64 << 10);
 
-    private static final int FREE_BYTES = 2 << 10;
+    /** Answers up to this size need no credit. */
+    public static final int FREE_BYTES = 2 << 10;
+
     private static final int UNIT_BYTES = 16 << 10;
     private static final int MAX_BYTES = 512 << 10;
 

@@ -11,6 +11,7 @@ import dev.quorate.core.wire.Verified;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 
 /** What every part of a client needs to reach the replicas of the current epoch. */
 public final class Links {
@@ -25,17 +26,25 @@ public final class Links {
     public final CallTimes times = new CallTimes();
     public final Probes probes = new Probes(this);
     public final Downloads downloads;
+    public final UnvouchedBytes unvouched;
 
     private final Set<ReplicaId> disconnected = new TreeSet<>();
     private ClusterConfig config;
     private List<ReplicaId> replicas;
     private Sealer sealer;
 
-    public Links(ClientId self, long firstSession, ClientParts parts, Downloads.Awaiting awaiting) {
+    /** @param held counts the {@link UnvouchedBytes} of a replica */
+    public Links(
+            ClientId self,
+            long firstSession,
+            ClientParts parts,
+            Downloads.Awaiting awaiting,
+            ToLongFunction<ReplicaId> held) {
         this.self = self;
         this.firstSession = firstSession;
         this.parts = parts;
         this.downloads = new Downloads(this, awaiting);
+        this.unvouched = new UnvouchedBytes(this, held);
     }
 
     /** Begins an epoch. All measurements are reset, because the replicas may have moved. */

@@ -170,9 +170,10 @@ public final class ClientSession {
         return new RequestId(links.self, session, lastNumber + 1);
     }
 
-    /** How many requests have no result yet. */
-    public int size() {
-        return outstanding.size() + started.size();
+    public long heldFrom(ReplicaId replica) {
+        return outstanding.all().stream()
+                .mapToLong(request -> request.heldFrom(replica))
+                .sum();
     }
 
     public Optional<Downloads.Awaited> awaiting(RequestId id) {
@@ -218,8 +219,10 @@ public final class ClientSession {
     }
 
     /** How many requests have started since the oldest that has no result, including that one. */
-    private long span() {
-        return outstanding.isEmpty() ? started.size() : lastNumber - outstanding.oldest() + 1;
+    public int span() {
+        return outstanding.isEmpty() || outstanding.oldest() == RequestId.QUESTION
+                ? started.size()
+                : (int) (lastNumber - outstanding.oldest() + 1);
     }
 
     /** Whether this many requests may start, as far as the capacity and the congestion window are concerned. */
@@ -270,7 +273,7 @@ public final class ClientSession {
 
     private void start(Call call, Request.Kind kind) {
         outstanding.reserve(call.size());
-        int span = releasesResults ? Math.toIntExact(span() + 1) : 0;
+        int span = releasesResults ? span() + 1 : 0;
         started.add(new Started(call, new Request(nextRequest(), call.operation(), kind, span, deadline.forNew(kind))));
         lastNumber++;
     }
@@ -312,19 +315,24 @@ public final class ClientSession {
             return;
         }
         boolean advanced = view.onReply(reply);
-        countTowardsQuorum(reply, effects);
+        Outstanding request = outstanding.get(id.number());
+        if (request == null) {
+            accepted.nameIfWrong(reply.replica(), id.number(), reply.answer(), effects);
+        } else {
+            boolean fits = links.unvouched.admits(
+                    reply.replica(), reply.answer().value().length());
+            countTowardsQuorum(request, reply, effects);
+            if (!fits) {
+                request.dropWhole(reply.replica()); // Only now, since it may have completed the request.
+            }
+        }
         if (advanced) {
             outstanding.redirect(view.primary(), effects);
         }
     }
 
-    private void countTowardsQuorum(Reply reply, List<ClientEffect> effects) {
+    private void countTowardsQuorum(Outstanding request, Reply reply, List<ClientEffect> effects) {
         RequestId id = reply.request();
-        Outstanding request = outstanding.get(id.number());
-        if (request == null) {
-            accepted.nameIfWrong(reply.replica(), id.number(), reply.answer(), effects);
-            return;
-        }
         if (request.call.kind() == Request.Kind.RECEIPT && !receipts.admits(request, reply, effects)) {
             return;
         }

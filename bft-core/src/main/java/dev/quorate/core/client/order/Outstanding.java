@@ -106,6 +106,25 @@ public final class Outstanding {
         return before != null && !repeats;
     }
 
+    /** The result bytes that are held from a replica. */
+    long heldFrom(ReplicaId replica) {
+        Answer counted = replies.get(replica);
+        Answer ofReceipt = signed.containsKey(replica) ? signed.get(replica).answer() : null;
+        return (counted == null ? 0 : counted.value().length())
+                + (ofReceipt == null || ofReceipt.equals(counted)
+                        ? 0
+                        : ofReceipt.value().length());
+    }
+
+    /** Keeps only the digest of a replica's answer. */
+    void dropWhole(ReplicaId replica) {
+        replies.computeIfPresent(replica, (from, answer) -> answer.digestOnly());
+        signed.computeIfPresent(
+                replica,
+                (from, reply) -> new Reply(
+                        from, reply.view(), reply.request(), reply.answer().digestOnly(), reply.signature()));
+    }
+
     /** An answer that {@code quorum} replicas have given, with the whole result if any of them sent it. Null if there is none. */
     Answer agreed(int quorum) {
         if (replies.size() < quorum) {

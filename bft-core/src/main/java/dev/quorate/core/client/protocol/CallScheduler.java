@@ -72,6 +72,12 @@ final class CallScheduler implements ClientSession.Caller {
         proofs = new PendingProofs(links, calls, budget);
     }
 
+    void configure() {
+        budget.configure(links.config());
+        session.configure();
+        reads.configure(session.id());
+    }
+
     // --- new calls
 
     void invoke(ClientEvent.Invoke invoke, List<ClientEffect> effects) {
@@ -186,8 +192,10 @@ final class CallScheduler implements ClientSession.Caller {
         return session.permits(queue.first()) ? Verdict.START : Verdict.WAIT_FOR_TURN;
     }
 
+    /** Replicas keep the results behind a late one, too. Proofs may wait long for their checkpoint, so they hold up only proofs. */
     private int callsUnderWay() {
-        return session.size() + reads.size() + proofs.size();
+        boolean isForOthers = !queue.isEmpty() && queue.first().proof().isEmpty();
+        return session.span() + reads.size() + (isForOthers ? 0 : proofs.size());
     }
 
     private boolean hasRoomForAnswer() {

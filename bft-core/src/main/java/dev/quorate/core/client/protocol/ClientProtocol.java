@@ -46,7 +46,7 @@ public final class ClientProtocol {
 
     /** Creates a client with some parts replaced, for simulations. */
     public ClientProtocol(ClusterConfig config, ClientId self, long session, Sealer sealer, ClientParts parts) {
-        links = new Links(self, session, parts, this::awaiting);
+        links = new Links(self, session, parts, this::awaiting, this::heldFrom);
         scheduler = new CallScheduler(links);
         this.session = scheduler.session;
         reads = scheduler.reads;
@@ -57,8 +57,7 @@ public final class ClientProtocol {
 
     private void configure(ClusterConfig config, Sealer sealer) {
         links.configure(config, sealer);
-        session.configure();
-        reads.configure(session.id());
+        scheduler.configure();
         watches.configure();
     }
 
@@ -225,6 +224,10 @@ public final class ClientProtocol {
             watches.onOffer(part.replica(), part.answer().call());
         }
         return links.downloads.receive(part, effects).map(frame -> new ClientEffect.Downloaded(part.replica(), frame));
+    }
+
+    private long heldFrom(ReplicaId replica) {
+        return session.heldFrom(replica) + reads.heldFrom(replica) + proofs.heldFrom(replica);
     }
 
     private Optional<Downloads.Awaited> awaiting(MessageType answer, RequestId call) {

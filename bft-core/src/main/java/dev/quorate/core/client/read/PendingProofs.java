@@ -85,6 +85,8 @@ public final class PendingProofs {
 
         /** Of the valid proofs so far, the one whose handovers reach back furthest; null if there is none. */
         private StateProof best;
+        /** The reply that has brought it. */
+        private ProofReply bestReply;
 
         private Fetch(Call call, RequestId request, SequenceNumber checkpoint) {
             ClientEvent.Prove wish = call.proof().orElseThrow();
@@ -92,6 +94,11 @@ public final class PendingProofs {
             checker = wish.checker();
             long since = checker.map(known -> known.epoch().number()).orElse(0L);
             message = new FetchProof(request, wish.query(), checkpoint, since);
+        }
+
+        /** Whether no other proof could be better than this one, which has passed its checks. */
+        private boolean isMetBy(StateProof proof) {
+            return checker.isPresent() || proof.oldestEpoch() == 0;
         }
     }
 
@@ -115,6 +122,13 @@ public final class PendingProofs {
     /** How many proofs are being fetched. */
     public int size() {
         return open.size();
+    }
+
+    public long heldFrom(ReplicaId replica) {
+        return open.values().stream()
+                .filter(fetch -> fetch.best != null && fetch.bestReply.replica().equals(replica))
+                .mapToLong(fetch -> fetch.bestReply.result().value().length())
+                .sum();
     }
 
     public Optional<Downloads.Awaited> awaiting(RequestId id) {
@@ -218,7 +232,7 @@ public final class PendingProofs {
                         times.now() - fetch.unanswered.remove(reply.replica()).at();
                 fetch.answered.add(reply.replica());
                 judge(fetch, reply, effects);
-                if (fetch.best != null && (fetch.checker.isPresent() || fetch.best.oldestEpoch() == 0)) {
+                if (fetch.best != null && fetch.isMetBy(fetch.best)) {
                     measure(reply, delay);
                     calls.complete(fetch.call, Result.ok(fetch.best.encode()), effects);
                 } else if (reply.replica().equals(fetch.current)) {
@@ -246,7 +260,7 @@ public final class PendingProofs {
                 ProvenEntries proven = proof.check(links.config());
                 if (proven.query().equals(fetch.message.query())
                         && !fetch.message.notBefore().isAfter(proven.position())) {
-                    keep(fetch, reply.replica(), proof);
+                    keep(fetch, reply, proof);
                 } else {
                     effects.add(new ClientEffect.Contradicted(reply.replica()));
                 }
@@ -259,16 +273,22 @@ public final class PendingProofs {
     }
 
     /** A proof that the checker would refuse counts as that replica's refusal. */
-    private static void keep(Fetch fetch, ReplicaId from, StateProof proof) {
+    private void keep(Fetch fetch, ProofReply reply, StateProof proof) {
         try {
             if (fetch.checker.isPresent()) {
                 proof.check(fetch.checker.get());
             }
-            if (fetch.best == null || Epoch.isBefore(proof.oldestEpoch(), fetch.best.oldestEpoch())) {
+            boolean isBetter = fetch.best == null || Epoch.isBefore(proof.oldestEpoch(), fetch.best.oldestEpoch());
+            if (isBetter
+                    && (fetch.isMetBy(proof)
+                            || links.unvouched.admits(
+                                    reply.replica(), reply.result().value().length()))) {
                 fetch.best = proof;
+                fetch.bestReply = reply;
             }
         } catch (InvalidProofException e) {
-            fetch.refusals.put(from, Result.refused(Bytes.wrap(e.getMessage().getBytes(StandardCharsets.UTF_8))));
+            fetch.refusals.put(
+                    reply.replica(), Result.refused(Bytes.wrap(e.getMessage().getBytes(StandardCharsets.UTF_8))));
         }
     }
 

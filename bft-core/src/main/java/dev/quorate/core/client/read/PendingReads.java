@@ -112,6 +112,13 @@ public final class PendingReads {
         return operationBytes < window.bytes();
     }
 
+    public long heldFrom(ReplicaId replica) {
+        return pending.values().stream()
+                .flatMap(read -> Stream.ofNullable(read.replies.get(replica)))
+                .mapToLong(reply -> reply.answer().value().length())
+                .sum();
+    }
+
     public Optional<Downloads.Awaited> awaiting(RequestId id) {
         return Optional.ofNullable(pending.get(id.number()))
                 .filter(read -> isOwn(id) && !read.call.hasEnded())
@@ -183,8 +190,17 @@ public final class PendingReads {
         }
         probes.onReply(reply.replica());
         long number = reply.read().number();
-        if (pending.containsKey(number)) {
-            count(number, pending.get(number), reply, effects);
+        Pending read = pending.get(number);
+        if (read != null) {
+            boolean fits = links.unvouched.admits(
+                    reply.replica(), reply.answer().value().length());
+            count(number, read, reply, effects);
+            if (!fits) {
+                read.replies.computeIfPresent(
+                        reply.replica(),
+                        (from, said) -> new ReadReply(
+                                from, said.read(), said.stamp(), said.answer().digestOnly()));
+            }
         }
         return hopeless(number, effects);
     }

@@ -2,6 +2,9 @@ package dev.quorate.core.client.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.Limits;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.TestCluster;
 import dev.quorate.core.client.ClientSteps;
 import dev.quorate.core.message.Request;
 import java.util.ArrayList;
@@ -10,6 +13,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How a session limits its calls in flight by the size of their answers. */
 class AnswerBudgetTest {
@@ -37,10 +42,52 @@ class AnswerBudgetTest {
         assertThat(sent()).extracting(request -> request.id().number()).containsExactly(18L, 19L, 20L, 21L);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, 16", "6, 16", "12, 8", "24, 4", "100, 4"})
+    void theFirstBurstFitsTheClientsShareOfTheKeptResults(int clients, int calls) {
+        AnswerBudget budget = new AnswerBudget(() -> calls);
+        budget.configure(TestCluster.of(Protocol.PBFT, 4, clients, Limits.defaults(), false)
+                .config());
+        for (int answer = 0; answer < 100; answer++) {
+            assertThat(budget.maxCalls()).isEqualTo(calls);
+            budget.onAnswer(1 << 20);
+        }
+    }
+
+    @Test
+    void oneRoundOfSmallAnswersAllowsBurstsOf64FromThenOn() {
+        AtomicInteger underWay = new AtomicInteger(1);
+        AnswerBudget budget = new AnswerBudget(underWay::get);
+        budget.configure(client.client().config());
+        IntStream.range(0, 100).forEach(answer -> budget.onAnswer(10));
+        assertThat(budget.maxCalls())
+                .as("single calls say nothing about a burst")
+                .isEqualTo(16);
+
+        for (underWay.set(16); underWay.get() > 0; underWay.decrementAndGet()) {
+            budget.onAnswer(10);
+        }
+        assertThat(budget.maxCalls()).isEqualTo(64);
+    }
+
+    @Test
+    void callsDoNotRunAheadOfALateResultSinceTheirResultsWouldEvictIt() {
+        client.invokesAll(1, Collections.nCopies(32, "a").toArray(String[]::new))
+                .whatever();
+        for (int number = 2; number <= 16; number++) {
+            client.repliesByDigest(2, number, BULK).replies(1, number, BULK);
+            assertThat(sent()).filteredOn(request -> !request.id().isQuestion()).isEmpty();
+        }
+
+        client.repliesByDigest(2, 1, BULK).replies(1, 1, BULK);
+        assertThat(sent()).filteredOn(request -> !request.id().isQuestion()).hasSize(16);
+    }
+
     @Test
     void aSessionGoesBeyond64CallsGraduallyAndOnlyWhileItNeedsTo() {
         AtomicInteger underWay = new AtomicInteger(64);
         AnswerBudget budget = new AnswerBudget(underWay::get);
+        budget.configure(ClientSteps.withDeepPipeline(false).client().config());
         budget.onAnswer(10);
         assertThat(budget.maxCalls()).isEqualTo(65);
         IntStream.range(0, 100).forEach(answer -> budget.onAnswer(10));

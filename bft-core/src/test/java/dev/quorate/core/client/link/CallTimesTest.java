@@ -25,7 +25,7 @@ class CallTimesTest {
     @Test
     void deliveriesCountUpToHalfTheTimeoutAndOnlyInTheirEpoch() {
         ClusterConfig config = ClientSteps.ofFourReplicas().cluster().config();
-        Links links = new Links(ClientSteps.SELF, 1, new ClientParts(), (type, call) -> Optional.empty());
+        Links links = new Links(ClientSteps.SELF, 1, new ClientParts(), (type, call) -> Optional.empty(), replica -> 0);
         Probes probes = links.probes;
         Sealer sealer = ClientSteps.ofFourReplicas().cluster().clientSealer(2);
         links.configure(config, sealer);

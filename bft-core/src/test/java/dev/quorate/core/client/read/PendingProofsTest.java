@@ -117,6 +117,22 @@ class PendingProofsTest {
                         && send.message().message().equals(second));
     }
 
+    /** Replicas hold their answers until the checkpoint, which may take seconds. Proofs are not among the kept results. */
+    @Test
+    void proofsThatWaitForTheirCheckpointDoNotHoldUpASmallCall() {
+        ClientSteps busy = ClientSteps.withManyOutstanding();
+        Result checkpoint =
+                Result.ok(Bytes.wrap(ByteBuffer.allocate(8).putLong(64).array()));
+        for (int number = 1; number <= 16; number++) {
+            RequestId id = new RequestId(SELF, SESSION, number);
+            busy.on(new ClientEvent.Prove(number, QUERY, Optional.empty())).whatever();
+            busy.repliesTo(1, 0, id, checkpoint).repliesTo(3, 0, id, checkpoint).whatever();
+        }
+
+        assertThat(ClientSteps.messagesIn(busy.invokes(17, "small").take(), Request.class))
+                .hasSize(1);
+    }
+
     @Test
     void asksAReplicaThatIsUpAndReturnsItsProof() {
         FetchProof fetch = new FetchProof(ID, QUERY, new SequenceNumber(64), 0);
