@@ -4,21 +4,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 
 /**
  * A future that a client hands out. Waiting for it in a callback throws, because the blocked event loop could neither receive the
- * result nor fire the timeout. The futures that are derived from it do the same.
+ * result nor fire the timeout. So does waiting in a close action, whose calls start only afterwards. The futures that are derived
+ * from it do the same.
  */
 sealed class ClientFuture<T> extends CompletableFuture<T> permits RefusedFuture {
-    private final ClientThreads threads;
+    private final BooleanSupplier isInCallback;
 
-    ClientFuture(ClientThreads threads) {
-        this.threads = threads;
+    ClientFuture(BooleanSupplier isInCallback) {
+        this.isInCallback = isInCallback;
     }
 
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-        return new ClientFuture<>(threads);
+        return new ClientFuture<>(isInCallback);
     }
 
     @Override
@@ -42,7 +44,7 @@ sealed class ClientFuture<T> extends CompletableFuture<T> permits RefusedFuture 
     }
 
     private void requireMayWait() {
-        if (!isDone() && threads.inEventLoop()) {
+        if (!isDone() && isInCallback.getAsBoolean()) {
             throw new IllegalStateException(
                     "a client callback must not wait for a call; the call itself continues. Use "
                             + "thenCompose, or run the callback on another thread with thenApplyAsync");

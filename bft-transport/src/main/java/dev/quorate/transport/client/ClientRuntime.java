@@ -56,6 +56,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** A client in production: hands over from the application's threads to the client's event loop. Thread-safe. */
@@ -75,6 +76,7 @@ public final class ClientRuntime implements BftClient {
     private final EventLoop loop;
     private final NettySession session;
     private final OpenCalls calls;
+    private final BooleanSupplier isInCallback;
     private final Watchdog.Client watched;
     private final ClientBackups backups;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -94,6 +96,7 @@ public final class ClientRuntime implements BftClient {
         this.threads = threads;
         this.loop = threads.next();
         this.calls = new OpenCalls(loop);
+        this.isInCallback = () -> threads.inEventLoop() || calls.isInCloseAction();
         this.session = new NettySession(loop, calls, core, rejections);
         this.watched = new Watchdog.Client(loop, session, calls, config.limits().period(Limit.CLIENT_TIMEOUT));
         this.backups = new ClientBackups(core.id(), sessionId, session, calls);
@@ -204,10 +207,10 @@ public final class ClientRuntime implements BftClient {
         }
         Optional<Refusal> refusal = session.refusal();
         if (refusal.isPresent() && isOrdered && !calls.hasEnded() && mayRefuseOnThisThread()) {
-            return new RefusedFuture<>(threads, refusal.get());
+            return new RefusedFuture<>(isInCallback, refusal.get());
         }
         Bytes copy = Bytes.copyOf(operation);
-        CompletableFuture<byte[]> result = new ClientFuture<>(threads);
+        CompletableFuture<byte[]> result = new ClientFuture<>(isInCallback);
         return calls.start(result, () -> invocation.accept(copy, result));
     }
 
@@ -232,7 +235,7 @@ public final class ClientRuntime implements BftClient {
     private CompletableFuture<StateProof> prove(ProofQuery query, Optional<ClusterConfig> checker) {
         Objects.requireNonNull(query, "query");
         CompletableFuture<byte[]> encoded = new CompletableFuture<>();
-        CompletableFuture<StateProof> proof = new ClientFuture<>(threads);
+        CompletableFuture<StateProof> proof = new ClientFuture<>(isInCallback);
         CompletableFuture<byte[]> unused = encoded.whenComplete((bytes, failure) -> complete(proof, bytes, failure));
         return calls.start(proof, () -> session.prove(query, checker, encoded));
     }
@@ -268,7 +271,7 @@ public final class ClientRuntime implements BftClient {
 
     private CompletableFuture<MapChanges> startWatch(KeyRange range, Optional<SequenceNumber> after, Duration wait) {
         Objects.requireNonNull(range, "range");
-        CompletableFuture<MapChanges> result = new ClientFuture<>(threads);
+        CompletableFuture<MapChanges> result = new ClientFuture<>(isInCallback);
         return calls.start(result, () -> session.watch(range, after, wait, result));
     }
 
@@ -298,7 +301,7 @@ public final class ClientRuntime implements BftClient {
     public Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect() {
         Map<ReplicaId, CompletableFuture<ReplicaStatus>> answers = new LinkedHashMap<>();
         for (ReplicaInfo replica : session.cluster().replicas()) {
-            CompletableFuture<ReplicaStatus> answer = new ClientFuture<>(threads);
+            CompletableFuture<ReplicaStatus> answer = new ClientFuture<>(isInCallback);
             answers.put(replica.id(), calls.start(answer, () -> session.inspect(replica.id(), answer)));
         }
         return answers;
@@ -317,7 +320,7 @@ public final class ClientRuntime implements BftClient {
             throw new IllegalArgumentException("a reconfiguration is sent as an operation, and this one has " + length
                     + " bytes: more than maxOperationBytes, " + most);
         }
-        CompletableFuture<ClusterConfig> inForce = new ClientFuture<>(threads);
+        CompletableFuture<ClusterConfig> inForce = new ClientFuture<>(isInCallback);
         return calls.start(inForce, () -> session.change(change, inForce));
     }
 
@@ -335,7 +338,7 @@ public final class ClientRuntime implements BftClient {
     public void close() {
         if (closed.compareAndSet(false, true)) {
             closeOnce();
-        } else if (!threads.inEventLoop() && !calls.isInCloseAction()) {
+        } else if (!isInCallback.getAsBoolean()) {
             // The process may exit when this returns.
             Blocking.awaitUninterruptibly(disconnected, NettySession.LAST_CALLS.plus(STOP_TIMEOUT));
         }

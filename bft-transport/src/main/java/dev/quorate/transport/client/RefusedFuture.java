@@ -3,6 +3,7 @@ package dev.quorate.transport.client;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -13,8 +14,8 @@ import java.util.function.Function;
 final class RefusedFuture<T> extends ClientFuture<T> {
     private final Refusal refusal;
 
-    RefusedFuture(ClientThreads threads, Refusal refusal) {
-        super(threads);
+    RefusedFuture(BooleanSupplier isInCallback, Refusal refusal) {
+        super(isInCallback);
         this.refusal = refusal;
         completeExceptionally(refusal.direct());
     }

@@ -116,6 +116,15 @@ class ClosingClientTest {
     }
 
     @Test
+    void aCloseActionMayCloseALease() throws Exception {
+        client.beforeClose(tools.lock("bill").acquire(HOUR)::close);
+
+        threads.submit(client::close).get();
+
+        awaitTickets(0);
+    }
+
+    @Test
     void aCallbackMayCloseALeaseAndThenTheClient() throws Exception {
         Lease lease = tools.lock("bill").acquire(HOUR);
         Thread test = Thread.currentThread();
