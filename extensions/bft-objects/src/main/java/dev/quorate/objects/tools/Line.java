@@ -88,6 +88,9 @@ final class Line {
         while (true) {
             long asked = waiter.now();
             boolean isLast = asked >= deadline;
+            if (isLast && amongWaiters.passOn()) {
+                return Optional.empty();
+            }
             boolean wantsPlace = !isLast && (isBarrier() || amongWaiters.take(0).isDone());
             Duration place = Duration.ofNanos(wantsPlace ? Math.min(2 * renewal, deadline - asked) : 0);
             CompletableFuture<Turn> asking = claim(new Wish(caller.owner(), lease, place, caller.margin()));
@@ -100,9 +103,13 @@ final class Line {
                 settle();
                 return Optional.of(new Lease(caller, use.id(), ticket, turn, lease, asked));
             } else if (wantsPlace) {
-                awaitNews(turn, Math.min(deadline, asked + renewal));
-                if (!isBarrier() && waiter.now() >= deadline && amongWaiters.bequeath(claim)) {
-                    claim = null;
+                try {
+                    awaitNews(turn, Math.min(deadline, asked + renewal));
+                } catch (InterruptedException e) {
+                    bequeath();
+                    throw e;
+                }
+                if (waiter.now() >= deadline && bequeath()) {
                     return Optional.empty();
                 }
             } else {
@@ -117,6 +124,15 @@ final class Line {
 
     private boolean isBarrier() {
         return use.id().kind() == ObjectId.Kind.BARRIER;
+    }
+
+    /** Only after the claim's latest call has been answered. Returns false if this thread keeps it. */
+    private boolean bequeath() {
+        boolean hasHeir = !isBarrier() && amongWaiters.bequeath(claim);
+        if (hasHeir) {
+            claim = null;
+        }
+        return hasHeir;
     }
 
     /** Asks with this thread's ticket, or with one that it has inherited. */
@@ -200,6 +216,7 @@ final class Line {
     /** Does not wait for the release. */
     private void leave() {
         stopWatching();
+        amongWaiters.passOn();
         amongWaiters.leave();
         giveUp();
         amongWaiters.inherit().ifPresent(Claim::giveUp);

@@ -155,6 +155,17 @@ final class Waiters {
             }
         }
 
+        /** Bequeaths what this thread has inherited, but not taken. Returns whether it has done so. */
+        boolean passOn() {
+            synchronized (Waiters.this) {
+                boolean hasHeir = inherited != null && bequeath(inherited);
+                if (hasHeir) {
+                    inherited = null;
+                }
+                return hasHeir;
+            }
+        }
+
         /** Takes what the thread before this one has left to it. */
         Optional<Claim> inherit() {
             synchronized (Waiters.this) {

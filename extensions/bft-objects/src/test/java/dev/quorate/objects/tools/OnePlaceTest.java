@@ -74,16 +74,18 @@ class OnePlaceTest {
     }
 
     @Test
-    void theNextThreadTakesAPlaceWhenTheFirstIsInterrupted() throws Exception {
+    void theNextThreadKeepsThePlaceWhenTheFirstIsInterrupted() throws Exception {
         Lease held = host.lock("bill").acquire(HOUR);
         Future<Boolean> first = enter(tools, "a");
         Future<Boolean> second = enter(tools, "b");
+        Future<Boolean> other = enter(Toolbox.of(cluster.as(2), "bob"), "bob");
 
         threads.get(0).interrupt();
         assertThatThrownBy(first::get).hasCauseInstanceOf(InterruptedException.class);
         held.close();
 
-        assertThat(second.get()).isTrue();
+        assertThat(second.get() && other.get()).isTrue();
+        assertThat(served).containsExactly("b", "bob");
     }
 
     @Test
@@ -125,9 +127,8 @@ class OnePlaceTest {
         assertThat(third.get().value()).isEqualTo("b");
     }
 
-    @Test
-    void aThreadWhoseWaitEndsLeavesItsPlaceToTheNext() throws Exception {
-        CompletableFuture<Void> anHourLater = new CompletableFuture<>();
+    /** Waits for an hour, which passes with {@code anHourLater}. Unless served, the thread notices that at {@code alarm}. */
+    private Future<Optional<Lease>> waitAnHour(CompletableFuture<Void> anHourLater, CompletableFuture<Void> alarm) {
         Waiter hasty = new Waiter() {
             @Override
             public long now() {
@@ -136,7 +137,7 @@ class OnePlaceTest {
 
             @Override
             public boolean await(CompletableFuture<?> future, long deadline) throws InterruptedException {
-                Waiter.SYSTEM.await(CompletableFuture.anyOf(future, anHourLater), Waiter.NEVER);
+                Waiter.SYSTEM.await(CompletableFuture.anyOf(future, alarm), Waiter.NEVER);
                 return future.isDone();
             }
 
@@ -145,17 +146,24 @@ class OnePlaceTest {
                 Waiter.SYSTEM.later(nanos, action);
             }
         };
+        return waitIn(() -> Toolbox.of(cluster, "ann", hasty).lock("bill").tryAcquire(HOUR, HOUR));
+    }
+
+    @Test
+    void threadsWhoseWaitsEndLeaveTheirPlaceToTheNext() throws Exception {
+        CompletableFuture<Void> anHourLater = new CompletableFuture<>();
         Lease held = host.lock("bill").acquire(HOUR);
-        Future<Optional<Lease>> first =
-                waitIn(() -> Toolbox.of(cluster, "ann", hasty).lock("bill").tryAcquire(HOUR, HOUR));
-        Future<Boolean> second = enter(tools, "ann");
+        Future<Optional<Lease>> first = waitAnHour(anHourLater, anHourLater);
+        Future<Optional<Lease>> second = waitAnHour(anHourLater, new CompletableFuture<>());
+        Future<Boolean> third = enter(tools, "ann");
         Future<Boolean> other = enter(Toolbox.of(cluster.as(2), "bob"), "bob");
 
         anHourLater.complete(null);
         assertThat(first.get()).isEmpty();
+        assertThat(second.get()).isEmpty();
         held.close();
 
-        assertThat(second.get() && other.get()).isTrue();
+        assertThat(third.get() && other.get()).isTrue();
         assertThat(served).containsExactly("ann", "bob");
     }
 }
