@@ -198,7 +198,8 @@ public interface BftClient extends AutoCloseable {
 
     /**
      * Registers an action with which a library gives back what it holds at the replicas. {@link #close} runs it once, on the
-     * closing thread, and still sends the operations that it {@linkplain #invoke invokes} on that thread. The action must not
+     * closing thread, and still sends the operations that it {@linkplain #invoke invokes} on that thread. They must be
+     * idempotent, because they are repeated if the session was evicted. The action must not
      * block: as in a callback, waiting for a call throws. It never runs if the client is already closed. By default, it is
      * ignored, so a wrapper must forward this method.
      *

@@ -105,6 +105,8 @@ final class NettySession {
 
     private ClientSides sides;
     private long lastTicket;
+    /** Whether the calls are those of close actions, which may be repeated. An idle session has often been evicted. */
+    private boolean isClosing;
     /** The failure that callers get once the client is closed; empty while it is open. */
     private Optional<InvocationException> closed = Optional.empty();
 
@@ -154,7 +156,7 @@ final class NettySession {
     }
 
     void invoke(Request.Kind kind, Bytes operation, CompletableFuture<byte[]> result) {
-        startCancellable(result, ticket -> gather(new ClientEvent.Invoke(ticket, operation, kind)));
+        startCancellable(result, ticket -> gather(new ClientEvent.Invoke(ticket, operation, kind, isClosing)));
     }
 
     private void gather(ClientEvent.Invoke invoke) {
@@ -300,6 +302,7 @@ final class NettySession {
         }
         // Newest first, so that none moves up and is sent.
         tickets.forEach(ticket -> handle(new ClientEvent.Cancel(ticket)));
+        isClosing = true;
         lastCalls.forEach(Runnable::run);
         closed = closed.or(() -> Optional.of(why));
         CompletableFuture<Void> ended = CompletableFuture.allOf(

@@ -91,7 +91,7 @@ final class Line {
             if (isLast && amongWaiters.passOn()) {
                 return Optional.empty();
             }
-            boolean wantsPlace = !isLast && (isBarrier() || amongWaiters.take(0).isDone());
+            boolean wantsPlace = !isLast && (isBarrier() || amongWaiters.take(0).getNow(null) == Waiters.Wake.FIRST);
             Duration place = Duration.ofNanos(wantsPlace ? Math.min(2 * renewal, deadline - asked) : 0);
             CompletableFuture<Turn> asking = claim(new Wish(caller.owner(), lease, place, caller.margin()));
             if (!waiter.await(asking, giveUp)) {

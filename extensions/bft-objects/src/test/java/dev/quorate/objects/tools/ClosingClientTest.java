@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.core.Limit;
 import dev.quorate.core.runtime.ClientView;
 import dev.quorate.junit.TestCluster;
 import java.time.Duration;
@@ -77,6 +78,22 @@ class ClosingClientTest {
         for (Future<?> each : waiting) {
             assertThatThrownBy(each::get).cause().hasFieldOrPropertyWithValue("reason", Reason.CLOSED);
         }
+        awaitTickets(0);
+    }
+
+    @Test
+    void soDoThoseOfAnIdleSessionThatWasEvicted() throws Exception {
+        Toolbox bob = Toolbox.of(cluster.client(1), "bob");
+        bob.lock("bill").acquire(HOUR);
+        Future<Lease> waiting = threads.submit(() -> tools.lock("bill").acquire(HOUR));
+        cluster.await("a place", () -> Toolbox.of(client, "ann").usage().leases() == 1);
+        for (int i = 0; i < cluster.config().limits().get(Limit.SESSIONS_PER_CLIENT); i++) {
+            Toolbox.of(cluster.connect(0), "other").usage();
+        }
+
+        client.close();
+
+        assertThatThrownBy(waiting::get).cause().hasFieldOrPropertyWithValue("reason", Reason.CLOSED);
         awaitTickets(0);
     }
 
