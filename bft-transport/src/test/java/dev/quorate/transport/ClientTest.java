@@ -28,6 +28,7 @@ import dev.quorate.testing.ClusterKeys;
 import dev.quorate.testing.Counter;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -137,7 +138,9 @@ class ClientTest {
     }
 
     private static void answer(ClusterKeys keys, TestPeer replica, int id, RequestId question) throws IOException {
-        reply(keys, replica, id, question, Bytes.wrap(Counter.add(question.session())));
+        ByteBuffer idAndTime =
+                ByteBuffer.allocate(2 * Long.BYTES).putLong(question.session()).putLong(System.currentTimeMillis());
+        reply(keys, replica, id, question, Bytes.wrap(idAndTime.array()));
     }
 
     private static void reply(ClusterKeys keys, TestPeer replica, int id, RequestId request, Bytes value)

@@ -25,6 +25,7 @@ public final class AnswerBudget {
     private static final int SMOOTHING = 16;
 
     private final IntSupplier callsUnderWay;
+    private long share;
     private long budget;
     private long meanBytes;
     private long burst;
@@ -37,7 +38,8 @@ public final class AnswerBudget {
     public void configure(ClusterConfig config) {
         Limits limits = config.limits();
         int shares = Math.min(config.clients().size(), MOST_SHARES);
-        budget = Math.min(MAX_BYTES, limits.get(Limit.KEPT_RESULT_BYTES) / shares);
+        share = limits.get(Limit.KEPT_RESULT_BYTES) / shares;
+        budget = Math.min(MAX_BYTES, share);
         burst = Math.max(Math.max(1, burst), Math.min(USUAL_BURST, budget / limits.get(Limit.MAX_RESULT_BYTES)));
         provenCalls = Math.max(provenCalls, burst);
     }
@@ -57,8 +59,12 @@ public final class AnswerBudget {
         return Math.min(provenCalls, Math.max(1, budget / Math.max(1, meanBytes)));
     }
 
-    /** How many more calls may start. */
-    public long room() {
-        return maxCalls() - callsUnderWay.getAsInt();
+    /**
+     * How many more calls may start.
+     *
+     * @param span how many results replicas have to keep, which includes those behind a late one
+     */
+    public long room(int span) {
+        return Math.min(maxCalls() - callsUnderWay.getAsInt(), Math.max(1, share / Math.max(1, meanBytes)) - span);
     }
 }

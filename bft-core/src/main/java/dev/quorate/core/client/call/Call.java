@@ -40,6 +40,9 @@ public final class Call {
     /** Calls are numbered from 1, in the order in which they are made. */
     public final long number;
 
+    /** Whether it is a read in a cluster with fast reads. */
+    public boolean mayOvertake;
+
     private final ClientEvent.Invoke invoke;
     private final Optional<ClientEvent.Prove> proof;
     private final long deadline;
@@ -81,6 +84,11 @@ public final class Call {
     /** The proof that it wants, if its request asks for that proof's checkpoint. */
     public Optional<ClientEvent.Prove> proof() {
         return proof;
+    }
+
+    /** Whether its request has to expire. A fast read changes nothing and has no order to keep, and must not wait for the time. */
+    public boolean needsDeadline() {
+        return this != NONE && kind().isCall() && !mayOvertake;
     }
 
     /** When it times out, in nanoseconds. */

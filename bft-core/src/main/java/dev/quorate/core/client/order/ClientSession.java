@@ -170,6 +170,11 @@ public final class ClientSession {
         return new RequestId(links.self, session, lastNumber + 1);
     }
 
+    /** How many requests have no result yet. */
+    public int size() {
+        return outstanding.size() + started.size();
+    }
+
     public long heldFrom(ReplicaId replica) {
         return outstanding.all().stream()
                 .mapToLong(request -> request.heldFrom(replica))
@@ -274,7 +279,7 @@ public final class ClientSession {
     private void start(Call call, Request.Kind kind) {
         outstanding.reserve(call.size());
         int span = releasesResults ? span() + 1 : 0;
-        started.add(new Started(call, new Request(nextRequest(), call.operation(), kind, span, deadline.forNew(kind))));
+        started.add(new Started(call, new Request(nextRequest(), call.operation(), kind, span, deadline.forNew(call))));
         lastNumber++;
     }
 

@@ -23,7 +23,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 
 /**
  * The requests of a session that have no result yet, and their retransmission. All times are in nanoseconds.
@@ -220,8 +220,8 @@ final class OutstandingRequests {
     }
 
     /** A new epoch has begun: seals the requests anew, forgets their replies, and sends them again. The back-off ends. */
-    void startOver(UnaryOperator<Request> renew, List<ClientEffect> effects) {
-        byNumber.values().forEach(request -> request.startOver(links.seal(renew.apply(request.request.message()))));
+    void startOver(Function<Outstanding, Request> renew, List<ClientEffect> effects) {
+        byNumber.values().forEach(request -> request.startOver(links.seal(renew.apply(request))));
         loseAll(effects);
         if (!byNumber.isEmpty()) {
             timeout = times.retry(weight); // The old timeout came from the previous epoch's estimates.

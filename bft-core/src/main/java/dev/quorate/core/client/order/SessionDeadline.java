@@ -3,6 +3,7 @@ package dev.quorate.core.client.order;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.Versions;
+import dev.quorate.core.client.call.Call;
 import dev.quorate.core.client.link.Links;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
@@ -75,14 +76,14 @@ final class SessionDeadline {
     }
 
     /** The deadline for a new request. */
-    long forNew(Request.Kind kind) {
-        current = kind.isCall() ? next : current;
-        return kind.isCall() ? current : 0;
+    long forNew(Call call) {
+        current = call.needsDeadline() ? next : current;
+        return call.needsDeadline() ? current : 0;
     }
 
     /** An outstanding request, as it is signed for a new epoch. */
-    Request renew(Request request) {
-        return request.id().isQuestion() || !request.kind().isCall() ? request : request.withDeadline(current);
+    Request renew(Outstanding old) {
+        return old.request.message().withDeadline(old.call.needsDeadline() ? current : 0);
     }
 
     /**

@@ -88,7 +88,8 @@ final class CallScheduler implements ClientSession.Caller {
         ClientEvent.Invoke invoke =
                 new ClientEvent.Invoke(read.ticket(), read.operation(), Request.Kind.OPERATION, true);
         Call call = calls.open(invoke, Optional.empty(), times.timeout());
-        if (links.config().fastReads() && (latest == Verdict.WAIT_FOR_ANSWERS || !hasRoomForAnswer())) {
+        call.mayOvertake = links.config().fastReads();
+        if (call.mayOvertake && (latest == Verdict.WAIT_FOR_ANSWERS || !hasRoomForAnswer())) {
             submit(call, true, effects);
         } else if (reads.start(call, effects)) {
             calls.startTimer(call, effects);
@@ -174,7 +175,7 @@ final class CallScheduler implements ClientSession.Caller {
 
     /** @param group how many calls must be able to start together, if more than one */
     private Verdict verdict(long group) {
-        if (group > 0 && budget.room() < group) {
+        if (group > 0 && budget.room(session.span()) < group) {
             return Verdict.WAIT_FOR_ANSWERS;
         } else if (queue.isEmpty() || !session.hasRoom(Math.max(1, group))) {
             return Verdict.WAIT;
@@ -186,20 +187,20 @@ final class CallScheduler implements ClientSession.Caller {
             return Verdict.SHED;
         } else if (queue.mayReadFast(queue.first())) {
             return Verdict.START;
-        } else if (!session.hasDeadline()) {
+        } else if (queue.first().needsDeadline() && !session.hasDeadline()) {
             return Verdict.WAIT_FOR_DEADLINE;
         }
         return session.permits(queue.first()) ? Verdict.START : Verdict.WAIT_FOR_TURN;
     }
 
-    /** Replicas keep the results behind a late one, too. Proofs may wait long for their checkpoint, so they hold up only proofs. */
+    /** Proofs may wait long for their checkpoint, so they hold up only proofs. */
     private int callsUnderWay() {
         boolean isForOthers = !queue.isEmpty() && queue.first().proof().isEmpty();
-        return session.span() + reads.size() + (isForOthers ? 0 : proofs.size());
+        return session.size() + reads.size() + (isForOthers ? 0 : proofs.size());
     }
 
     private boolean hasRoomForAnswer() {
-        return budget.room() > 0 && reads.hasRoom();
+        return budget.room(session.span()) > 0 && reads.hasRoom();
     }
 
     /** Starts the first call. It stays queued if it is a read that must be ordered after all, or if the session id needs confirming. */

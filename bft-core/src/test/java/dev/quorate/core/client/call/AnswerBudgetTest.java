@@ -71,16 +71,19 @@ class AnswerBudgetTest {
     }
 
     @Test
-    void callsDoNotRunAheadOfALateResultSinceTheirResultsWouldEvictIt() {
-        client.invokesAll(1, Collections.nCopies(32, "a").toArray(String[]::new))
-                .whatever();
-        for (int number = 2; number <= 16; number++) {
-            client.repliesByDigest(2, number, BULK).replies(1, number, BULK);
-            assertThat(sent()).filteredOn(request -> !request.id().isQuestion()).isEmpty();
+    void callsRunAheadOfALateResultOnlyWithinTheClientsShare() {
+        client.invokesAll(1, Collections.nCopies(60, "a").toArray(String[]::new));
+        List<Long> numbers = new ArrayList<>();
+        for (int answered = 1; answered <= numbers.size() + 1; answered++) {
+            sent().stream().map(Request::id).filter(id -> !id.isQuestion()).forEach(id -> numbers.add(id.number()));
+            if (answered < numbers.size()) {
+                client.repliesByDigest(2, answered + 1, BULK).replies(1, answered + 1, BULK);
+            }
         }
+        assertThat(numbers).as("a quarter of 96 MiB, once the mean has settled").hasSizeBetween(24, 32);
 
         client.repliesByDigest(2, 1, BULK).replies(1, 1, BULK);
-        assertThat(sent()).filteredOn(request -> !request.id().isQuestion()).hasSize(16);
+        assertThat(sent()).filteredOn(request -> !request.id().isQuestion()).hasSizeGreaterThanOrEqualTo(16);
     }
 
     @Test

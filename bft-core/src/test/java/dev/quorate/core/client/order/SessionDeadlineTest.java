@@ -160,6 +160,20 @@ class SessionDeadlineTest {
     }
 
     @Test
+    void aFastReadThatHasToBeOrderedNeedsNoTime() {
+        client = ClientSteps.withFastReads().invokes(1, "a").whatever();
+        client.replies(0, 1, "A")
+                .replies(1, 1, "A")
+                .replies(2, 1, "A")
+                .whatever()
+                .waits(HOUR);
+
+        client.loses(2).loses(3).reads(2, "get");
+        assertThat(sent()).containsExactly("2 get");
+        assertThat(invoke(3, "put")).containsExactly("3 TIME");
+    }
+
+    @Test
     void aTimeIsAsOldAsTheQuestionForIt() {
         invoke(1, "a");
         client.timerFires(-1).whatever().waits(HOUR).whatever();

@@ -16,6 +16,7 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
@@ -44,6 +45,9 @@ final class ClientInvariants {
     /** The calls that ask for a proof. A single answer may end them: see {@link dev.quorate.simulator.check.ProofsChecker}. */
     private final Set<Call> proofs = new HashSet<>();
 
+    /** The operations of fast reads, which need not expire. Looked up only. */
+    private final Set<Bytes> fastReads = new HashSet<>();
+
     ClientInvariants(Facts facts, BiConsumer<Invariant, String> breaches) {
         this.facts = facts;
         this.breaches = breaches;
@@ -54,6 +58,9 @@ final class ClientInvariants {
         Optional<Outcome> answered = Optional.empty();
         if (step.event() instanceof ClientEvent.EpochBegan) {
             replies.remove(session);
+        } else if (step.event() instanceof ClientEvent.Read read
+                && step.config().fastReads()) {
+            fastReads.add(read.operation());
         } else if (step.event() instanceof ClientEvent.Prove prove) {
             proofs.add(new Call(session, prove.ticket()));
         } else if (step.event() instanceof ClientEvent.ReplyReceived received) {
@@ -91,6 +98,7 @@ final class ClientInvariants {
     private void sends(ClusterConfig config, Message message) {
         if (message instanceof Request request
                 && !request.id().isQuestion()
+                && !fastReads.contains(request.operation())
                 && config.versions().has(Versions.Feature.EXPIRING_REQUESTS)) {
             facts.sent(request.id(), Request.lifetimeMillis(config.limits()));
         }
