@@ -151,9 +151,9 @@ class RecoverCommandTest {
             for (List<Object> command : List.of(
                     List.<Object>of("restore", restored, backup, "--from", folder()),
                     List.<Object>of("recover", folder(), backup))) {
-                assertThat(Notebook.run(1, command)).contains("position 2: draw by client 0", "--accept-changes 2");
-                Notebook.run(1, command, "--accept-changes", "1");
-                Notebook.run(0, command, "--accept-changes", "2");
+                assertThat(Notebook.run(1, command)).contains("position 3: draw by client 0", "--accept-changes 3");
+                Notebook.run(1, command, "--accept-changes", "2");
+                Notebook.run(0, command, "--accept-changes", "3");
             }
             cluster.startAll(() -> new Notebook(0));
 

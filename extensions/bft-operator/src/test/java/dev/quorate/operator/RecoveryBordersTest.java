@@ -77,8 +77,9 @@ class RecoveryBordersTest {
     private static void split(TestCluster cluster) throws Exception {
         IntStream.range(0, cluster.config().n()).forEach(number -> cluster.start(number, new Notebook(number)));
         call(cluster, "a");
+        awaitExecuted(cluster, 2); // The first request was for the time. The next session learns it with its id.
         var unused = Notebook.call(cluster.client(1), "draw");
-        awaitExecuted(cluster, 2);
+        awaitExecuted(cluster, 3);
     }
 
     private static void awaitExecuted(TestCluster cluster, long position) {
@@ -206,7 +207,7 @@ class RecoveryBordersTest {
     void aSplitThatHasUsedUpTheWindowEnds(Protocol protocol) throws Exception {
         try (TestCluster cluster = cluster(protocol).manualStart().open()) {
             split(cluster);
-            for (int at = 3; at <= 17; at++) {
+            for (int at = 4; at <= 17; at++) {
                 var unused = Notebook.call(cluster.client(2), "draw");
                 awaitExecuted(cluster, Math.min(16, at));
             }
@@ -269,7 +270,7 @@ class RecoveryBordersTest {
             Path backup = backUp();
             Path saved = directory.resolve("saved");
             Files.move(cluster.folder().storeDirectory(2), saved);
-            Notebook.run(0, "recover", folder(), backup, "--accept-changes", "2");
+            Notebook.run(0, "recover", folder(), backup, "--accept-changes", "3");
             Files.move(saved, cluster.folder().storeDirectory(2));
             cluster.start(2, new Notebook(2));
             awaitExecuted(cluster, 4);
@@ -286,7 +287,7 @@ class RecoveryBordersTest {
             cluster.awaitCaughtUp();
             cluster.kill(3);
             // So large that the stores delete the records of these calls.
-            for (int at = 2; at <= 32; at++) {
+            for (int at = 3; at <= 32; at++) {
                 Notebook.call(cluster.client(0), "x".repeat(900_000))
                         .exceptionally(e -> "")
                         .get();

@@ -223,7 +223,7 @@ class RecoveryTermsTest {
             Notebook.call(once, "paid").get();
             callThriceAndKill(cluster);
 
-            String report = Notebook.run(0, "recover", folder(), backup(), "--refuse", "0@2");
+            String report = Notebook.run(0, "recover", folder(), backup(), "--refuse", "0@3");
             cluster.startAll();
 
             assertThat(Notebook.call(once, "paid").get()).isEqualTo("paid");

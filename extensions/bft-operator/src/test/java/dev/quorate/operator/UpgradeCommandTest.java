@@ -39,7 +39,8 @@ class UpgradeCommandTest {
             assertThat(terminal.expect(0, "upgrade", "level", dir, "4")).contains("the level is 4 instead of 3");
             assertThat(terminal.expect(0, "upgrade", "level", dir, "5")).contains("the level is 5 instead of 4");
             assertThat(terminal.expect(0, "upgrade", "level", dir, "6")).contains("the level is 6 instead of 5");
-            assertThat(terminal.expect(2, "upgrade", "level", dir, "7")).contains("the newest of this release");
+            assertThat(terminal.expect(0, "upgrade", "level", dir, "7")).contains("the level is 7 instead of 6");
+            assertThat(terminal.expect(2, "upgrade", "level", dir, "8")).contains("the newest of this release");
 
             for (int number = 0; number < 3; number++) {
                 // Without a quorum that can run it, not even force helps.
@@ -50,13 +51,13 @@ class UpgradeCommandTest {
                 cluster.awaitCaughtUp();
             }
             assertThat(terminal.expect(1, "upgrade", "service", dir, "1"))
-                    .contains("replica 3 runs up to level 6 and service version 0");
+                    .contains("replica 3 runs up to level 7 and service version 0");
             cluster.stop(3);
             cluster.start(3, new Newer());
             cluster.awaitCaughtUp();
 
             terminal.expect(0, "upgrade", "service", dir, "1");
-            assertThat(terminal.expect(0, "upgrade", dir)).contains("level 6, service version 1");
+            assertThat(terminal.expect(0, "upgrade", dir)).contains("level 7, service version 1");
         }
     }
 }

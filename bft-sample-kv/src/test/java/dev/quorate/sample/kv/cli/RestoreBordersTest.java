@@ -39,7 +39,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Restores from damaged stores, through pipes, onto prepared disks, and after the old cluster has moved on. */
+/**
+ * Restores from damaged stores, through pipes, onto prepared disks, and after the old cluster has moved on. Position 1 is the client's
+ * request for the time.
+ */
 @Tag("long")
 class RestoreBordersTest {
     private static final Limits LIMITS =
@@ -75,10 +78,10 @@ class RestoreBordersTest {
     @Test
     void aStoreWithABadNodeYieldsItsLogAndTakesTheNodeFromAnotherFile() throws Exception {
         try (TestCluster old = found(Protocol.PBFT)) {
-            fill(old, 0, 4);
+            fill(old, 0, 3);
             old.upgrade(RestoreBordersTest::store); // RocksDB writes a table.
             old.isolate(1);
-            fill(old, 4, 1);
+            fill(old, 3, 1);
             old.killAll();
         }
         flipBit("old/store-0/map-rocksdb/current", ".sst", "value-0");
@@ -90,13 +93,13 @@ class RestoreBordersTest {
         assertThat(run(0, "restore", at("other"), at("mended"), "--from", at("old")))
                 .contains("up to position 5");
         run(0, "restore", at("new"), at("sound"), at("log"), "--from", at("old"));
-        requireKeys(5);
+        requireKeys(4);
     }
 
     @Test
     void aMapWithoutItsManifestIsReadBeforeAndAfterAStartHasSetItAside() throws Exception {
         try (TestCluster old = found(Protocol.MINBFT)) {
-            fill(old, 0, 4);
+            fill(old, 0, 3);
             old.upgrade(RestoreBordersTest::store);
             old.killAll();
             flipBit("old/store-0/map-rocksdb/current", "MANIFEST", "BytewiseComparator");
@@ -109,7 +112,7 @@ class RestoreBordersTest {
         assertThat(directory.resolve("old/store-0/map-rocksdb/old")).exists();
         run(0, "backup", at("old"), at("file"), "--stores", "--replicas", "0");
         run(0, "restore", at("new"), at("file"), "--from", at("old"));
-        requireKeys(4);
+        requireKeys(3);
 
         run(0, "verify", at("old"), "1");
         LocalCluster.delete(directory.resolve("old/store-1/map-rocksdb/current"));
@@ -120,7 +123,7 @@ class RestoreBordersTest {
     @EnumSource
     void aMistakeIsUndoneAfterAnOrderlyStopUntilTheReplicasStartAgain(Protocol protocol) throws Exception {
         try (TestCluster old = found(protocol)) {
-            fill(old, 0, 5);
+            fill(old, 0, 4);
             new KvClient(old.client(0)).delete(text("key-0")).get();
             old.awaitCaughtUp();
             old.stop(1);
@@ -145,7 +148,7 @@ class RestoreBordersTest {
                     "the discard",
                     () -> Files.notExists(directory.resolve("old/store-1/snapshot-0000000000000000004")));
         }
-        requireKeys(5);
+        requireKeys(4);
     }
 
     @ParameterizedTest

@@ -123,7 +123,7 @@ class RestoreCommandTest {
             run(2, "seed", at("old"), "7", at(bad));
         }
         assertThat(run(2, "restore", at("new"), at("whole"), "--from", at("old"), "--up-to", "99"))
-                .contains("to " + KEYS + ", not 99");
+                .contains("to " + (KEYS + 1) + ", not 99");
         assertThat(run(2, "seed", at("old"), "0", at("whole"))).contains("never overwritten");
         assertThat(folder("old").storeDirectory(7)).doesNotExist();
 
