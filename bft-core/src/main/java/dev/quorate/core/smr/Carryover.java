@@ -1,6 +1,8 @@
 package dev.quorate.core.smr;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.state.ExpiredResults;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
@@ -18,6 +20,7 @@ import java.util.TreeMap;
  * @param epochsWithLaggard how many renewals in a row have left a replica behind
  * @param chunks what an unfinished state transfer has fetched, by digest
  * @param expired the swept results for which clients may still wait
+ * @param credits what sessions have granted. A replica that is still an epoch behind drops their new grant
  */
 public record Carryover(
         Timing timing,
@@ -26,7 +29,8 @@ public record Carryover(
         Ends ends,
         int epochsWithLaggard,
         SortedMap<Digest, Bytes> chunks,
-        List<ExpiredResults.Carried> expired) {
+        List<ExpiredResults.Carried> expired,
+        List<Credit> credits) {
     public static final Carryover NONE = new Carryover(new Timing(0, 0, Optional.empty()), new TreeMap<>());
 
     /**
@@ -62,9 +66,12 @@ public record Carryover(
         public static final Ends NONE = new Ends(List.of(), false);
     }
 
+    /** What is left of a session's credit for large answers, and the latest request whose result was sent or offered. */
+    public record Credit(ClientId client, long session, long bytes, Optional<RequestId> lastResult) {}
+
     /** That of a replica whose service is quick, and which has tried no primary. */
     public Carryover(Timing timing, SortedMap<Digest, Bytes> chunks) {
-        this(timing, new Judging(0, List.of()), new CoolDown(0, 0), Ends.NONE, 0, chunks, List.of());
+        this(timing, new Judging(0, List.of()), new CoolDown(0, 0), Ends.NONE, 0, chunks, List.of(), List.of());
     }
 
     /**

@@ -220,7 +220,7 @@ public final class ClientSession {
 
     /** How many more requests fit the {@link #capacity}. */
     public long room() {
-        return maxOutstanding - span();
+        return (long) maxOutstanding - span();
     }
 
     /** How many requests have started since the oldest that has no result, including that one. */

@@ -110,7 +110,7 @@ public final class Outstanding {
     long heldFrom(ReplicaId replica) {
         Answer counted = replies.get(replica);
         Answer ofReceipt = signed.containsKey(replica) ? signed.get(replica).answer() : null;
-        return (counted == null ? 0 : counted.value().length())
+        return (counted == null ? 0L : counted.value().length())
                 + (ofReceipt == null || ofReceipt.equals(counted)
                         ? 0
                         : ofReceipt.value().length());

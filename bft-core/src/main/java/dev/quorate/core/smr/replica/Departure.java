@@ -1,5 +1,6 @@
 package dev.quorate.core.smr.replica;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Limit;
@@ -16,8 +17,11 @@ import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Verified;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * How this replica leaves an epoch that has ended. A member of the next epoch goes there at once, and still tells
@@ -137,6 +141,9 @@ public final class Departure {
         boolean keepsTimeout =
                 next.limits().get(Limit.VIEW_TIMEOUT) == config.limits().get(Limit.VIEW_TIMEOUT);
         boolean isRenewal = next.epoch().number() == config.epoch().number();
+        Set<ClientId> clients = next.clients().stream()
+                .map(ClusterConfig.ClientInfo::id)
+                .collect(Collectors.toCollection(TreeSet::new));
         return new Carryover(
                 isRenewal
                         ? timing
@@ -149,7 +156,10 @@ public final class Departure {
                 parts.rejoins.delay().carryover(end.message()),
                 isRenewal ? parts.laggards.carryover() : 0,
                 parts.stateTransfer.fetched(),
-                parts.sessions.expired().carryover());
+                parts.sessions.expired().carryover(),
+                parts.uploads.carryover().stream()
+                        .filter(credit -> clients.contains(credit.client()))
+                        .toList());
     }
 
     /** Takes over what the last epoch has {@linkplain #carryover carried over}. */
@@ -161,6 +171,7 @@ public final class Departure {
         parts.laggards.inherit(carryover.epochsWithLaggard());
         parts.stateTransfer.inherit(carryover);
         carryover.expired().forEach(parts.sessions.expired()::keep);
+        carryover.credits().forEach(parts.uploads::inherit);
     }
 
     /** The last state of the epoch is stable, and in the store of this replica. */

@@ -11,12 +11,14 @@ import dev.quorate.core.message.HeldAnswer;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -94,12 +96,29 @@ public final class Uploads {
     }
 
     public void onCredit(RequestId question, Credit credit) {
-        Map<Long, Session> sessions = clients.computeIfAbsent(question.client(), first -> new Client()).sessions;
-        sessions.computeIfAbsent(RequestId.sessionName(question.session()), first -> new Session()).credit =
-                credit.bytes();
+        session(question.client(), RequestId.sessionName(question.session())).credit = credit.bytes();
+    }
+
+    private Session session(ClientId client, long name) {
+        Map<Long, Session> sessions = clients.computeIfAbsent(client, first -> new Client()).sessions;
+        Session session = sessions.computeIfAbsent(name, first -> new Session());
         if (sessions.size() > creditsPerClient) {
             sessions.remove(sessions.keySet().iterator().next());
         }
+        return session;
+    }
+
+    public List<Carryover.Credit> carryover() {
+        List<Carryover.Credit> carried = new ArrayList<>();
+        clients.forEach((id, client) -> client.sessions.forEach((name, session) ->
+                carried.add(new Carryover.Credit(id, name, session.credit, Optional.ofNullable(session.lastResult)))));
+        return carried;
+    }
+
+    public void inherit(Carryover.Credit carried) {
+        Session session = session(carried.client(), carried.session());
+        session.credit = carried.bytes();
+        session.lastResult = carried.lastResult().orElse(null);
     }
 
     /** Sends or offers the answer to a call. Returns whether it was sent whole. */

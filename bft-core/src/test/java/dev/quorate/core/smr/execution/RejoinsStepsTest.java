@@ -280,6 +280,7 @@ class RejoinsStepsTest extends TestParts {
                 AFTER_REJOIN_OF_2,
                 0,
                 none.chunks(),
+                List.of(),
                 List.of()));
         parts.rejoins.restore(new TreeMap<>(Map.of(2, seq(4))));
         parts.rejoins.onRejoin(rejoin(2, NONCE));
@@ -336,6 +337,7 @@ class RejoinsStepsTest extends TestParts {
 
     private void inherit(Carryover.Ends ends) {
         Carryover none = Carryover.NONE;
-        bare.inherit(new Carryover(none.timing(), none.judging(), none.coolDown(), ends, 0, none.chunks(), List.of()));
+        bare.inherit(new Carryover(
+                none.timing(), none.judging(), none.coolDown(), ends, 0, none.chunks(), List.of(), List.of()));
     }
 }

@@ -26,6 +26,7 @@ class RenewalDelayTest extends TestParts {
                 new Carryover.Ends(rejoined, false),
                 0,
                 none.chunks(),
+                List.of(),
                 List.of()));
 
         repeat(ticks - 1, delay::onTick);

@@ -55,6 +55,7 @@ class CoolDownTest extends TestParts {
                 Carryover.Ends.NONE,
                 0,
                 new TreeMap<>(),
+                List.of(),
                 List.of());
         bare.inherit(last);
         assertThat(parts.coolDown.carryover()).isEqualTo(last.coolDown());

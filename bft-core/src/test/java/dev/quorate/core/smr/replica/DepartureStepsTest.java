@@ -3,6 +3,7 @@ package dev.quorate.core.smr.replica;
 import static dev.quorate.core.Unsigned.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Renewal;
@@ -91,9 +92,29 @@ class DepartureStepsTest extends TestParts {
                                 new Carryover.Ends(List.of(List.of(2)), false),
                                 0,
                                 learned.chunks(),
+                                List.of(),
                                 List.of())));
         assertThat(memory.at()).isEqualTo(seq(0));
         assertThat(departure.isDone()).isTrue();
+    }
+
+    @Test
+    void theEndOfAnEpochKeepsTheCreditsOfTheClientsThatRemain() {
+        Carryover.Credit credit = new Carryover.Credit(new ClientId(0), 7, 100, Optional.empty());
+        Carryover none = Carryover.NONE;
+        bare.inherit(new Carryover(
+                none.timing(),
+                none.judging(),
+                none.coolDown(),
+                none.ends(),
+                0,
+                none.chunks(),
+                List.of(),
+                List.of(credit, new Carryover.Credit(new ClientId(999), 7, 100, Optional.empty()))));
+        step(() -> departure.onHandover(handover(renewal)));
+        step(departure::onTick);
+
+        assertThat(ends().get(0).memory().carryover().credits()).containsExactly(credit);
     }
 
     @Test

@@ -40,7 +40,14 @@ class LaggardsTest extends TestParts {
         Carryover none = Carryover.NONE;
         Carryover.Ends ends = new Carryover.Ends(List.of(List.of(2)), false);
         bare.inherit(new Carryover(
-                none.timing(), none.judging(), none.coolDown(), ends, epochsWithLaggard, none.chunks(), List.of()));
+                none.timing(),
+                none.judging(),
+                none.coolDown(),
+                ends,
+                epochsWithLaggard,
+                none.chunks(),
+                List.of(),
+                List.of()));
         shows(0, 4);
         shows(3, 3);
     }

@@ -114,6 +114,17 @@ class UploadsTest {
     }
 
     @Test
+    void theNextEpochKnowsTheCreditAndWhatWasSent() {
+        grant(0, 64 << 10);
+        Reply reply = answer(0, 20_000);
+        Uploads next = new Uploads(SELF, Limits.defaults(), SEALER, effects);
+        uploads.carryover().forEach(next::inherit);
+
+        assertThat(next.carryover()).isEqualTo(uploads.carryover());
+        assertThat(next.send(reply.request(), reply)).isFalse();
+    }
+
+    @Test
     void aPartIsThatRangeOfTheFrame() {
         grant(0, 0);
         Bytes frame = SEALER.seal(answer(0, 5_000)).frame();
