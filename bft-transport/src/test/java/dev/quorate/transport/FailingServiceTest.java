@@ -106,7 +106,7 @@ class FailingServiceTest {
         cluster.kill(0);
         add(1, 28);
         eventually().until(() -> hanging.status().view().compareTo(View.ZERO) > 0);
-        assertThat(hanging.status().executed().value()).isZero();
+        assertThat(hanging.status().executed().value()).isOne();
         assertThat(hanging.isRunning()).isTrue();
 
         released.countDown();

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A keyed payment runs once, however late a copy arrives and however a faulty primary dates it. Level 6 shows that the attacks work. */
 class LatePaymentsTest {
-    private static final Duration RETENTION = Duration.ofSeconds(240);
+    private static final Duration RETENTION = Duration.ofMinutes(4);
     /** The longest pause that ages outcomes in full. It is also the lifetime of a request. */
     private static final Duration STEP = RETENTION.dividedBy(24);
 
