@@ -195,7 +195,7 @@ final class OutcomeFaults {
             new PlantedFault(
                     Invariant.RELEASED_IS_FREE,
                     "closing a lease releases nothing",
-                    new Edit("objects/tools/Lease", "[[release(Fate.RETURNED);]]", ""),
+                    new Edit("objects/tools/Lease", "[[awaitRelease(release(Fate.RETURNED));]]", ""),
                     application()),
             new PlantedFault(
                     Invariant.KEPT_LEASE_LASTS,
