@@ -22,6 +22,7 @@ import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.crypto.Signer;
 import dev.quorate.simulator.network.LinkConditions;
+import dev.quorate.testing.FirstCasesInGate;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -79,6 +80,7 @@ class ExpiryScenariosTest {
 
     /** A deadline of 0 shows that the same load does no harm if it runs. */
     @ParameterizedTest
+    @FirstCasesInGate
     @CsvSource({"PBFT, 0", "PBFT, 1", "MINBFT, 0", "MINBFT, 1"})
     void aStreamOfExpiredCallsDoesNotHoldUpTimersAndSoUnseatThePrimary(Protocol protocol, long deadline)
             throws InvalidKeyException {

@@ -15,6 +15,7 @@ import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.node.SimReplica;
+import dev.quorate.testing.FirstCasesInGate;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
@@ -79,7 +80,8 @@ class LatePaymentsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"PBFT, 6, 2", "PBFT, 7, 1", "MINBFT, 6, 2", "MINBFT, 7, 1"})
+    @FirstCasesInGate
+    @CsvSource({"PBFT, 7, 1", "MINBFT, 7, 1", "PBFT, 6, 2", "MINBFT, 6, 2"})
     void aCopyThatArrivesAfterTheOutcomeHasExpiredDoesNotRun(Protocol protocol, int level, String payments) {
         start(protocol == Protocol.PBFT ? Scenario.pbft(4) : Scenario.minbft(3), level);
         ScriptedClient far = scenario.client(0);
