@@ -8,11 +8,11 @@ import dev.quorate.core.client.link.Links;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Result;
-import dev.quorate.core.receipt.Recoveries;
 import dev.quorate.crypto.Bytes;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -31,7 +31,8 @@ final class SessionDeadline {
     /** The times in the answers to the open session id query. */
     private final Map<ReplicaId, Bytes> named = new TreeMap<>();
 
-    private Recoveries recoveries;
+    /** The configuration under which the time was last forgotten; null before the first. */
+    private ClusterConfig since;
     /** 0 below level 7, where all deadlines are 0, too. */
     private long lifetimeMillis;
     /** The deadline of the requests that await execution. */
@@ -51,9 +52,9 @@ final class SessionDeadline {
         long lifetime =
                 config.versions().has(Versions.Feature.EXPIRING_REQUESTS) ? Request.lifetimeMillis(config.limits()) : 0;
         named.clear();
-        if (lifetime != lifetimeMillis || !config.recoveries().equals(recoveries)) {
+        if (since == null || lifetime != lifetimeMillis || !Objects.equals(config.recoveries(), since.recoveries())) {
             lifetimeMillis = lifetime;
-            recoveries = config.recoveries();
+            since = config;
             current = applies() ? LONG_PAST : 0;
             next = current;
         }
