@@ -1,6 +1,7 @@
 package dev.quorate.simulator;
 
 import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
 import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.check.Exemption;
 import dev.quorate.simulator.check.Invariant;
@@ -15,6 +16,7 @@ import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.node.client.SimClient;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -78,6 +80,7 @@ final class Run {
     private final FaultInjector injector;
     private final Optional<Backups> backups;
     private final Tenures tenures = new Tenures();
+    private final SplitResults splitResults = new SplitResults();
     private final TenureChecker keptTenures;
     private final RepeatsChecker repeats;
     private final TimerWatch timers;
@@ -106,6 +109,7 @@ final class Run {
         world.observe(new PrimaryReplacementChecker(world, plan, model, tenures)::observe);
         world.observe(keptTenures::observe);
         world.observe(tenures::observe);
+        world.observe(splitResults::observe);
         world.journal().listen(repeats::journaled);
         world.observe(repeats::observe);
         world.observe(observation -> results += observation instanceof Observation.Completed ? 1 : 0);
@@ -310,11 +314,23 @@ final class Run {
     private boolean clientsFinish(long timeout) {
         while (world.violation().isEmpty() && cluster.requestsLeft() > 0) {
             int before = cluster.requestsLeft();
-            if (!runUntil(world.now() + timeout, () -> cluster.requestsLeft() < before)) {
+            BooleanSupplier advances = () -> cluster.requestsLeft() < before;
+            splitResults.clear();
+            if (!runUntil(world.now() + timeout, advances) && !outlastsSplitResult(advances)) {
                 return false;
             }
         }
         return true;
+    }
+
+    private boolean outlastsSplitResult(BooleanSupplier advances) {
+        Limits limits = cluster.config().limits();
+        Duration kept = limits.period(Limit.CLIENT_TIMEOUT);
+        if (!splitResults.exist() || kept.toSeconds() <= limits.get(Limit.KEPT_RESULT_SECONDS)) {
+            return false;
+        }
+        world.exempt(Exemption.SPLIT_RESULT);
+        return runUntil(world.now() + kept.toNanos(), advances);
     }
 
     private Optional<Violation> requireServed(boolean served) {

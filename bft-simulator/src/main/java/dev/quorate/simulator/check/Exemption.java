@@ -56,6 +56,9 @@ public enum Exemption {
     SLOW_PRIMARY(
             "A primary that stays just within its time limits is not replaced, so results may take three times as long",
             LIVENESS),
+    SPLIT_RESULT(
+            "If only some correct replicas still have an expired result, and a faulty one joins neither side, the call times out",
+            LIVENESS),
     BACKUP_TIMES_OUT("A faulty primary can outlast a short client timeout, so a backup may try again", LIVENESS),
     DIFFERENT_EPOCHS("No view change helps while a client and the replicas are in different epochs", REPLACES_PRIMARY),
     ARBITRARY_HEURISTICS(
