@@ -15,11 +15,11 @@ import java.util.function.IntSupplier;
 public final class AnswerBudget {
     /** Half of what a replica holds for downloads. */
     private static final int MAX_BYTES = 16 << 20;
-    /** Of more clients than this, only some are taken to be fetching large results at a time. */
+    /** Assumes that at most this many clients fetch large results at a time, so that a share stays useful. */
     private static final int MOST_SHARES = 24;
     /** Where slow start begins once the session has had a burst of small answers. */
     private static final int USUAL_BURST = 64;
-    /** Up to there, each round trip allows this many times more calls. */
+    /** Until the burst reaches {@link #USUAL_BURST}, it grows by this factor in each round trip. */
     private static final int FIRST_GROWTH = 8;
     /** The latest answer has a weight of at least {@code 1/SMOOTHING} in the mean. */
     private static final int SMOOTHING = 16;

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * </pre>
  *
  * <p>A call returns to the queue if its fast read fails, or its request has to be repeated. It keeps its place and its
- * deadline. Only {@link Calls#end} ends it. Its request or read may outlive it, but then concerns no caller.
+ * timeout. Only {@link Calls#end} ends it. Its request or read may outlive it, but then concerns no caller.
  */
 public final class Call {
     public enum State {
@@ -35,28 +35,34 @@ public final class Call {
     }
 
     /** Stands in for the call of a request that the client makes for itself. */
-    public static final Call NONE = new Call(0, new ClientEvent.Invoke(0, Bytes.EMPTY), Optional.empty(), 0);
+    public static final Call NONE = new Call(0, new ClientEvent.Invoke(0, Bytes.EMPTY), Optional.empty(), false, 0);
 
     /** Calls are numbered from 1, in the order in which they are made. */
     public final long number;
 
     /** Whether it is a read in a cluster with fast reads. */
-    public boolean mayOvertake;
+    public final boolean mayOvertake;
 
     private final ClientEvent.Invoke invoke;
     private final Optional<ClientEvent.Prove> proof;
-    private final long deadline;
+    private final long timesOutAt;
 
     private State state = State.ENDED;
     private Consumer<List<ClientEffect>> release = effects -> {};
     private boolean wasOrdered;
     boolean hasTimer;
 
-    Call(long number, ClientEvent.Invoke invoke, Optional<ClientEvent.Prove> proof, long deadline) {
+    Call(
+            long number,
+            ClientEvent.Invoke invoke,
+            Optional<ClientEvent.Prove> proof,
+            boolean mayOvertake,
+            long timesOutAt) {
         this.number = number;
         this.invoke = invoke;
         this.proof = proof;
-        this.deadline = deadline;
+        this.mayOvertake = mayOvertake;
+        this.timesOutAt = timesOutAt;
     }
 
     public long ticket() {
@@ -92,8 +98,8 @@ public final class Call {
     }
 
     /** When it times out, in nanoseconds. */
-    public long deadline() {
-        return deadline;
+    public long timesOutAt() {
+        return timesOutAt;
     }
 
     public boolean hasEnded() {

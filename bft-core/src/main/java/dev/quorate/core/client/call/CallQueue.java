@@ -8,8 +8,8 @@ import java.util.TreeSet;
 /**
  * The calls that wait to start, in the order in which they were made. All times are in nanoseconds.
  *
- * <p>Under sustained overload, each would leave a plain queue just before its deadline, and all work would be wasted. So a call
- * that would miss its deadline is refused, in favour of a later one that would not. A burst thus gets its full timeout.
+ * <p>Under sustained overload, each would leave a plain queue just before its timeout, and all work would be wasted. So a call
+ * that would time out is refused, in favour of a later one that would not. A burst thus gets its full timeout.
  */
 public final class CallQueue {
     private final NavigableSet<Call> calls = new TreeSet<>(Comparator.comparingLong(call -> call.number));
@@ -53,11 +53,11 @@ public final class CallQueue {
 
     /** Whether the first call was never sent, and times out before a call that starts now would end. */
     public boolean isFirstStale(long expectedEnd) {
-        return !first().wasOrdered() && first().deadline() - expectedEnd < 0;
+        return !first().wasOrdered() && first().timesOutAt() - expectedEnd < 0;
     }
 
     /** Whether the first call has to make way for a later one. */
     public boolean shedsFirst(long expectedEnd) {
-        return isFirstStale(expectedEnd) && calls.last().deadline() - expectedEnd >= 0;
+        return isFirstStale(expectedEnd) && calls.last().timesOutAt() - expectedEnd >= 0;
     }
 }

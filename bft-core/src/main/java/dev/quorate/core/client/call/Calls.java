@@ -5,6 +5,7 @@ import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.client.ClientTimer;
 import dev.quorate.core.client.link.CallTimes;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Result;
 import java.time.Duration;
 import java.util.List;
@@ -26,11 +27,20 @@ public final class Calls {
 
     /** Opens a call that times out after {@code timeout} nanoseconds, once its {@linkplain #startTimer timer} is started. */
     public Call open(ClientEvent.Invoke invoke, Optional<ClientEvent.Prove> proof, long timeout) {
-        Call call = new Call(++lastNumber, invoke, proof, times.now() + timeout);
+        return add(new Call(++lastNumber, invoke, proof, false, times.now() + timeout));
+    }
+
+    public Call open(ClientEvent.Read read, boolean mayOvertake) {
+        ClientEvent.Invoke invoke =
+                new ClientEvent.Invoke(read.ticket(), read.operation(), Request.Kind.OPERATION, true);
+        return add(new Call(++lastNumber, invoke, Optional.empty(), mayOvertake, times.now() + times.timeout()));
+    }
+
+    private Call add(Call call) {
         call.enter(Call.State.QUEUED);
         byNumber.put(call.number, call);
         byTicket.put(call.ticket(), call);
-        proofs += proof.isPresent() ? 1 : 0;
+        proofs += call.proof().isPresent() ? 1 : 0;
         return call;
     }
 
@@ -38,7 +48,7 @@ public final class Calls {
     public void startTimer(Call call, List<ClientEffect> effects) {
         if (!call.hasEnded()) {
             call.hasTimer = true;
-            effects.add(new ClientEffect.StartTimer(timer(call), Duration.ofNanos(call.deadline() - times.now())));
+            effects.add(new ClientEffect.StartTimer(timer(call), Duration.ofNanos(call.timesOutAt() - times.now())));
         }
     }
 

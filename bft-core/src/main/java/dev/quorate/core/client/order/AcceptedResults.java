@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * if its reply is late.
  */
 final class AcceptedResults {
-    /** Errors that even a correct replica returns for an executed request once it has dropped the result, or its time is old. */
+    /** Answers that prove no fault: a correct replica has dropped the result, or withholds an agreed time that is old. */
     private static final List<Digest> FORGOTTEN = List.of(
             Answer.whole(Result.error(Result.Outcome.SESSION_EVICTED)).digest(),
             Answer.whole(Result.error(Result.Outcome.NUMBER_TOO_OLD)).digest(),

@@ -184,7 +184,7 @@ public final class ClientSession {
     public Optional<Downloads.Awaited> awaiting(RequestId id) {
         return Optional.ofNullable(outstanding.get(id.number()))
                 .filter(request -> isOwn(id) && !request.call.hasEnded())
-                .map(request -> new Downloads.Awaited(request.firstSentAt, request.call.deadline()));
+                .map(request -> new Downloads.Awaited(request.firstSentAt, request.call.timesOutAt()));
     }
 
     public void askOnce(List<ClientEffect> effects) {
@@ -213,7 +213,7 @@ public final class ClientSession {
         return open;
     }
 
-    /** {@code W_c}: replicas keep the results of a session's last so many requests. */
+    /** The limit {@code requestsPerSession}: how many of a session's latest results the replicas keep. */
     public int capacity() {
         return maxOutstanding;
     }
@@ -442,7 +442,7 @@ public final class ClientSession {
         wholes.onPassed(replica, outstanding.all(), effects);
     }
 
-    /** Repeats over a new channel what may have been lost. While the session id query is open, that grants the first credit. */
+    /** Repeats over a new channel what may have been lost. An open session id query carries a credit, so no other is needed. */
     public void resendTo(ReplicaId replica, List<ClientEffect> effects) {
         if (asked && outstanding.get(RequestId.QUESTION) == null) {
             links.downloads.onConnected(replica, effects);

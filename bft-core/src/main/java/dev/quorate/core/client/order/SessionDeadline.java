@@ -12,7 +12,6 @@ import dev.quorate.crypto.Bytes;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -52,7 +51,7 @@ final class SessionDeadline {
         long lifetime =
                 config.versions().has(Versions.Feature.EXPIRING_REQUESTS) ? Request.lifetimeMillis(config.limits()) : 0;
         named.clear();
-        if (since == null || lifetime != lifetimeMillis || !Objects.equals(config.recoveries(), since.recoveries())) {
+        if (since == null || lifetime != lifetimeMillis || !config.hasRecoveriesOf(since)) {
             lifetimeMillis = lifetime;
             since = config;
             current = applies() ? LONG_PAST : 0;

@@ -138,7 +138,7 @@ final class WholeResults {
      * time, so that another attempt can succeed.
      */
     private long untilOverdue(Attempt attempt, Outstanding request) {
-        long patience = Math.min(probes.patience(), (request.call.deadline() - attempt.since()) / 3);
+        long patience = Math.min(probes.patience(), (request.call.timesOutAt() - attempt.since()) / 3);
         return attempt.since() + Math.max(attempt.hedge(), patience) - times.now();
     }
 

@@ -85,10 +85,7 @@ final class CallScheduler implements ClientSession.Caller {
     }
 
     void read(ClientEvent.Read read, List<ClientEffect> effects) {
-        ClientEvent.Invoke invoke =
-                new ClientEvent.Invoke(read.ticket(), read.operation(), Request.Kind.OPERATION, true);
-        Call call = calls.open(invoke, Optional.empty(), times.timeout());
-        call.mayOvertake = links.config().fastReads();
+        Call call = calls.open(read, links.config().fastReads());
         if (call.mayOvertake && (latest == Verdict.WAIT_FOR_ANSWERS || !hasRoomForAnswer())) {
             submit(call, true, effects);
         } else if (reads.start(call, effects)) {
@@ -181,7 +178,7 @@ final class CallScheduler implements ClientSession.Caller {
             return Verdict.WAIT;
         } else if (!hasRoomForAnswer()) {
             return Verdict.WAIT_FOR_ANSWERS;
-        } else if (queue.first().deadline() - times.now() <= 0) {
+        } else if (queue.first().timesOutAt() - times.now() <= 0) {
             return Verdict.OVERDUE;
         } else if (queue.shedsFirst(times.expectedEnd())) {
             return Verdict.SHED;

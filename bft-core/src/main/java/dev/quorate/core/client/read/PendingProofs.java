@@ -134,7 +134,7 @@ public final class PendingProofs {
     public Optional<Downloads.Awaited> awaiting(RequestId id) {
         return open.values().stream()
                 .filter(fetch -> fetch.latest != null && fetch.message.id().equals(id))
-                .map(fetch -> new Downloads.Awaited(fetch.latest.at(), fetch.call.deadline()))
+                .map(fetch -> new Downloads.Awaited(fetch.latest.at(), fetch.call.timesOutAt()))
                 .findFirst();
     }
 

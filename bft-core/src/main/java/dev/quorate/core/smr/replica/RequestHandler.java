@@ -35,7 +35,7 @@ final class RequestHandler {
         if (!parts.execution.isInstalling()) {
             long usable = parts.sessions.usableSession(question.id());
             if (question.kind() == Request.Kind.TIME) {
-                parts.replies.toQuestion(question.id(), usable, parts.execution.timeMillis(), parts.view());
+                parts.replies.toQuestionWithTime(question.id(), usable, parts.execution.timeMillis(), parts.view());
             } else {
                 parts.replies.toQuestion(question.id(), usable, parts.view());
             }

@@ -114,23 +114,25 @@ public final class Replies {
 
     /** A client asks which session it may use: needs no budget, since the answer is no longer than the question. */
     public void toQuestion(RequestId question, long session, View view) {
-        Bytes value =
-                Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(session).array());
-        uploads.send(question, new Reply(self, view, question, Result.ok(value)));
+        answer(question, view, session);
     }
 
     /** Like {@link #toQuestion}, but adds the agreed time if it is recent enough that requests with it will not expire soon. */
-    public void toQuestion(RequestId question, long session, long agreedMillis, View view) {
+    public void toQuestionWithTime(RequestId question, long session, long agreedMillis, View view) {
         long step = lifetimeMillis / ROUGH_TIMES_IN_LIFETIME;
         long rough = agreedMillis - agreedMillis % step;
-        if (readings.wallClockMillis() - rough > 2 * step
-                || config.limits().get(Limit.MAX_RESULT_BYTES) < 2 * Long.BYTES) {
-            toQuestion(question, session, view);
+        boolean isRecent = readings.wallClockMillis() - rough <= 2 * step;
+        if (isRecent && config.limits().get(Limit.MAX_RESULT_BYTES) >= 2 * Long.BYTES) {
+            answer(question, view, session, rough);
         } else {
-            ByteBuffer value =
-                    ByteBuffer.allocate(2 * Long.BYTES).putLong(session).putLong(rough);
-            uploads.send(question, new Reply(self, view, question, Result.ok(Bytes.wrap(value.array()))));
+            answer(question, view, session);
         }
+    }
+
+    private void answer(RequestId question, View view, long... numbers) {
+        ByteBuffer value = ByteBuffer.allocate(numbers.length * Long.BYTES);
+        value.asLongBuffer().put(numbers);
+        uploads.send(question, new Reply(self, view, question, Result.ok(Bytes.wrap(value.array()))));
     }
 
     /** A status interval has passed. */

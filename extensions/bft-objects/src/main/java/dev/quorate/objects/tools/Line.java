@@ -2,6 +2,7 @@ package dev.quorate.objects.tools;
 
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.core.client.Failures;
 import dev.quorate.objects.Entries;
 import dev.quorate.objects.Span;
 import dev.quorate.objects.tools.Refusal.Why;
@@ -154,7 +155,7 @@ final class Line {
         boolean isOpen = claim.settle();
         claim = null;
         if (!isOpen) {
-            throw new InvocationException(Reason.CLOSED, "the client has been closed");
+            throw Failures.of(Reason.CLOSED);
         }
     }
 

@@ -155,7 +155,7 @@ final class Waiters {
             }
         }
 
-        /** Bequeaths what this thread has inherited, but not taken. Returns whether it has done so. */
+        /** Hands the next thread a claim that this one has inherited but not used. Returns whether there was such a thread. */
         boolean passOn() {
             synchronized (Waiters.this) {
                 boolean hasHeir = inherited != null && bequeath(inherited);
