@@ -2,7 +2,6 @@ package dev.quorate.objects.tools;
 
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
-import dev.quorate.core.client.Failures;
 import dev.quorate.objects.Entries;
 import dev.quorate.objects.Span;
 import dev.quorate.objects.tools.Refusal.Why;
@@ -155,7 +154,7 @@ final class Line {
         boolean isOpen = claim.settle();
         claim = null;
         if (!isOpen) {
-            throw Failures.of(Reason.CLOSED);
+            throw new InvocationException(Reason.CLOSED, "the client has been closed");
         }
     }
 
