@@ -112,7 +112,7 @@ public record ClusterFolder(Path path) {
 
     /**
      * Sets the versions of a cluster that has never been started. If the level allows it, client 0 may back up, calls get the
-     * default budget, and a small cluster takes fewer checkpoints.
+     * default budget, and a small cluster takes fewer checkpoints. A limit at its plain default counts as unset here, since the file omits it.
      */
     public void setVersions(Versions versions) throws IOException {
         DurableWrite.FOLDER_FILE.replace(
@@ -125,7 +125,7 @@ public record ClusterFolder(Path path) {
                 .toList();
         return config.toBuilder()
                 .clients(clients)
-                .limits(config.limits().forNewCluster(versions).tunedFor(config.n(), versions))
+                .limits(config.limits().ofNewCluster(config.n(), versions))
                 .versions(versions)
                 .build();
     }

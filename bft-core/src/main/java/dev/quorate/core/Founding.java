@@ -60,6 +60,10 @@ public final class Founding {
         return this;
     }
 
+    /**
+     * Sets the limits. Those that {@code others} leaves out get their plain defaults, so {@code requestsPerSession} is then 64 instead of
+     * a new cluster's 512, and checkpoints are more frequent.
+     */
     public Founding limits(Limits others) {
         limits = Optional.of(others);
         return this;
@@ -143,7 +147,7 @@ public final class Founding {
                 replicas,
                 clients,
                 limits.orElseGet(() -> epoch.isFirst()
-                                ? Limits.defaults().tunedFor(replicas.size(), versions)
+                                ? Limits.defaults().ofNewCluster(replicas.size(), versions)
                                 : Limits.defaults())
                         .forNewCluster(versions),
                 fastReads,

@@ -2,6 +2,7 @@ package dev.quorate.simulator.steady;
 
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.Versions;
 
 /**
  * Replicas at separate sites, and their load. Clients call in a closed loop, and have unlimited links.
@@ -21,15 +22,15 @@ public record Deployment(
         int resultBytes,
         int stripeBytes,
         boolean fastReads) {
-    private static final int REQUESTS_PER_SESSION = 512;
+    private static final int MAX_DEPTH = 512;
 
     public Deployment {
         require("replicas", replicas, 3, 64);
         require("Mbit/s", mbit, 1, 100_000);
         require("the delay", delayMillis, 0, 1_000);
         require("the bytes for stripes", stripeBytes, 0, Limit.STRIPE_BYTES.max());
-        require("clients", clients, 1, 512);
-        require("the depth", depth, 1, REQUESTS_PER_SESSION);
+        require("clients", clients, 1, 1_024);
+        require("the depth", depth, 1, MAX_DEPTH);
         require("a request's bytes", requestBytes, 1, Limit.MAX_OPERATION_BYTES.defaultValue());
         require("a result's bytes", resultBytes, 0, Limit.MAX_RESULT_BYTES.defaultValue());
     }
@@ -75,12 +76,6 @@ public record Deployment(
 
     /** These limits, with the changes that a new cluster file has. */
     Limits limits(Limits base) {
-        Limits limits = base.with(Limit.STRIPE_BYTES, stripeBytes);
-        if (!base.changed().containsKey(Limit.REQUESTS_PER_SESSION)) {
-            limits = limits.with(Limit.REQUESTS_PER_SESSION, REQUESTS_PER_SESSION);
-        }
-        return replicas > 4
-                ? limits
-                : limits.with(Limit.CHECKPOINT_INTERVAL, 128).with(Limit.WINDOW, 384);
+        return base.with(Limit.STRIPE_BYTES, stripeBytes).ofNewCluster(replicas, Versions.newest());
     }
 }
