@@ -62,6 +62,7 @@ public final class ReplicaDriver {
         this.host = host;
         this.observer = observer;
         this.service = service;
+        lifecycle.current().core().service().useClock(host::nanoTime);
         this.usig = new UsigSteps(lifecycle, host);
         this.disk = new DiskMonitor(lifecycle, host, usig);
         this.health = new HealthMonitor(

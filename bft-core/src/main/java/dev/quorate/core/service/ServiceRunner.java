@@ -44,6 +44,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -86,6 +87,8 @@ public final class ServiceRunner {
     private volatile RunningCall running;
 
     private Consumer<Operation> onTimer = timer -> {};
+    private Consumer<Operation> onCall = call -> {};
+    private LongSupplier clock = () -> 0;
 
     /** For a service that is in its initial state under this configuration. */
     public ServiceRunner(ReplicatedService service, ClusterConfig config) {
@@ -140,6 +143,16 @@ public final class ServiceRunner {
     /** From now on, the listener gets each timer that fires or is {@linkplain Refusals refused}. */
     public void whenTimerIsDue(Consumer<Operation> listener) {
         onTimer = listener;
+    }
+
+    /** From now on, the listener gets each call, timer and fast read as it begins. */
+    public void whenCallBegins(Consumer<Operation> listener) {
+        onCall = listener;
+    }
+
+    /** From now on, batches report how long their calls took. */
+    public void useClock(LongSupplier nanoTime) {
+        clock = nanoTime;
     }
 
     /** Whether the service may set timers. */
@@ -287,18 +300,22 @@ public final class ServiceRunner {
         long bytes = 0;
 
         CallLog.Entry logged = new CallLog.Entry(effect.operations().size());
+        CallMeter meter = new CallMeter(clock);
         checkMap(effect.sequenceNumber());
-        List<Result> fired = timers.isPresent() && effect.timers().isPresent() ? fireDue(effect, logged) : List.of();
+        List<Result> fired =
+                timers.isPresent() && effect.timers().isPresent() ? fireDue(effect, logged, meter) : List.of();
         for (Operation operation : effect.operations()) {
             if (bytes >= PORTION_BYTES) {
+                meter.pause(); // The replica may make the service wait.
                 first.accept(new Event.Executed(effect.sequenceNumber(), results));
                 results = new ArrayList<>();
                 bytes = 0;
             }
-            Result result = run(operation, logged);
+            Result result = run(operation, logged, meter);
             results.add(result);
             bytes += result.value().length();
         }
+        Event.Spent spent = meter.finish();
         calls.add(effect.sequenceNumber(), logged);
         boolean isUndone = effect.migration().isPresent()
                 && !migrator.migrate(effect.migration().getAsInt(), effect.sequenceNumber(), rules);
@@ -311,7 +328,8 @@ public final class ServiceRunner {
                 map.map(own -> own.history().keysAt(executed)).orElse(ChangedKeys.NONE),
                 isUndone,
                 fired,
-                deadlineMillis());
+                deadlineMillis(),
+                spent);
     }
 
     /** Measuring a quota reads the map, and may be the first to find it damaged. */
@@ -326,11 +344,11 @@ public final class ServiceRunner {
     }
 
     /** Returns the outcomes of the timers. */
-    private List<Result> fireDue(Effect.Execute batch, CallLog.Entry logged) {
+    private List<Result> fireDue(Effect.Execute batch, CallLog.Entry logged, CallMeter meter) {
         List<Result> fired = new ArrayList<>();
         DueTimers due = new DueTimers(timers.orElseThrow(), batch);
         for (Optional<Operation> timer = due.take(); timer.isPresent(); timer = due.take()) {
-            fired.add(run(timer.get(), logged));
+            fired.add(run(timer.get(), logged, meter));
         }
         return fired;
     }
@@ -342,7 +360,9 @@ public final class ServiceRunner {
     }
 
     /** Runs a call or a timer. */
-    private Result run(Operation given, CallLog.Entry logged) {
+    private Result run(Operation given, CallLog.Entry logged, CallMeter meter) {
+        meter.begin(given);
+        onCall.accept(given);
         Operation operation = asServiceSees(given);
         quotas.onCall(operation.client());
         running = new RunningCall(operation, false);
@@ -463,6 +483,7 @@ public final class ServiceRunner {
     /** Reads in the present state. */
     public Event.ReadDone read(Effect.Read effect) {
         Operation operation = fastRead(effect.read().client(), effect.operation());
+        onCall.accept(operation);
         running = new RunningCall(operation, true);
         Event.ReadDone done = askService(effect.read(), operation);
         running = null;

@@ -130,6 +130,9 @@ public sealed interface Event {
      */
     record Certified(UniqueIdentifier ui, Duration took) implements Event {}
 
+    /** How long this replica's external signer now takes for a signature. A driver reports each change. */
+    record SignerTimed(Duration took) implements Event {}
+
     /** The budget of this replica's USIG. A driver reports it at the start of a round if it has changed. */
     record BudgetRead(UsigBudget budget) implements Event {}
 
@@ -166,6 +169,7 @@ public sealed interface Event {
      * @param isMigrationUndone whether the migration after the batch has failed, so that the service is still in its version
      * @param timers the outcomes of the timers that have fired in the batch; only in its last event
      * @param deadlineMillis that of the earliest timer after the batch; only in its last event
+     * @param spent for the whole batch; only in its last event
      */
     record Executed(
             SequenceNumber sequenceNumber,
@@ -173,8 +177,19 @@ public sealed interface Event {
             ChangedKeys changed,
             boolean isMigrationUndone,
             List<Result> timers,
-            long deadlineMillis)
+            long deadlineMillis,
+            Spent spent)
             implements Event {
+        public Executed(
+                SequenceNumber sequenceNumber,
+                List<Result> results,
+                ChangedKeys changed,
+                boolean isMigrationUndone,
+                List<Result> timers,
+                long deadlineMillis) {
+            this(sequenceNumber, results, changed, isMigrationUndone, timers, deadlineMillis, Spent.NOTHING);
+        }
+
         public Executed(
                 SequenceNumber sequenceNumber, List<Result> results, ChangedKeys changed, boolean isMigrationUndone) {
             this(sequenceNumber, results, changed, isMigrationUndone, List.of(), NO_DEADLINE);
@@ -202,6 +217,16 @@ public sealed interface Event {
                     ? results
                     : Stream.concat(results.stream(), timers.stream()).toList();
         }
+    }
+
+    /**
+     * How long this replica's service has worked on a batch.
+     *
+     * @param nanos for each client's calls and timers
+     * @param timerNanos the part of all that which went into timers
+     */
+    record Spent(Map<ClientId, Long> nanos, long timerNanos) {
+        public static final Spent NOTHING = new Spent(Collections.emptySortedMap(), 0);
     }
 
     /**

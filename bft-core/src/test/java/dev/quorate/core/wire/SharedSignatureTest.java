@@ -81,7 +81,7 @@ final class SharedSignatureTest {
         Envelope forged = ofVictim.seal(requests(victim, 1).get(0)).envelope();
         Envelope own = sealer.seal(requests(CLIENT, 1).get(0)).envelope();
         List<Bytes> proofs = SharedSignature.sign(
-                MessageType.REQUEST, CLIENT, List.of(own.signedBytes(), forged.signedBytes()), signer());
+                MessageType.REQUEST, CLIENT, List.of(own.signedBytes(), forged.signedBytes()), signer()::sign);
         MessageValidator validator = new MessageValidator(CONFIG, new PbftRules(CONFIG));
 
         assertThat(validator.validate(
@@ -111,7 +111,7 @@ final class SharedSignatureTest {
         Envelope forged = WireFixture.seal(stripe).envelope();
         Envelope own = sealer.seal(requests(CLIENT, 1).get(0)).envelope().beside(Bytes.EMPTY);
         List<Bytes> proofs = SharedSignature.sign(
-                MessageType.REQUEST, CLIENT, List.of(own.signedBytes(), forged.signedBytes()), signer());
+                MessageType.REQUEST, CLIENT, List.of(own.signedBytes(), forged.signedBytes()), signer()::sign);
         MessageValidator validator = WireFixture.validator(WireFixture.STRIPING);
         WireFixture.accepted(validator.validate(MessageCodec.encode(own.with(proofs.get(0))), fromClient(CLIENT)));
 
@@ -128,7 +128,7 @@ final class SharedSignatureTest {
             tooMany.add(new byte[] {(byte) i});
         }
 
-        assertThatThrownBy(() -> SharedSignature.sign(MessageType.REQUEST, CLIENT, tooMany, signer()))
+        assertThatThrownBy(() -> SharedSignature.sign(MessageType.REQUEST, CLIENT, tooMany, signer()::sign))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -143,7 +143,8 @@ final class SharedSignatureTest {
 
     @Test
     void oneRequestHasNoTree() {
-        assertThatThrownBy(() -> SharedSignature.sign(MessageType.REQUEST, CLIENT, List.of(new byte[1]), signer()))
+        assertThatThrownBy(
+                        () -> SharedSignature.sign(MessageType.REQUEST, CLIENT, List.of(new byte[1]), signer()::sign))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThat(SharedSignature.isShaped(Bytes.wrap(new byte[SIGNATURE_BYTES + 1]), SIGNATURE_BYTES))
                 .isFalse();
@@ -165,7 +166,8 @@ final class SharedSignatureTest {
                 .envelope();
         Signer replica = SignatureScheme.named(CONFIG.signatureScheme())
                 .signer(WireFixture.CLUSTER.replica(1).key());
-        Bytes proof = SharedSignature.sign(MessageType.REQUEST, 1, List.of(vote.signedBytes(), new byte[1]), replica)
+        Bytes proof = SharedSignature.sign(
+                        MessageType.REQUEST, 1, List.of(vote.signedBytes(), new byte[1]), replica::sign)
                 .get(0);
 
         assertThat(WireFixture.rejected(MessageCodec.encode(vote.with(proof)), WireFixture.fromReplica(1)))

@@ -120,6 +120,13 @@ public sealed class SimulatedSignatures implements SignatureScheme {
                 (isFirst ? other.encoded() : self).unsafeArray())));
     }
 
+    /** A key like this one whose signer is external. */
+    public static PrivateKey external(PrivateKey key) {
+        byte[] bytes = key.encoded().toArray();
+        bytes[0] = 0;
+        return new PrivateKey(key.scheme(), Bytes.wrap(bytes));
+    }
+
     private static byte[] signingKey(PublicKey key) {
         return Digest.sha256(SECRET, key.encoded().unsafeArray()).toArray();
     }

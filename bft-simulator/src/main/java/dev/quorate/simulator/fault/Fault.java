@@ -93,6 +93,10 @@ public record Fault(
 
         /** The replicas' USIGs take about {@code strength} milliseconds for each UI. */
         SLOW_USIG("slow USIG"),
+        /** The replicas' external signers take {@code strength} milliseconds for each signature. */
+        SLOW_SIGNER("slow signer"),
+        /** The replicas' external signers fail. A replica that needs a signature waits for it in mid-round. */
+        FAILING_SIGNER("failing signer"),
         /** The replicas' USIGs finish no UI, while their protocols and services go on. */
         STALLED_USIG("stalled USIG"),
         /** The replicas' USIGs have {@code strength} UIs left, and gain as many in a second. Afterwards their budgets are ample. */

@@ -186,6 +186,13 @@ public final class FaultInjector {
             }
             case HUNG_SERVICE -> replicas(fault, SimReplica::hangService);
             case SLOW_USIG -> replicas(fault, replica -> world.usigs().setUiMillis(replica.id(), fault.strength()));
+            case SLOW_SIGNER ->
+                replicas(
+                        fault, replica -> world.workTimes().setSignatures(replica.id(), fault.strength() * 1_000_000L));
+            case FAILING_SIGNER ->
+                replicas(
+                        fault,
+                        replica -> world.workTimes().failSigner(replica.id(), world.now() + fault.durationNanos()));
             case STALLED_USIG -> replicas(fault, replica -> world.usigs().stall(replica.id()));
             case SHORT_BUDGET ->
                 replicas(fault, replica -> world.usigs().budget(replica.id()).limit(fault.strength(), world::now));
@@ -250,6 +257,8 @@ public final class FaultInjector {
             case CORRUPT_DISK -> replicas(fault, replica -> restart(replica, true));
             case HUNG_SERVICE -> replicas(fault, SimReplica::resumeService);
             case SLOW_USIG -> replicas(fault, replica -> world.usigs().setUiMillis(replica.id(), 0));
+            case SLOW_SIGNER -> replicas(fault, replica -> world.workTimes().setSignatures(replica.id(), 0));
+            case FAILING_SIGNER -> replicas(fault, replica -> world.workTimes().failSigner(replica.id(), 0));
             case STALLED_USIG -> replicas(fault, replica -> world.usigs().resume(replica.id()));
             case SHORT_BUDGET ->
                 replicas(fault, replica -> world.usigs().budget(replica.id()).raise());

@@ -137,7 +137,15 @@ public enum Feature {
     /** Some or all replicas need 0.05 to 2 ms for each incoming frame, and for each 16 KiB. */
     SLOW_MACHINES(percent(10)),
     /** Stripes all proposals, or those above a few hundred bytes. Each change of the limits switches stripes off or on. */
-    STRIPES(percent(25).fromLevel(5).notForUsers().excludes("only the newest level has stripes", OLD_LEVEL));
+    STRIPES(percent(25).fromLevel(5).notForUsers().excludes("only the newest level has stripes", OLD_LEVEL)),
+    /** A call, timer or fast read takes up to 30 ms, depending on its client. */
+    SLOW_SERVICE(percent(15)),
+    /** While the faults last, external signers take up to 250 ms, and fail for a while. */
+    SLOW_SIGNERS(percent(20).fault()),
+    /** Sessions, batches and checkpoints have a new cluster's limits, and one client keeps up to 512 calls in flight. */
+    NEW_LIMITS(percent(10)
+            .excludes("they have their own limits", ATTACKERS)
+            .excludes("a replica would not fall behind a checkpoint", LARGE_STATE));
 
     /** What the replicas of a simulation run. Each has all features of those before it. */
     public enum Service {

@@ -135,6 +135,20 @@ final class LastingFaults {
         }
     }
 
+    /** The signers are back when the faults heal, because a replica cannot stop waiting for one. */
+    static void slowSigners(PlanBuilder plan, Randomness random) {
+        plan.addLong(Kind.SLOW_SIGNER, plan.machines(), (int) random.skewed(2, 250), random);
+        for (int outages = random.between(0, 2); outages > 0; outages--) {
+            long at = random.between(0, plan.phaseNanos / 2);
+            plan.add(Kind.FAILING_SIGNER, at, random.between(1, plan.phaseNanos - at), plan.someReplicas(random), 0);
+        }
+    }
+
+    static void slowService(PlanBuilder plan, Randomness random) {
+        plan.timing = plan.timing.withCalls(random.skewed(MILLI, 30 * MILLI));
+        LimitDraws.patientClients(plan);
+    }
+
     static void shortBudgets(PlanBuilder plan, Randomness random) {
         long phase = plan.phaseNanos;
         List<Peer> group = random.chance(0.6) ? plan.machines() : plan.someReplicas(random);

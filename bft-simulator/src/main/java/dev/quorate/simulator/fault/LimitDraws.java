@@ -1,6 +1,7 @@
 package dev.quorate.simulator.fault;
 
 import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
 import dev.quorate.core.Versions;
 import dev.quorate.simulator.kernel.Randomness;
 import java.util.List;
@@ -23,6 +24,21 @@ final class LimitDraws {
         plan.limit(Limit.IDLE_STATUS_INTERVAL, statusMillis * random.pick(List.of(2, 5, 10)));
         plan.limit(Limit.CLIENT_RETRY, random.pick(List.of(50, 200, 500)));
         plan.limit(Limit.CLIENT_TIMEOUT, random.pick(List.of(2_000, 10_000, 3_600_000, 3_600_000)));
+    }
+
+    static void ofNewCluster(PlanBuilder plan) {
+        Limits deployed = Limits.defaults().ofNewCluster(plan.replicas.size(), plan.versions);
+        for (Limit limit : List.of(
+                Limit.CHECKPOINT_INTERVAL,
+                Limit.WINDOW,
+                Limit.PIPELINE_DEPTH,
+                Limit.MAX_BATCH_REQUESTS,
+                Limit.MAX_BATCH_BYTES,
+                Limit.SESSIONS_PER_CLIENT,
+                Limit.REQUESTS_PER_SESSION)) {
+            plan.limit(limit, deployed.get(limit));
+        }
+        patientClients(plan);
     }
 
     /** With so little room for batches, the large requests of faulty clients use it up. */

@@ -76,6 +76,9 @@ public final class Swarm {
             case STRIPES -> Swarm::stripes;
             case THIN_LINKS -> LastingFaults::thinLinks;
             case SLOW_MACHINES -> LastingFaults::slowMachines;
+            case SLOW_SERVICE -> LastingFaults::slowService;
+            case SLOW_SIGNERS -> LastingFaults::slowSigners;
+            case NEW_LIMITS -> Swarm::newLimits;
             case MAP_TRANSFERS -> MapFaults::transfers;
             case CHECKPOINT_CRASHES -> MapFaults::checkpointCrashes;
             case MAP_DAMAGE -> MapFaults::damage;
@@ -166,6 +169,13 @@ public final class Swarm {
     private static void bulkCalls(PlanBuilder plan, Randomness random) {
         plan.addLie(ByzantineKind.DELAYS_ANSWERS, random);
         LimitDraws.patientClients(plan);
+    }
+
+    private static void newLimits(PlanBuilder plan, Randomness random) {
+        LimitDraws.ofNewCluster(plan);
+        int depth = random.pick(List.of(32, 128, 512));
+        int operations = depth + random.between(0, 100);
+        plan.clients.add(ClientPlan.of(operations).withPipeline(depth).withAttentive(true));
     }
 
     private static void lateRequests(PlanBuilder plan, Randomness random) {

@@ -14,6 +14,7 @@ import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.simulator.crypto.SimulatedSignatures;
 import dev.quorate.simulator.crypto.SimulatedUsigs;
 import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.kernel.SeededSecureRandom;
@@ -95,6 +96,19 @@ public record Members(ClusterConfig config, List<Identity> replicas, List<Identi
             replicaIdentities.add(new Identity(scheme.generate(random)));
         }
         return new Members(config, replicaIdentities, clientIdentities);
+    }
+
+    /** These members, with keys that count as external for all replicas. */
+    public Members withExternalKeys() {
+        List<Identity> identities = replicas.stream()
+                .map(own -> new Identity(SimulatedSignatures.external(own.key())))
+                .toList();
+        Members next = new Members(config, identities, clients);
+        List<ReplicaInfo> infos = config.replicas().stream()
+                .map(old -> new ReplicaInfo(
+                        old.id(), old.host(), old.port(), next.keyOf(old.id().value())))
+                .toList();
+        return new Members(config.toBuilder().replicas(infos).build(), identities, clients);
     }
 
     private static UsigConfig usigs(int replicas) {

@@ -1,5 +1,6 @@
 package dev.quorate.simulator.node;
 
+import dev.quorate.core.Operation;
 import dev.quorate.core.driver.Host;
 
 /**
@@ -11,6 +12,7 @@ import dev.quorate.core.driver.Host;
  * @param maxDrainNanos until a round takes the events that have come
  * @param longestRound how many events a round takes at most: see {@link dev.quorate.core.driver.Host#longestRound}
  * @param extraSnapshotNanos what writing a snapshot takes besides, at every replica alike
+ * @param callNanos what each call of an even client takes besides. Those of the others take a tenth
  */
 public record NodeTiming(
         long maxSyncNanos,
@@ -18,7 +20,19 @@ public record NodeTiming(
         long maxSnapshotNanos,
         long maxDrainNanos,
         int longestRound,
-        long extraSnapshotNanos) {
+        long extraSnapshotNanos,
+        long callNanos) {
+    /** With calls that take no time of their own. */
+    public NodeTiming(
+            long maxSyncNanos,
+            long maxExecutionNanos,
+            long maxSnapshotNanos,
+            long maxDrainNanos,
+            int longestRound,
+            long extraSnapshotNanos) {
+        this(maxSyncNanos, maxExecutionNanos, maxSnapshotNanos, maxDrainNanos, longestRound, extraSnapshotNanos, 0);
+    }
+
     /** With rounds as long as in production. */
     public NodeTiming(long maxSyncNanos, long maxExecutionNanos, long maxSnapshotNanos, long maxDrainNanos) {
         this(maxSyncNanos, maxExecutionNanos, maxSnapshotNanos, maxDrainNanos, Host.LONGEST_ROUND, 0);
@@ -31,6 +45,21 @@ public record NodeTiming(
     /** A copy in which each snapshot takes so much longer. */
     public NodeTiming withSlowSnapshots(long extraNanos) {
         return new NodeTiming(
-                maxSyncNanos, maxExecutionNanos, maxSnapshotNanos, maxDrainNanos, longestRound, extraNanos);
+                maxSyncNanos, maxExecutionNanos, maxSnapshotNanos, maxDrainNanos, longestRound, extraNanos, callNanos);
+    }
+
+    public NodeTiming withCalls(long nanos) {
+        return new NodeTiming(
+                maxSyncNanos,
+                maxExecutionNanos,
+                maxSnapshotNanos,
+                maxDrainNanos,
+                longestRound,
+                extraSnapshotNanos,
+                nanos);
+    }
+
+    long nanosOf(Operation call) {
+        return call.client().value() % 2 == 0 ? callNanos : callNanos / 10;
     }
 }

@@ -48,6 +48,9 @@ final class ProcessRun implements Host {
     private long nextRoundNanos = Long.MAX_VALUE;
     private boolean isInRound;
 
+    /** By how much the running step is ahead of virtual time, because of its calls and signatures. */
+    private long spentNanos;
+
     ProcessRun(World world, SimReplica replica, ReplicaLifecycle lifecycle, Randomness random) {
         this.world = world;
         this.replica = replica;
@@ -65,6 +68,11 @@ final class ProcessRun implements Host {
                 this,
                 observer,
                 new ServiceSteps(lifecycle.current().core().service(), this::keep, this));
+        lifecycle
+                .current()
+                .core()
+                .service()
+                .whenCallBegins(call -> spentNanos += world.workTimes().ofCall(call));
     }
 
     EpochRun epoch() {
@@ -87,7 +95,7 @@ final class ProcessRun implements Host {
         Host.Step connect = () -> {
             driver.connect();
             return () -> {
-                drive(driver::begin);
+                drive(driver::begin, this::endRound);
                 ifAlive(this::tick);
             };
         };
@@ -112,14 +120,40 @@ final class ProcessRun implements Host {
     void runRound() {
         nextRound.cancel();
         nextRoundNanos = Long.MAX_VALUE;
-        drive(driver::runRound);
+        if (!isInRound) {
+            drive(driver::handleWork, () -> drive(driver::applyEffects, this::endRound));
+        }
     }
 
-    private void drive(Runnable round) {
+    /** Runs a part of a round. What follows has to wait for its signatures. */
+    private void drive(Runnable part, Runnable then) {
         isInRound = true;
-        round.run();
+        part.run();
+        afterSpentTime(then);
+    }
+
+    private void endRound() {
         isInRound = false;
         wake();
+    }
+
+    /** Ends a step. Goes on once the time of its calls and signatures has passed. */
+    void afterSpentTime(Runnable then) {
+        if (spentNanos == 0) {
+            then.run();
+        } else {
+            long end = nanoTime();
+            spentNanos = 0;
+            world.scheduler().at(replica.clock().when(end), () -> ifAlive(then));
+        }
+    }
+
+    private void onSignature() {
+        long nanos = world.workTimes().ofSignature(replica.id(), world.now() + spentNanos);
+        spentNanos += nanos;
+        if (nanos > 0) {
+            replica.reached(Situation.SIGNER_AWAITED);
+        }
     }
 
     /** Work gathers for a while before a round takes it, as while a thread wakes up. */
@@ -148,12 +182,12 @@ final class ProcessRun implements Host {
 
     @Override
     public long nanoTime() {
-        return replica.clock().nanoTime();
+        return replica.clock().nanoTime() + spentNanos;
     }
 
     @Override
     public long wallClockMillis() {
-        return replica.clock().wallClockMillis();
+        return replica.clock().wallClockMillis() + spentNanos / 1_000_000;
     }
 
     @Override
@@ -176,6 +210,7 @@ final class ProcessRun implements Host {
     @Override
     public Network enter(Rounds rounds) {
         boolean isLater = epoch != null;
+        rounds.epoch().core().sealer().meter().whenSigning(this::onSignature);
         keys.enter(rounds.epoch().membership().config());
         world.usigs().entered(replica.id(), rounds.epoch().membership().config());
         replica.disk().faults().takeBusyNanos();

@@ -77,7 +77,7 @@ final class VirtualLanes {
         long writes = replica.map().writes();
         perform(Job.CALL, step, then -> {
             replica.map().onCalled(writes);
-            then.run();
+            process.afterSpentTime(then);
         });
     }
 

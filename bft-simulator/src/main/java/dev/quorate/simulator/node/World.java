@@ -39,6 +39,7 @@ public final class World {
     private final NodeTiming timing;
     private final CoreFactory cores;
     private final SimulatedUsigs usigs;
+    private final WorkTimes workTimes = new WorkTimes();
     private final Set<RequestId> changes = new HashSet<>();
     private final Supplier<? extends ReplicatedService> services;
     private final Scheduler scheduler = new Scheduler();
@@ -67,6 +68,7 @@ public final class World {
         this.seed = seed;
         this.members = members;
         this.timing = timing;
+        workTimes.setCalls(timing::nanosOf);
         this.cores = cores;
         this.usigs = new SimulatedUsigs(members.replicas().size(), seed.stream("usigs"));
         this.services = services;
@@ -104,6 +106,10 @@ public final class World {
 
     public NodeTiming timing() {
         return timing;
+    }
+
+    public WorkTimes workTimes() {
+        return workTimes;
     }
 
     public CoreFactory cores() {

@@ -89,6 +89,7 @@ public enum Situation {
     WRAPPED_MAP_RESTORED("replica restores a wrapped map whose calls have a budget"),
     USIG_BUDGET_SPENT("calls wait for the budgets of all USIGs", MINBFT),
     USIG_RESERVE_SPENT("UI waits because the reserve is spent", MINBFT),
+    SIGNER_AWAITED("replica waits for its external signer"),
 
     // --- maps
     MAP_SPILLED("replica writes changed nodes before a checkpoint"),

@@ -2,6 +2,7 @@ package dev.quorate.simulator.steady;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ProofQuery;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
@@ -31,6 +32,7 @@ final class Caller implements SimNetwork.Node {
     private Bytes operation;
     private long pauseNanos;
     private Consumer<Call> listener = call -> {};
+    private boolean asksForReceipts;
     private int maxDepth = Integer.MAX_VALUE;
 
     /** When the calls that are under way began, by ticket. */
@@ -69,6 +71,10 @@ final class Caller implements SimNetwork.Node {
         pauseNanos = nanos;
     }
 
+    void askForReceipts() {
+        asksForReceipts = true;
+    }
+
     void onEnded(Consumer<Call> next) {
         listener = next;
     }
@@ -93,6 +99,8 @@ final class Caller implements SimNetwork.Node {
             driver.read(ticket, operation);
         } else if (workload.calls() == Workload.Calls.PROOFS && ticket % 2 == 0) {
             driver.prove(ticket, ProofQuery.key(operation));
+        } else if (asksForReceipts) {
+            driver.invoke(ticket, operation, Request.Kind.RECEIPT);
         } else {
             driver.invoke(ticket, operation);
         }

@@ -60,6 +60,9 @@ final class Crossing {
     /** Each attack in the scene where it does most harm. */
     private static final List<Named> NAMED = List.of(
             named("rotation-on-slow-machines", Scene.SLOW_MACHINES),
+            named("rotation-with-slow-service", Scene.SLOW_SERVICE),
+            named("primary-feigns-slow-service", Scene.SLOW_SERVICE, HOLDS, CHATTERS, UNSEATS),
+            named("client-unseats-slow-signers", Scene.SLOW_SIGNERS, UNSEATS),
             named("rotation-on-lossy-links", Scene.LOSSY),
             named("rotation-on-full-links", Scene.CROWD),
             named("rotation-with-stripes", Scene.STRIPED),
@@ -101,7 +104,8 @@ final class Crossing {
                     setting,
                     deployment,
                     () -> new BlankResults(deployment.resultBytes()),
-                    testbed -> attack.mount(testbed, part -> acts.merge(part, 1L, Long::sum)));
+                    testbed -> attack.mount(testbed, part -> acts.merge(part, 1L, Long::sum)),
+                    scene::keys);
             scene.prepare(run);
             neighbour.ifPresent(run.testbed()::addNeighbour);
             int rotation = setting.replicas() * TENURE_SECONDS;
@@ -179,7 +183,7 @@ final class Crossing {
             case FULL, CROWD -> List.of(Figure.SHARE.atLeast(0.95), Figure.FAILED.atMost(0));
             // Three replicas never use stripes.
             case STRIPED -> List.of(Figure.SHARE.atLeast(setting.replicas() > 3 ? 1.4 : 0.95), Figure.FAILED.atMost(0));
-            case OVERLOAD -> List.of(Figure.SHARE.atLeast(0.9));
+            case OVERLOAD, SLOW_SERVICE -> List.of(Figure.SHARE.atLeast(0.9));
             case LARGEST, MIXED -> List.of(Figure.SHARE.atLeast(0.8));
             default -> List.of(Figure.ROTATION.atMost(3), Figure.FAILED.atMost(0));
         };

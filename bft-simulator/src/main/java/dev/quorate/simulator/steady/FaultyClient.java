@@ -138,6 +138,15 @@ final class FaultyClient implements SimNetwork.Node {
         ask(new Request(new RequestId(id, inSession, RequestId.QUESTION), wish.encode()), replica -> true);
     }
 
+    /** Sends so many requests once, without waiting for any result. */
+    void sendAtOnce(int requests, int bytes) {
+        testbed.after(Testbed.WARM_NANOS, () -> {
+            while (number < requests) {
+                ask(new Request(new RequestId(id, session, ++number), Bytes.wrap(new byte[bytes])), replica -> true);
+            }
+        });
+    }
+
     void openSessions() {
         testbed.every(PERIOD_NANOS, () -> ask(request(++session, 1), replica -> true));
     }

@@ -1,5 +1,7 @@
 package dev.quorate.simulator.steady;
 
+import dev.quorate.simulator.node.Members;
+
 /**
  * A load and the links that carry it: one axis of the {@link Crossing}. The bandwidth is that of four replicas. Larger clusters get more,
  * so that the load takes the same share of the primary's uplink.
@@ -26,6 +28,25 @@ enum Scene {
         @Override
         void prepare(SiteRun run) {
             run.setFrameMillis(4);
+        }
+    },
+    /** The calls in flight are worth twice their timeout. */
+    SLOW_SERVICE(Deployment.of(4, 2, 100).withDepth(512).withLinks(1_000, 1)) {
+        @Override
+        void prepare(SiteRun run) {
+            run.setCallMillis(20);
+        }
+    },
+    /** Small hardware modules. */
+    SLOW_SIGNERS(Deployment.of(4, 4, 16).withLinks(1_000, 1)) {
+        @Override
+        Members keys(Members members) {
+            return members.withExternalKeys();
+        }
+
+        @Override
+        void prepare(SiteRun run) {
+            run.setSignatureMillis(125);
         }
     },
     /** Every call needs a turn, but none is slow. */
@@ -69,6 +90,10 @@ enum Scene {
 
     boolean hasFastLinks() {
         return ofFour.mbit() >= 1_000;
+    }
+
+    Members keys(Members members) {
+        return members;
     }
 
     /** Sets up what a {@link Deployment} cannot express. */

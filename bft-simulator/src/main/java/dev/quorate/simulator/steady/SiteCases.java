@@ -34,6 +34,7 @@ final class SiteCases {
                         loads(),
                         changingLoads(),
                         ClientCases.all(),
+                        SlowWorkCases.all(),
                         outages(FULL, ""),
                         failovers(),
                         transfers(),
@@ -73,6 +74,7 @@ final class SiteCases {
                         "bulk-thinnest-links",
                         Deployment.of(4, 3, 1_000_000).withLinks(10, 25),
                         steady(60),
+                        NO_FAILURE,
                         SHARE.atLeast(0.9)),
                 scripted(
                         "bulk-long-links",
@@ -284,7 +286,7 @@ final class SiteCases {
     }
 
     /** Just before a checkpoint, a view change has most to prove. */
-    private static void killPrimary(SiteRun run) {
+    static void killPrimary(SiteRun run) {
         run.awaitCheckpoint(-4);
         run.beginMeasurement();
         run.kill(run.testbed().primary());

@@ -30,6 +30,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
 /** A {@link Testbed} whose replicas each have one uplink and one downlink, and the steps of which cases are made. */
@@ -49,6 +50,9 @@ final class SiteRun {
     private final SimNetwork network;
     private final Map<Figure, Double> stated = new EnumMap<>(Figure.class);
     private int mbit;
+    /** What a call of the usual size takes the service. */
+    private long callNanos;
+
     private long failed;
     private long failuresCountFromNanos;
 
@@ -65,6 +69,16 @@ final class SiteRun {
 
     /** @param faults prepares the testbed before its start */
     SiteRun(Setting setting, Deployment deployment, Supplier<ReplicatedService> services, Consumer<Testbed> faults) {
+        this(setting, deployment, services, faults, UnaryOperator.identity());
+    }
+
+    /** @param keys may replace the members' keys */
+    SiteRun(
+            Setting setting,
+            Deployment deployment,
+            Supplier<ReplicatedService> services,
+            Consumer<Testbed> faults,
+            UnaryOperator<Members> keys) {
         this.deployment = deployment;
         this.servedByClient = new long[deployment.clients()];
         Seed seed = new Seed(setting.seed());
@@ -82,7 +96,7 @@ final class SiteRun {
                         deployment.fastReads() ? Workload.Calls.FAST_READS : Workload.Calls.WRITES,
                         deployment.requestBytes(),
                         deployment.resultBytes());
-        testbed = new Testbed(seed, members, calls, services);
+        testbed = new Testbed(seed, keys.apply(members), calls, services);
         world = testbed.world();
         network = world.network();
         network.intercept(this::count); // Replaces the testbed's own model of links.
@@ -147,6 +161,17 @@ final class SiteRun {
 
     void setFrameMillis(int millis) {
         testbed.replicas().forEach(replica -> network.setFrameNanos(replica.peer(), millis * MILLI));
+    }
+
+    /** Calls of another size than the deployment's stay free. */
+    void setCallMillis(int millis) {
+        callNanos = millis * MILLI;
+        world.workTimes().setCalls(call -> call.bytes().length() == deployment.requestBytes() ? callNanos : 0);
+    }
+
+    /** Applies to the replicas whose keys are external. */
+    void setSignatureMillis(int millis) {
+        testbed.replicas().forEach(replica -> world.workTimes().setSignatures(replica.id(), millis * MILLI));
     }
 
     /** Under packet loss, TCP Reno carries only so much on each connection, however wide the link is (Mathis et al. 1997). */
@@ -288,7 +313,11 @@ final class SiteRun {
         figures.put(Figure.DELAY, (double) deployment.delayMillis());
         figures.put(Figure.SECONDS, seconds);
         figures.put(Figure.RATE, served.size() / seconds);
-        figures.put(Figure.SHARE, (proposed + replied / deployment.replicas()) / uplink);
+        long slowCalls = served.stream()
+                .filter(call -> call.bytes() == deployment.requestBytes())
+                .count();
+        double ofService = slowCalls * callNanos / (seconds * SECOND);
+        figures.put(Figure.SHARE, Math.max(ofService, (proposed + replied / deployment.replicas()) / uplink));
         figures.put(Figure.WAIT, medianMillis());
         figures.put(Figure.GAP, (double) Math.max(gapNanos, world.now() - lastResultNanos) / MILLI);
         figures.put(Figure.FAILED, (double) failed);

@@ -144,7 +144,7 @@ public final class SessionRun {
     }
 
     /** Asks for an operation, with or without a receipt. The listener and the checkers of results get the plain result. */
-    void invoke(long ticket, Bytes operation, Request.Kind kind) {
+    public void invoke(long ticket, Bytes operation, Request.Kind kind) {
         checkers.accept(new Observation.Invoked(world.now(), client, session, ticket, operation));
         if (gathers) {
             gathered.add(new ClientEvent.Invoke(ticket, operation, kind));

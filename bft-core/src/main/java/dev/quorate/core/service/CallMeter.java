@@ -1,0 +1,47 @@
+package dev.quorate.core.service;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Operation;
+import dev.quorate.core.smr.Event;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+
+/** Measures the service's time for one batch, by client. It reads the clock only when the client changes. */
+final class CallMeter {
+    private final LongSupplier clock;
+    private final Map<ClientId, Long> nanos = new TreeMap<>();
+    private long timerNanos;
+
+    /** The first of the operations since {@link #since}, which all belong to one client. Null if there is none. */
+    private Operation running;
+
+    private long since;
+
+    CallMeter(LongSupplier clock) {
+        this.clock = clock;
+    }
+
+    void begin(Operation next) {
+        if (running == null || !running.client().equals(next.client()) || running.isTimer() != next.isTimer()) {
+            pause();
+            running = next;
+        }
+    }
+
+    /** What follows, up to the next operation, is charged to nobody. */
+    void pause() {
+        long now = clock.getAsLong();
+        if (running != null && now - since > 0) {
+            nanos.merge(running.client(), now - since, Long::sum);
+            timerNanos += running.isTimer() ? now - since : 0;
+        }
+        running = null;
+        since = now;
+    }
+
+    Event.Spent finish() {
+        pause();
+        return new Event.Spent(nanos, timerNanos);
+    }
+}

@@ -1,0 +1,107 @@
+package dev.quorate.simulator.steady;
+
+import static dev.quorate.simulator.steady.Figure.GAP;
+import static dev.quorate.simulator.steady.Figure.SHARE;
+import static dev.quorate.simulator.steady.Figure.WAIT;
+import static dev.quorate.simulator.steady.SiteCases.scripted;
+import static dev.quorate.simulator.steady.Testbed.MILLI;
+
+import dev.quorate.simulator.node.Members;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The cases of {@code simulate sites} in which calls or signatures take time. Client 0 is a <i>neighbour</i> that makes one cheap call
+ * at a time. Only its failures and waits count, because the others ask for more than the cluster can do.
+ */
+final class SlowWorkCases {
+    private static final int CALL_BYTES = 100;
+    private static final Goal NO_FAILURE = Figure.FAILED.atMost(0);
+    private static final Goal ALL_SERVED =
+            new Goal("every client is served", run -> run.rates().stream().allMatch(rate -> rate > 0));
+
+    private SlowWorkCases() {}
+
+    static List<Case> all() {
+        return List.of(
+                slow("service-deep-clients", busy(2, 512), 20, SHARE.atLeast(0.9), WAIT.atMost(500)),
+                slow("service-12-clients", busy(12, 64), 20, SHARE.atLeast(0.9), WAIT.atMost(500)),
+                slow("service-150-clients", busy(150, 4), 20, SHARE.atLeast(0.8), ALL_SERVED),
+                // Their first calls alone take twice the timeout, so even the neighbour fails until those have drained.
+                scripted("service-1000-clients", busy(1_000, 1), withCallsOf(20), SHARE.atLeast(0.8), ALL_SERVED),
+                slow("service-far-away", busy(1, 512).withLinks(1_000, 50), 2, SHARE.atLeast(0.9), WAIT.atMost(1_000)),
+                slow("service-fast-reads", busy(2, 512).withFastReads(), 20, SHARE.atLeast(0.8), WAIT.atMost(1_000)),
+                scripted(
+                        "service-costly-client",
+                        busy(1, 1),
+                        SlowWorkCases::floodWithCostlyCalls,
+                        NO_FAILURE,
+                        WAIT.atMost(2_500)),
+                signers("signers-failover", busy(3, 1), SlowWorkCases::failOver, GAP.atMost(3_000)),
+                signers(
+                        "signers-receipts",
+                        busy(1, 512),
+                        SlowWorkCases::floodWithReceipts,
+                        Figure.LONGEST_WAIT.atMost(2_000)));
+    }
+
+    private static Deployment busy(int clients, int depth) {
+        return Deployment.of(4, 1 + clients, CALL_BYTES).withDepth(depth).withLinks(1_000, 1);
+    }
+
+    private static Case slow(String name, Deployment deployment, int millis, Goal share, Goal other) {
+        return scripted(name, deployment, withCallsOf(millis), NO_FAILURE, share, other);
+    }
+
+    private static Consumer<SiteRun> withCallsOf(int millis) {
+        return run -> {
+            run.setCallMillis(millis);
+            besideNeighbour(run, 30, 60);
+        };
+    }
+
+    private static Case signers(String name, Deployment deployment, Consumer<SiteRun> script, Goal goal) {
+        Trial trial = setting -> {
+            SiteRun run = new SiteRun(
+                    setting, deployment, () -> new BlankResults(8), testbed -> {}, Members::withExternalKeys);
+            script.accept(run);
+            return run.measurement();
+        };
+        return scripted(name, trial, NO_FAILURE, goal);
+    }
+
+    private static void besideNeighbour(SiteRun run, int settlingSeconds, int seconds) {
+        Caller neighbour = run.testbed().callers().get(0);
+        neighbour.setRequestBytes(CALL_BYTES + 1);
+        neighbour.setPauseNanos(100 * MILLI);
+        neighbour.limitDepth(1);
+        run.pass(settlingSeconds);
+        run.beginMeasurement();
+        long failedBefore = neighbour.failed();
+        run.pass(seconds);
+        run.state(Figure.FAILED, (double) (neighbour.failed() - failedBefore));
+        run.state(Figure.LONGEST_WAIT, (double) neighbour.longestWaitNanos() / MILLI);
+    }
+
+    /** The faulty client keeps to no window. */
+    private static void floodWithCostlyCalls(SiteRun run) {
+        run.setCallMillis(2_000);
+        run.keepClients(1);
+        run.testbed().faultyClient().sendAtOnce(512, CALL_BYTES);
+        besideNeighbour(run, 0, 60);
+    }
+
+    private static void failOver(SiteRun run) {
+        run.awaitCheckpoint(-28);
+        run.setSignatureMillis(125);
+        run.beginMeasurement();
+        run.kill(run.testbed().primary());
+        run.pass(15);
+    }
+
+    private static void floodWithReceipts(SiteRun run) {
+        run.setSignatureMillis(10);
+        run.testbed().callers().get(1).askForReceipts();
+        besideNeighbour(run, 0, 20);
+    }
+}
