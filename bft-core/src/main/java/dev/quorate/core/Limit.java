@@ -141,7 +141,14 @@ public enum Limit {
             1,
             1 << 30,
             "s",
-            "how long a session may be idle before its results can expire");
+            "how long a session may be idle before its results can expire"),
+    VOTES_PER_SIGNATURE(
+            "votesPerSignature",
+            0,
+            0,
+            64,
+            "votes",
+            "PBFT votes that an external key signs at once; 0 for as many as need no more heap");
 
     private final String configName;
     private final int defaultValue;

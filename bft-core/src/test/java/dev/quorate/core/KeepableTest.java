@@ -89,7 +89,7 @@ class KeepableTest {
     @DisplayName("The largest NEW-VIEW is not longer than it is taken to be, and not much shorter")
     void theLargestNewView(int n, int window) {
         TestCluster keys = TestCluster.of(Protocol.PBFT, n, 0, limits(window));
-        NewView largest = largest(n, window);
+        NewView largest = largest(n, window, keys.config().sizes().voteSignatureBytes());
         int length = keys.replicaSealer(1).seal(largest).frame().length();
         assertThat(length)
                 .isEqualTo(
@@ -309,6 +309,10 @@ class KeepableTest {
 
     /** A quorum's VIEW-CHANGEs, with something prepared at each position of the window, all numbers of full length. */
     private static NewView largest(int n, int window) {
+        return largest(n, window, 64);
+    }
+
+    private static NewView largest(int n, int window, int voteBytes) {
         int quorum = QuorumSystem.of(Protocol.PBFT, n).certificate();
         SequenceNumber stable = new SequenceNumber(FAR);
         View view = new View(FAR + 1);
@@ -317,7 +321,7 @@ class KeepableTest {
         List<Signed<PrePrepare>> proposals = new ArrayList<>();
         for (int i = 1; i <= window; i++) {
             SequenceNumber at = stable.plus(i);
-            proposals.add(signed(new PrePrepare(new ReplicaId(1), view, at, DIGEST, Optional.empty())));
+            proposals.add(signed(new PrePrepare(new ReplicaId(1), view, at, DIGEST, Optional.empty()), voteBytes));
         }
         // Each replica has prepared in another view, so that the short form can omit no signature.
         return new NewView(
@@ -327,7 +331,10 @@ class KeepableTest {
                         0,
                         quorum,
                         i -> new ViewChange(
-                                new ReplicaId(i), view, certificate, preparedIn(new View(FAR - i), n, window))),
+                                new ReplicaId(i),
+                                view,
+                                certificate,
+                                withVotesOf(voteBytes, preparedIn(new View(FAR - i), n, window)))),
                 proposals);
     }
 
@@ -352,6 +359,32 @@ class KeepableTest {
     }
 
     private static <M extends ReplicaMessage> Signed<M> signed(M message) {
-        return new Signed<>(message, Bytes.wrap(new byte[64]));
+        return signed(message, 64);
+    }
+
+    private static <M extends ReplicaMessage> Signed<M> signed(M message, int bytes) {
+        return new Signed<>(message, Bytes.wrap(new byte[bytes]));
+    }
+
+    private static List<PreparedCertificate> withVotesOf(int bytes, List<PreparedCertificate> certificates) {
+        return certificates.stream()
+                .map(plain -> new PreparedCertificate(
+                        signed(plain.proposal().message(), bytes),
+                        plain.prepares().stream()
+                                .map(vote -> signed(vote.message(), bytes))
+                                .toList()))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 64", "7, 64", "10, 32", "13, 4", "31, 1"})
+    void votesShareSignaturesOnlyAsFarAsNoMessageOutgrowsThoseOfLevel6(int n, int votes) {
+        TestCluster keys = TestCluster.of(Protocol.PBFT, n, 0, Limits.defaults());
+
+        assertThat(keys.config().sizes().votesPerSignature()).isEqualTo(votes);
+        assertThat(keys.config().maxMessageBytes())
+                .isEqualTo(keys.atLevel(6).config().maxMessageBytes());
+        assertThat(keys.with(Limit.VOTES_PER_SIGNATURE, 64).config().sizes().votesPerSignature())
+                .isEqualTo(64);
     }
 }

@@ -166,6 +166,9 @@ final class ChangeDraft {
             boolean isPaused = inForce.limits().get(Limit.TIMERS_PER_BATCH) == 0;
             change.limit(Limit.TIMERS_PER_BATCH, value % 2 + (isPaused ? 1 : 0));
         }
+        if (world.members().config().limits().changed().containsKey(Limit.VOTES_PER_SIGNATURE)) {
+            change.limit(Limit.VOTES_PER_SIGNATURE, value % 9);
+        }
         if (planned.rarerLimits()) {
             Randomness random = world.seed().stream("rarer limits", value);
             RARER_LIMITS.forEach((limit, values) -> {

@@ -50,6 +50,7 @@ public final class Rounds {
     private final ReplicaLifecycle.Current epoch;
     private final ReplicaProtocol protocol;
     private final CrossChecks checks;
+    private final SignerWatch signer;
     /** Empty if all proposals are sent whole. */
     private final Optional<ProposalAssembler> assembler;
 
@@ -93,6 +94,8 @@ public final class Rounds {
                         epoch.core().validator(),
                         host::nanoTime,
                         (last, proposal) -> add(new Work.Restored(last, proposal), true)));
+        this.signer = new SignerWatch(
+                epoch.membership().config(), epoch.core().sealer(), host::nanoTime, host.log(SignerWatch.class));
         this.lastStatus = protocol.status();
         followView();
         this.roundNanos = host.nanoTime();
@@ -277,11 +280,12 @@ public final class Rounds {
         boolean isBusy = takeFrom(urgent, most);
         isBusy |= takeFrom(normal, Math.max(1, most / 2));
         isBusy |= fireTimers();
-        applier.syncIfDue(roundNanos);
+        
         if (isBusy) {
             // Signalled at the end of each round even if more work has arrived, as it always has under load.
             handle(new Event.Drained(host.wallClockMillis()));
-        }
+ }
+ applier.syncIfDue(host.nanoTime()); // The round may have waited for the signer.
     }
 
     /** Returns whether there was any work. */
@@ -366,10 +370,11 @@ public final class Rounds {
     }
 
     private void handle(Event event) {
-        if (!clockIsRead) {
+        if (!clockIsRead || signer.hasSigned()) {
             clockIsRead = true;
             give(new Event.ClockRead(host.wallClockMillis()));
             readBudget();
+            signer.poll().ifPresent(this::give);
         }
         give(event);
     }

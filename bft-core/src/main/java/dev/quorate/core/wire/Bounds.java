@@ -21,7 +21,7 @@ record Bounds(int replicas, int positions, int committed, int signatureBytes, bo
                 config.n(),
                 positions,
                 Math.max(2 * positions, config.limits().catchUpPositions()),
-                config.sizes().signatureBytes(),
+                config.sizes().voteSignatureBytes(),
                 config.versions().has(Versions.Feature.SHORT_NEW_VIEWS));
     }
 

@@ -37,9 +37,11 @@ import dev.quorate.core.smr.TimerId;
 import dev.quorate.core.smr.state.TestImages;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Envelope;
+import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import dev.quorate.crypto.Signer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -74,18 +76,27 @@ final class Steps {
     }
 
     private Steps(int id, TestCluster cluster, boolean predicts, PbftParts made) {
+        this(id, cluster, predicts, made, cluster.replicaSealer(id));
+    }
+
+    private Steps(int id, TestCluster cluster, boolean predicts, PbftParts made, Sealer sealer) {
         this.cluster = cluster;
         this.self = new ReplicaId(id);
-        this.replica = new PbftReplica(cluster.config(), self, cluster.replicaSealer(id), predicts, made);
+        this.replica = new PbftReplica(cluster.config(), self, sealer, predicts, made);
     }
 
     static Steps replica(int id, Limits limits) {
         return new Steps(id, TestCluster.of(Protocol.PBFT, 4, 4, limits), false);
     }
 
-    /** A replica that probes its links before it repeats anything. */
+    /** A replica that probes its links before it repeats anything, and knows no client yet. */
     static Steps withProbes(int id) {
         return new Steps(id, TestCluster.of(Protocol.PBFT, 4, 4, Limits.defaults()), false, new PbftParts());
+    }
+
+    static Steps signingWith(int id, TestCluster cluster, Signer signer) {
+        return new Steps(
+                id, cluster, false, InstantLinks.pbft(), new Sealer(cluster.config(), id, signer, Optional.empty()));
     }
 
     static Steps oneOfThree(int id) {

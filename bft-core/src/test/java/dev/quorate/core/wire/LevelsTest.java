@@ -13,6 +13,7 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.RecordingSigner;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
@@ -26,6 +27,8 @@ import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Credit;
 import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.Origin;
+import dev.quorate.core.message.PrePrepare;
+import dev.quorate.core.message.Prepare;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
@@ -108,6 +111,7 @@ class LevelsTest {
                         scatteredResults(),
                         spans(),
                         deadlines(),
+                        sharedVotes(),
                         prehashes(),
                         retention(),
                         hints())
@@ -218,6 +222,24 @@ class LevelsTest {
                                 .frame()
                                 .toHex(),
                 "reply to an expired request: " + seal(expired).frame().toHex());
+    }
+
+    private static List<String> sharedVotes() {
+        Sealer sealer = new Sealer(
+                WireFixture.CONFIG, 1, new RecordingSigner(WireFixture.CLUSTER.replica(1)), Optional.empty());
+        List<SequenceNumber> positions = List.of(new SequenceNumber(1), new SequenceNumber(2));
+        ReplicaId self = new ReplicaId(1);
+        List<Prepare> votes = positions.stream()
+                .map(at -> new Prepare(self, View.ZERO, at, Digest.sha256()))
+                .toList();
+        List<PrePrepare> proposals = positions.stream()
+                .map(at -> new PrePrepare(self, new View(1), at, Digest.sha256(), Optional.empty()))
+                .toList();
+        return List.of(
+                "PREPARE with a shared signature: "
+                        + sealer.sealVotes(votes).get(0).frame().toHex(),
+                "PRE_PREPARE with a shared signature: "
+                        + sealer.sealVotes(proposals).get(0).frame().toHex());
     }
 
     private static List<String> prehashes() {

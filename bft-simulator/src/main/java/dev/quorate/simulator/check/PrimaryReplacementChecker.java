@@ -4,6 +4,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.View;
 import dev.quorate.core.client.ClientEffect;
@@ -15,10 +16,12 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.ProtocolStatus;
+import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.NodeTiming;
 import dev.quorate.simulator.node.World;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -31,7 +34,7 @@ import java.util.TreeMap;
  * Then {@code f+1} correct replicas must have asked for a higher view, and so have left for it.
  *
  * <p>The bound is the sum below. {@code T} is the
- * view timeout, including the time for eight UIs. After a view change, it is twice the longest time that any correct replica was
+ * view timeout, including the time for eight UIs, or in PBFT eight signatures as slow as the plan ever makes them. After a view change, it is twice the longest time that any correct replica was
  * prepared to wait for its last NEW-VIEW. The first six terms use the slowest clock, and other clients' load excuses only
  * queueing time.
  *
@@ -218,7 +221,8 @@ public final class PrimaryReplacementChecker {
                 .flatMap(Deque::stream)
                 .max(Comparator.naturalOrder())
                 .orElse(0L);
-        long configured = limits.period(Limit.VIEW_TIMEOUT).toNanos() + UIS_IN_TIMEOUT * ui;
+        long configured = limits.period(Limit.VIEW_TIMEOUT).toNanos()
+                + UIS_IN_TIMEOUT * (config.protocol() == Protocol.PBFT ? signatureNanos(limits) : ui);
         // A replica that has skipped a view may have doubled its timeout once more than its last timer shows.
         long timeout = cluster.correctReplicas().stream()
                 .mapToLong(replica -> 2 * replica.viewTimeout().toNanos())
@@ -237,6 +241,20 @@ public final class PrimaryReplacementChecker {
                 + (long) (slowestClock * (notice + timeout + complaint + ticks + nanosForSize(config, inFlight)))
                 + links
                 + 2 * ownWorkNanos(limits);
+    }
+
+    /** A replica that has not signed since keeps its estimate. Two outages in a row pass for a signer's speed. */
+    private long signatureNanos(Limits limits) {
+        boolean failsTwice = plan.faults().stream()
+                        .filter(fault -> fault.kind() == Fault.Kind.FAILING_SIGNER)
+                        .count()
+                > 1;
+        long slowest = plan.faults().stream()
+                .filter(fault -> fault.kind() == Fault.Kind.SLOW_SIGNER)
+                .mapToLong(Fault::strength)
+                .reduce(0, Math::max);
+        long most = limits.get(Limit.VIEW_TIMEOUT) / 2;
+        return Duration.ofMillis(failsTwice ? most : Math.min(most, slowest)).toNanos();
     }
 
     /** What replicas allow a client whose own calls are very large. */

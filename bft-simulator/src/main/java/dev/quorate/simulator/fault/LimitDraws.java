@@ -78,6 +78,9 @@ final class LimitDraws {
             // Shorter than clients wait, so that they also repeat calls whose results have expired.
             vary(plan, Limit.KEPT_RESULT_SECONDS, 0.7, List.of(1, 1, 2), random);
         }
+        if (plan.versions.has(Versions.Feature.SHARED_VOTES)) {
+            vary(plan, Limit.VOTES_PER_SIGNATURE, 0.3, List.of(1, 2, 5), random);
+        }
     }
 
     /** Short turns make backlogs. A run that begins with a pause keeps it until its limits change. */

@@ -75,6 +75,10 @@ public final class Rejoins {
 
     private boolean askedForUsig;
     private boolean sentOwn;
+
+    /** Kept, because a signature may take longer than a status interval. Null before the first. */
+    private Verified<Rejoin> sealedOwn;
+
     private boolean saidThatTooMany;
 
     /** @param weakQuorum {@code f+1} */
@@ -113,7 +117,10 @@ public final class Rejoins {
             return;
         }
         if (ownIncarnation > 0) {
-            Verified<Rejoin> sealed = sealer.seal(new Rejoin(self, ownIncarnation, 0, ownNonce, ownUsig));
+            Rejoin own = new Rejoin(self, ownIncarnation, 0, ownNonce, ownUsig);
+            Verified<Rejoin> sealed =
+                    sealedOwn != null && sealedOwn.message().equals(own) ? sealedOwn : sealer.seal(own);
+            sealedOwn = sealed;
             effects.add(new Effect.Broadcast(sealed));
             sentOwn = true;
             onRejoin(sealed);

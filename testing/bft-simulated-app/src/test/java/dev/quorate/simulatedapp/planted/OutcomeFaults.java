@@ -49,7 +49,7 @@ final class OutcomeFaults {
                     "each backup passes each proposal on",
                     new Edit(
                             "pbft/NormalCase",
-                            "[[]]slot.ownPrepare = state",
+                            "[[]]Prepare vote = new Prepare",
                             "if (slot.proposalFrame != null) state.effects.add(new Effect.Broadcast(slot.proposalFrame));"),
                     pbft(BULK_CALLS)),
             new PlantedFault(
