@@ -9,7 +9,7 @@ import dev.quorate.crypto.Digest;
  * Names a large answer that travels in {@linkplain AnswerPart parts}.
  *
  * @param call the request, read, proof or watch that it answers
- * @param digest of its frame, so that parts of different answers are never combined
+ * @param digest differs between frames, so that parts of different answers are never combined
  * @param bytes the length of its frame
  */
 public record HeldAnswer(MessageType type, RequestId call, Digest digest, int bytes) {

@@ -14,6 +14,8 @@ public record TimerId(Kind kind, View view) {
         /** Time to tell the peers where this replica is, and to ask for what it lacks. */
         STATUS,
         /** The NEW-VIEW of a view should have come by now. */
-        VIEW
+        VIEW,
+        /** More receipts wait for the external signer. */
+        RECEIPT
     }
 }

@@ -16,11 +16,15 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.Readings;
+import dev.quorate.core.smr.state.SessionTable;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
@@ -34,13 +38,17 @@ import java.util.function.Function;
  *
  * <p>Budget: the result of an executed request is resent once in a status interval. Requests are transferable, so
  * anybody may ask, again and again, for results that go to somebody else. So forwarded requests draw only one reply
- * for each client in an interval. More would crowd the client's other replies out of its channel.
+ * for each client in an interval. More would crowd the client's other replies out of its channel. And a client's repeats draw
+ * only {@value #REPEAT_BYTES_PER_TICK} bytes of results in an interval, once it has used up what a replica holds for downloads.
  */
 public final class Replies {
     /** A new session learns the agreed time only to this part of a lifetime, so that the answers of busy replicas match. */
     private static final int ROUGH_TIMES_IN_LIFETIME = 6;
 
+    private static final int REPEAT_BYTES_PER_TICK = 4 << 20;
+
     private final ReplicaId self;
+    private final SessionTable sessions;
     private final ClusterConfig config;
     private final int wholeBytes;
     private final ReceiptSignatures signatures;
@@ -63,9 +71,19 @@ public final class Replies {
     /** The clients that got a reply to a forwarded request in this interval. */
     private final Set<ClientId> answeredForOthers = new LinkedHashSet<>();
 
-    public Replies(ReplicaId self, ClusterConfig config, Sealer sealer, Uploads uploads, Readings readings) {
+    /** The bytes that each client's repeats have drawn, less what the intervals since have allowed. */
+    private final Map<ClientId, Long> repeatedBytes = new TreeMap<>();
+
+    public Replies(
+            ReplicaId self,
+            ClusterConfig config,
+            Sealer sealer,
+            SessionTable sessions,
+            Uploads uploads,
+            Readings readings) {
         Limits limits = config.limits();
         this.self = self;
+        this.sessions = sessions;
         this.config = config;
         this.backupsSuffice = config.versions().has(Versions.Feature.SPARED_REPLIES)
                 && config.usig().isEmpty()
@@ -85,7 +103,7 @@ public final class Replies {
                 backupsSuffice && ticksNeeded == 0 && view.primary(config.n()).equals(self);
         boolean isFirstOrLast = request.number() == 1 || result.outcome() == Result.Outcome.SESSION_EVICTED;
         if (!maySpare || isFirstOrLast || (isLarge(result) && isChosen(request))) {
-            reply(request, result, answer(request, result), view);
+            reply(request, result, isSentWhole(request, result), view);
         }
     }
 
@@ -103,13 +121,19 @@ public final class Replies {
             withheld.add(request);
         } else if ((!isForwarded || answeredForOthers.add(request.client()))
                 && (result.value().isEmpty() || answeredAgain.add(request))) {
-            reply(request, result, Answer.whole(result), view);
+            if (isLarge(result)) {
+                repeatedBytes.merge(request.client(), (long) result.value().length(), Long::sum);
+            }
+            reply(request, result, true, view);
         }
     }
 
     /** Whether the budget for this request is used up in this interval. */
     public boolean hasAnsweredAgain(RequestId request, boolean isForwarded) {
-        return answeredAgain.contains(request) || (isForwarded && withheld.contains(request));
+        return answeredAgain.contains(request)
+                || (isForwarded && withheld.contains(request))
+                || (repeatedBytes.getOrDefault(request.client(), 0L) > Uploads.HELD_BYTES
+                        && sessions.keptLength(request) > wholeBytes);
     }
 
     /** A client asks which session it may use: needs no budget, since the answer is no longer than the question. */
@@ -140,11 +164,16 @@ public final class Replies {
         answeredAgain.clear();
         withheld.clear();
         answeredForOthers.clear();
+        repeatedBytes.replaceAll((client, bytes) -> bytes - REPEAT_BYTES_PER_TICK);
+        repeatedBytes.values().removeIf(bytes -> bytes <= 0);
         ticksNeeded = Math.max(0, ticksNeeded - 1);
     }
 
     public void read(RequestId read, SequenceNumber stamp, Result result) {
-        send(read, answer(read, result), answer -> new ReadReply(self, read, stamp, answer));
+        send(
+                read,
+                isSentWhole(read, result) ? Answer.whole(result) : Answer.byDigest(result),
+                answer -> new ReadReply(self, read, stamp, answer));
     }
 
     /**
@@ -154,11 +183,28 @@ public final class Replies {
         read(read, executed, Result.error(Result.Outcome.SERVICE_FAILED));
     }
 
-    private void reply(RequestId request, Result result, Answer answer, View view) {
-        boolean isForReceipt = result.outcome() == Result.Outcome.STATED;
-        Bytes signature = isForReceipt ? signatures.of(request.client(), answer.digest()) : Bytes.EMPTY;
-        Answer vouched = hasOldTime(result) ? Answer.whole(Result.error(Result.Outcome.EXPIRED)) : answer;
-        send(request, vouched, sent -> new Reply(self, view, request, sent, signature));
+    private void reply(RequestId request, Result result, boolean isWhole, View view) {
+        Answer answer = answer(request, result, isWhole);
+        Optional<Bytes> signature = result.outcome() == Result.Outcome.STATED
+                ? signatures.signOrOwe(new ReceiptSignatures.Owed(request, isWhole), answer.digest())
+                : Optional.of(Bytes.EMPTY);
+        signature.ifPresent(its -> send(request, answer, sent -> new Reply(self, view, request, sent, its)));
+    }
+
+    /** Has the external key sign one receipt whose result is still kept. Returns whether more wait. */
+    public boolean signNext(View view) {
+        while (signatures.owesAny()) {
+            ReceiptSignatures.Owed owed = signatures.next();
+            RequestId request = owed.request();
+            Optional<Result> kept = sessions.kept(request).filter(result -> result.outcome() == Result.Outcome.STATED);
+            if (kept.isPresent()) {
+                Answer answer = answer(request, kept.get(), owed.isWhole());
+                Bytes signature = signatures.sign(request.client(), answer.digest());
+                send(request, answer, sent -> new Reply(self, view, request, sent, signature));
+                break;
+            }
+        }
+        return signatures.owesAny();
     }
 
     /** Whether the result tells an agreed time that this replica must not vouch for, because a call could be backdated to it. */
@@ -167,8 +213,16 @@ public final class Replies {
                 && readings.wallClockMillis() - result.value().unsafeBuffer().getLong() > lifetimeMillis;
     }
 
-    private Answer answer(RequestId request, Result result) {
-        return !isLarge(result) || isChosen(request) ? Answer.whole(result) : Answer.byDigest(result);
+    private Answer answer(RequestId request, Result result, boolean isWhole) {
+        if (hasOldTime(result)) {
+            return Answer.whole(Result.error(Result.Outcome.EXPIRED));
+        }
+        Answer whole = isLarge(result) ? sessions.withDigest(request, result) : Answer.whole(result);
+        return isWhole ? whole : whole.digestOnly();
+    }
+
+    private boolean isSentWhole(RequestId request, Result result) {
+        return !isLarge(result) || isChosen(request);
     }
 
     /** A client must learn of an expiry at once, or later calls could overtake the repetition. */
@@ -182,7 +236,7 @@ public final class Replies {
 
     /** If the result has to be fetched, its digest follows the offer: the client's quorum should not wait for a transfer. */
     private void send(RequestId call, Answer answer, Function<Answer, ReplicaMessage> message) {
-        if (!uploads.send(call, message.apply(answer))) {
+        if (!uploads.send(call, message.apply(answer), () -> message.apply(answer.digestOnly()))) {
             uploads.send(call, message.apply(answer.digestOnly()));
         }
     }

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * The replica's half of the flow control for answers (docs/internals/links.md). Every result, fast read, proof and watch report leaves
@@ -123,13 +124,18 @@ public final class Uploads {
 
     /** Sends or offers the answer to a call. Returns whether it was sent whole. */
     public boolean send(RequestId call, ReplicaMessage message) {
+        return send(call, message, () -> message);
+    }
+
+    /** @param summary a message that differs whenever the answer does, and is cheaper to hash. It names the offer */
+    boolean send(RequestId call, ReplicaMessage message, Supplier<ReplicaMessage> summary) {
         Verified<ReplicaMessage> answer = sealer.seal(message);
         int length = answer.frame().length();
         boolean isWhole = !Credit.isNeeded(call, length) || tryCharge(call, message instanceof Reply, length);
         if (isWhole) {
             effects.add(new Effect.SendToClient(call.client(), call.session(), answer));
         } else {
-            offer(call, answer);
+            offer(call, answer, Digest.sha256(sealer.seal(summary.get()).frame()));
         }
         return isWhole;
     }
@@ -159,9 +165,9 @@ public final class Uploads {
         return true;
     }
 
-    private void offer(RequestId call, Verified<ReplicaMessage> answer) {
+    private void offer(RequestId call, Verified<ReplicaMessage> answer, Digest digest) {
         Bytes frame = answer.frame();
-        HeldAnswer name = new HeldAnswer(answer.message().type(), call, Digest.sha256(frame), frame.length());
+        HeldAnswer name = new HeldAnswer(answer.message().type(), call, digest, frame.length());
         if (!held.containsKey(name)) {
             if (!makeRoom(name)) {
                 return;

@@ -41,6 +41,10 @@ public final class ExpiredResults {
         deadlines.put(carried.request(), nowMillis + carried.millisLeft());
     }
 
+    int length(RequestId request) {
+        return results.length(request);
+    }
+
     Optional<Result> find(RequestId request) {
         return Optional.ofNullable(results.find(request));
     }

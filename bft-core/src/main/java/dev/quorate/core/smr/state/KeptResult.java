@@ -2,15 +2,18 @@ package dev.quorate.core.smr.state;
 
 import dev.quorate.core.Limits;
 import dev.quorate.core.SnapshotPart;
+import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A result that is kept for a client that asks again. A large one is a part of the state by itself: it is hashed when a
@@ -30,6 +33,9 @@ final class KeptResult {
     private final List<Bytes> pieces;
     /** Null until a state was written with it. Two threads may make equal ones. */
     private volatile List<SnapshotPart> parts;
+
+    /** Null until a reply has needed it. */
+    private Digest digest;
 
     KeptResult(RequestId request, long order, Result result) {
         this.request = request;
@@ -55,6 +61,10 @@ final class KeptResult {
         return request;
     }
 
+    int length() {
+        return length;
+    }
+
     long order() {
         return order;
     }
@@ -67,6 +77,12 @@ final class KeptResult {
         ByteBuffer value = ByteBuffer.allocate(length);
         pieces.forEach(piece -> value.put(piece.unsafeBuffer()));
         return new Result(outcome, Bytes.wrap(value.array()));
+    }
+
+    /** @param same this result, which the caller has at hand */
+    Answer withDigest(Result same) {
+        digest = digest == null ? Answer.whole(same).digest() : digest;
+        return new Answer(Optional.of(same), digest);
     }
 
     /** The bytes that it counts against {@code keptResultBytes}. */

@@ -114,11 +114,18 @@ final class KeptResults {
         return kept == null ? null : kept.result();
     }
 
+    /** 0 if it is not kept. */
+    int length(RequestId request) {
+        KeptResult kept = entry(request);
+        return kept == null ? 0 : kept.length();
+    }
+
     boolean has(RequestId request) {
         return entry(request) != null;
     }
 
-    private KeptResult entry(RequestId request) {
+    /** Null if it is not kept. */
+    KeptResult entry(RequestId request) {
         Client client = clients.get(request.client());
         NavigableMap<Long, KeptResult> ofSession = client == null ? null : client.sessions.get(request.session());
         return ofSession == null ? null : ofSession.get(request.number());

@@ -4,6 +4,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
@@ -224,9 +225,23 @@ public class SessionTable {
         if (session == null || request.number() > session.completed()) {
             return Optional.empty();
         }
-        return Optional.ofNullable(results.find(request))
-                .or(() -> expired.find(request))
-                .or(() -> Optional.of(Result.error(Result.Outcome.NUMBER_TOO_OLD)));
+        return kept(request).or(() -> Optional.of(Result.error(Result.Outcome.NUMBER_TOO_OLD)));
+    }
+
+    /** A request's result while it is kept, even if a batch that is still with the service evicts its session. */
+    public Optional<Result> kept(RequestId request) {
+        return Optional.ofNullable(results.find(request)).or(() -> expired.find(request));
+    }
+
+    /** The length of that result, without copying it; 0 if it is not kept. */
+    public int keptLength(RequestId request) {
+        return Math.max(results.length(request), expired.length(request));
+    }
+
+    /** Adds the digest to a request's result. A kept result is hashed only once, however often its client asks. */
+    public Answer withDigest(RequestId request, Result result) {
+        KeptResult kept = results.entry(request);
+        return kept == null ? Answer.whole(result) : kept.withDigest(result);
     }
 
     private Session find(RequestId request) {

@@ -48,6 +48,7 @@ class PrimaryRepliesTest extends TestParts {
                 id(0),
                 alone.config(),
                 alone.replicaSealer(0),
+                parts.sessions,
                 new Uploads(id(0), alone.config().limits(), alone.replicaSealer(0), parts.effects),
                 new Readings(alone.config().limits()));
         replies.executed(new RequestId(new ClientId(0), 1, 2), OK, View.ZERO);

@@ -1,0 +1,114 @@
+package dev.quorate.core.smr.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.*;
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.RecordingSigner;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.TestCluster;
+import dev.quorate.core.View;
+import dev.quorate.core.message.*;
+import dev.quorate.core.message.Origin;
+import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.message.Statement;
+import dev.quorate.core.smr.*;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Effects;
+import dev.quorate.core.smr.Readings;
+import dev.quorate.core.smr.state.SessionTable;
+import dev.quorate.core.wire.Sealer;
+import dev.quorate.crypto.*;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import java.time.Instant;
+import java.util.*;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class OwedRepliesTest {
+    private static final ReplicaId SELF = new ReplicaId(1);
+    private final Effects effects = new Effects();
+    private SessionTable sessions;
+    private Replies replies;
+
+    private void start(TestCluster keys, boolean isExternal) {
+        Limits limits = keys.config().limits();
+        Sealer sealer = isExternal
+                ? new Sealer(keys.config(), 1, new RecordingSigner(keys.replica(1)), Optional.empty())
+                : keys.replicaSealer(1);
+        sessions = new SessionTable(limits);
+        replies = new Replies(
+                SELF,
+                keys.config(),
+                sealer,
+                sessions,
+                new Uploads(SELF, limits, sealer, effects),
+                new Readings(limits));
+    }
+
+    private static RequestId id(long session, int number) {
+        return new RequestId(new ClientId(0), session, number);
+    }
+
+    private static Result stated(int bytes) {
+        Origin origin = new Origin(new SequenceNumber(1), 2, Instant.EPOCH, 4, Optional.empty());
+        return new Statement(origin, new ClientId(0), Digest.sha256(), Result.ok(Bytes.wrap(new byte[bytes])))
+                .toResult();
+    }
+
+    private void execute(RequestId request, int at, Result result) {
+        sessions.schedule(request, new SequenceNumber(at));
+        sessions.complete(new SequenceNumber(at), List.of(request), List.of(result));
+        replies.executed(request, result, View.ZERO);
+    }
+
+    private List<RequestId> answered() {
+        assertThat(replies.signNext(View.ZERO)).isFalse();
+        return effects.take().stream()
+                .map(sent -> ((Reply) ((Effect.SendToClient) sent).reply().message()).request())
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReceiptLeavesAlthoughTheNextBatchWillEvictItsSession(boolean isExternal) {
+        start(TestCluster.pbft(4).with(Limit.SESSIONS_PER_CLIENT, 1), isExternal);
+        sessions.schedule(id(7, 1), new SequenceNumber(1));
+        sessions.schedule(id(8, 1), new SequenceNumber(2));
+        sessions.complete(new SequenceNumber(1), List.of(id(7, 1)), List.of(stated(0)));
+        replies.executed(id(7, 1), stated(0), View.ZERO);
+
+        assertThat(answered()).containsExactly(id(7, 1));
+    }
+
+    @Test
+    void largeRepeatsDoNotSilenceTheSmallResultsOfAnotherSession() {
+        start(TestCluster.pbft(4), false);
+        Result large = Result.ok(Bytes.wrap(new byte[1 << 20]));
+        for (int number = 1; number <= 40; number++) {
+            execute(id(7, number), number, large);
+        }
+        execute(id(8, 1), 41, Result.ok(Bytes.wrap(new byte[1])));
+        int answers = 0;
+        for (int tick = 0; tick < 100; tick++) {
+            replies.onTick();
+            for (int number = 1; number <= 40; number++) {
+                if (!replies.hasAnsweredAgain(id(7, number), false)) {
+                    replies.again(id(7, number), large, View.ZERO, false);
+                }
+            }
+            answers += replies.hasAnsweredAgain(id(8, 1), false) ? 0 : 1;
+            effects.take();
+        }
+        assertThat(answers).isPositive();
+    }
+}

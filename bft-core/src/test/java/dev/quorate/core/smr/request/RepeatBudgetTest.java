@@ -1,0 +1,69 @@
+package dev.quorate.core.smr.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Limits;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.View;
+import dev.quorate.core.message.Answer;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.smr.TestParts;
+import dev.quorate.crypto.Bytes;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A request is cheap to repeat, and its result may be large. */
+class RepeatBudgetTest extends TestParts {
+    private static final Result LARGE = Result.ok(Bytes.wrap(new byte[1 << 20]));
+
+    RepeatBudgetTest() {
+        use(4, Limits.defaults());
+    }
+
+    private RequestId execute(int client, int number) {
+        RequestId request = new RequestId(new ClientId(client), 7, number);
+        parts.sessions.schedule(request, new SequenceNumber(number));
+        parts.sessions.complete(new SequenceNumber(number), List.of(request), List.of(LARGE));
+        return request;
+    }
+
+    /** Repeats the requests in a new status interval, and returns how many are answered. */
+    private int repeat(List<RequestId> requests) {
+        parts.replies.onTick();
+        return step(() -> {
+                    for (RequestId request : requests) {
+                        if (!parts.replies.hasAnsweredAgain(request, false)) {
+                            parts.replies.again(request, LARGE, View.ZERO, false);
+                        }
+                    }
+                })
+                .effects()
+                .size();
+    }
+
+    @Test
+    void afterABurstAClientGetsFourMibInAnIntervalAndOthersAreUnaffected() {
+        List<RequestId> hoard = IntStream.rangeClosed(1, 40)
+                .mapToObj(number -> execute(0, number))
+                .toList();
+
+        assertThat(repeat(hoard)).isEqualTo(33);
+        assertThat(repeat(hoard)).isEqualTo(4);
+        assertThat(parts.replies.hasAnsweredAgain(execute(1, 1), false)).isFalse();
+        assertThat(parts.replies.hasAnsweredAgain(new RequestId(new ClientId(0), 7, 41), false))
+                .as("a new request")
+                .isFalse();
+    }
+
+    @Test
+    void aKeptResultIsHashedOnce() {
+        RequestId request = execute(0, 1);
+
+        assertThat(parts.sessions.withDigest(request, LARGE).digest())
+                .isEqualTo(Answer.whole(LARGE).digest())
+                .isSameAs(parts.sessions.withDigest(request, LARGE).digest());
+    }
+}
