@@ -1,5 +1,6 @@
 package dev.quorate.core.driver;
 
+import dev.quorate.core.Limit;
 import dev.quorate.core.NamedCall;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.map.MapDamagedException;
@@ -8,6 +9,7 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.storage.StoreException;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -28,6 +30,11 @@ public class ServiceSteps {
         void keep(SequenceNumber at, StateImage image) throws StoreException;
     }
 
+    @FunctionalInterface
+    private interface Question {
+        Event ask() throws IOException;
+    }
+
     private final ServiceRunner service;
     private final StateStore states;
     private final Host host;
@@ -36,6 +43,7 @@ public class ServiceSteps {
     private final TaskQueue calls = new TaskQueue();
     private final TaskQueue mapWrites = new TaskQueue();
     private final TaskQueue mapReads = new TaskQueue();
+    private final ReadShare reads = new ReadShare();
 
     /** The open snapshot, or null if there is none. Used by the tasks in {@link #calls}. */
     private volatile OpenSnapshot open;
@@ -67,7 +75,13 @@ public class ServiceSteps {
             addCall(ended -> afterSnapshot(() -> install(install, thenEnd(done, ended))));
         } else if (effect instanceof Effect.Execute batch && batch.migration().isPresent()) {
             addCall(ended -> afterSnapshot(() -> migrate(batch, done, ended)));
+        } else if (effect instanceof Effect.Read read) {
+            ReadShare.Place place = reads.onReadQueued();
+            addCall(ended -> answer(() -> read(read, place, done), done, ended));
         } else {
+            if (effect instanceof Effect.Execute) {
+                reads.onBatchQueued();
+            }
             addCall(ended -> call(effect, done, ended));
         }
     }
@@ -128,10 +142,25 @@ public class ServiceSteps {
     }
 
     private void call(Effect.ForService effect, Consumer<Event> done, Runnable ended) {
+        answer(() -> service.call(effect, done), done, ended);
+    }
+
+    private void answer(Question question, Consumer<Event> done, Runnable ended) {
         host.run(Job.CALL, () -> {
-            Event answer = service.call(effect, done);
+            Event answer = question.ask();
             return () -> thenEnd(done, ended).accept(answer);
         });
+    }
+
+    private Event read(Effect.Read read, ReadShare.Place place, Consumer<Event> first) throws IOException {
+        long allowance = service.limits().period(Limit.CLIENT_RETRY).toNanos() / 2;
+        long began = host.nanoTime();
+        if (reads.declines(place, began, allowance)) {
+            return service.decline(read);
+        }
+        Event answer = service.call(read, first);
+        reads.onRead(place, began, host.nanoTime(), allowance);
+        return answer;
     }
 
     private void migrate(Effect.Execute batch, Consumer<Event> done, Runnable ended) {

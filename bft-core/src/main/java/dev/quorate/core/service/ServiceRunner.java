@@ -5,6 +5,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.KeyedCalls;
 import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
 import dev.quorate.core.MapChanges.Change;
 import dev.quorate.core.MapService;
 import dev.quorate.core.NamedCall;
@@ -153,6 +154,11 @@ public final class ServiceRunner {
     /** From now on, batches report how long their calls took. */
     public void useClock(LongSupplier nanoTime) {
         clock = nanoTime;
+    }
+
+    /** Those of the present epoch. */
+    public Limits limits() {
+        return rules.limits();
     }
 
     /** Whether the service may set timers. */
@@ -487,9 +493,12 @@ public final class ServiceRunner {
         running = new RunningCall(operation, true);
         Event.ReadDone done = askService(effect.read(), operation);
         running = null;
-        return maps.hasFault()
-                ? new Event.ReadDone(effect.read(), executed, Result.error(Result.Outcome.SERVICE_FAILED))
-                : done;
+        return maps.hasFault() ? decline(effect) : done;
+    }
+
+    /** The answer that makes a client have its read ordered. */
+    public Event.ReadDone decline(Effect.Read effect) {
+        return new Event.ReadDone(effect.read(), executed, Result.error(Result.Outcome.SERVICE_FAILED));
     }
 
     private Event.ReadDone askService(RequestId id, Operation operation) {

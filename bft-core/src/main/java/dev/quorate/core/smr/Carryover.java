@@ -21,6 +21,7 @@ import java.util.TreeMap;
  * @param chunks what an unfinished state transfer has fetched, by digest
  * @param expired the swept results for which clients may still wait
  * @param credits what sessions have granted. A replica that is still an epoch behind drops their new grant
+ * @param serviceTimes what each client's calls have cost
  */
 public record Carryover(
         Timing timing,
@@ -30,14 +31,15 @@ public record Carryover(
         int epochsWithLaggard,
         SortedMap<Digest, Bytes> chunks,
         List<ExpiredResults.Carried> expired,
-        List<Credit> credits) {
+        List<Credit> credits,
+        Map<ClientId, ServiceTimes.Usage> serviceTimes) {
     public static final Carryover NONE = new Carryover(new Timing(0, 0, Optional.empty()), new TreeMap<>());
 
     /**
      * How long primaries are given.
      *
      * @param doublings how often the view timeout has doubled
-     * @param uiMillis how long a UI takes; 0 in PBFT
+     * @param uiMillis how long a UI takes, or in PBFT an external signature
      * @param tenure the running tenure; empty if the next epoch's first primary begins a new one
      * @param calmTicks for how long nothing has waited long
      * @param calmBatches how many batches were executed meanwhile
@@ -71,7 +73,16 @@ public record Carryover(
 
     /** That of a replica whose service is quick, and which has tried no primary. */
     public Carryover(Timing timing, SortedMap<Digest, Bytes> chunks) {
-        this(timing, new Judging(0, List.of()), new CoolDown(0, 0), Ends.NONE, 0, chunks, List.of(), List.of());
+        this(
+                timing,
+                new Judging(0, List.of()),
+                new CoolDown(0, 0),
+                Ends.NONE,
+                0,
+                chunks,
+                List.of(),
+                List.of(),
+                new TreeMap<>());
     }
 
     /**

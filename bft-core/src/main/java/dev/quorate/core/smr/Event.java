@@ -94,6 +94,11 @@ public sealed interface Event {
             return new Recovered(states, records, hasLostStore, first, metadata, carryover, earlier, before);
         }
 
+        /** This memory with another carryover, for simulations. */
+        public Recovered with(Carryover other) {
+            return new Recovered(states, records, hasLostStore, first, metadata, other, handovers, beforeHandovers);
+        }
+
         /** The sequence number of the newest state; 0 if there is none. */
         public SequenceNumber at() {
             return states.isEmpty() ? SequenceNumber.ZERO : states.lastKey();

@@ -25,6 +25,7 @@ import dev.quorate.core.message.Signed;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.StreamPosition;
+import dev.quorate.core.smr.KnownClients;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Sealer;
@@ -46,7 +47,7 @@ import java.util.stream.IntStream;
  */
 abstract class History {
     /** {@link BrokenRulesTest} puts broken ones in. */
-    MinBftParts rules = new MinBftParts();
+    MinBftParts rules = new KnownClients.MinBft();
 
     Cluster cluster;
 

@@ -13,6 +13,7 @@ import dev.quorate.core.minbft.MinBftReplica;
 import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.KnownClients;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.Peer;
@@ -43,8 +44,8 @@ final class LoopbackReplica extends SteppedReplica {
                 usual.id(),
                 isMinBft ? usual.validator() : new MessageValidator(config, new PbftRules(config)),
                 isMinBft
-                        ? new MinBftReplica(config, usual.id(), usual.sealer(), predicts)
-                        : new PbftReplica(config, usual.id(), usual.sealer(), predicts, new PbftParts()),
+                        ? new MinBftReplica(config, usual.id(), usual.sealer(), predicts, new KnownClients.MinBft())
+                        : new PbftReplica(config, usual.id(), usual.sealer(), predicts, new KnownClients.Pbft()),
                 usual.service(),
                 usual.sealer());
     }

@@ -18,7 +18,7 @@ public final class InstantLinks extends InTransit {
     }
 
     public static PbftParts pbft() {
-        return new PbftParts() {
+        return new KnownClients.Pbft() {
             @Override
             public InTransit inTransit(Limits limits, Readings readings) {
                 return new InstantLinks(readings);

@@ -27,15 +27,7 @@ public record Impatient(ReplicaProtocol protocol) implements ReplicaProtocol {
 
     private static Event withoutEnds(Event.Recovered memory) {
         Carryover last = memory.carryover();
-        return new Event.Recovered(
-                memory.states(),
-                memory.records(),
-                memory.hasLostStore(),
-                memory.first(),
-                memory.metadata(),
-                new Carryover(last.timing(), last.chunks()),
-                memory.handovers(),
-                memory.beforeHandovers());
+        return memory.with(new Carryover(last.timing(), last.chunks()));
     }
 
     @Override

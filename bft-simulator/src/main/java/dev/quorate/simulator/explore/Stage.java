@@ -31,6 +31,7 @@ final class Stage {
     Stage(Cast cast, int kept) {
         this.cast = cast;
         this.world = new World(Cast.SEED, cast.members, AT_ONCE, cast.cores, cast.services, new Journal(kept));
+        world.skipSlowStart();
         this.parties = new Party[cast.size()];
         for (int party = 0; party < parties.length; party++) {
             // Stands in for the liar, and for parties that are left out.

@@ -230,7 +230,7 @@ final class EpochRun implements Network {
         }
         List<Effect> wanted;
         try {
-            wanted = protocol.handle(event);
+            wanted = protocol.handle(world.adapt(event));
         } catch (RuntimeException e) {
             world.violated(Invariant.SURVIVES_INPUT.violated(id() + " throws " + e + " when it handles " + event));
             replica.stop("it threw " + e);

@@ -1,10 +1,14 @@
 package dev.quorate.simulator.node;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.smr.Carryover;
+import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
+import dev.quorate.core.smr.ServiceTimes;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.Coverage;
 import dev.quorate.simulator.check.Checker;
@@ -25,8 +29,10 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -54,6 +60,7 @@ public final class World {
     private final List<BiConsumer<Peer, Peer>> handlingListeners = new ArrayList<>();
 
     private final Set<Invariant> ignored = EnumSet.noneOf(Invariant.class);
+    private boolean skipsSlowStart;
     private long skippedNanos;
     private Violation violation;
     private Predicate<SequenceNumber> isSplit = at -> false;
@@ -108,6 +115,33 @@ public final class World {
         return timing;
     }
 
+    /** For scripts, which need several calls of a client in flight from the start. */
+    public void skipSlowStart() {
+        skipsSlowStart = true;
+    }
+
+    /** The event as a replica's protocol gets it. */
+    Event adapt(Event event) {
+        if (!skipsSlowStart || !(event instanceof Event.Recovered memory)) {
+            return event;
+        }
+        Map<ClientId, ServiceTimes.Usage> instant = new TreeMap<>();
+        members.config()
+                .clients()
+                .forEach(client -> instant.put(client.id(), new ServiceTimes.Usage(0, 1, Integer.MAX_VALUE)));
+        Carryover own = memory.carryover();
+        return memory.with(new Carryover(
+                own.timing(),
+                own.judging(),
+                own.coolDown(),
+                own.ends(),
+                own.epochsWithLaggard(),
+                own.chunks(),
+                own.expired(),
+                own.credits(),
+                instant));
+    }
+
     public WorkTimes workTimes() {
         return workTimes;
     }
@@ -156,6 +190,11 @@ public final class World {
     /** Sets the wall clocks of all replicas forward. No virtual time passes. */
     public void advanceWallClocks(long nanos) {
         skippedNanos += nanos;
+    }
+
+    /** By how much the wall clocks have been set forward. */
+    public long skippedNanos() {
+        return skippedNanos;
     }
 
     /** From now on {@code checker} sees every observation. */

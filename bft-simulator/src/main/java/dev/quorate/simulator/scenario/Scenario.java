@@ -101,6 +101,7 @@ public final class Scenario {
                 builder.cores,
                 builder.services,
                 new Journal(KEPT_EVENTS));
+        world.skipSlowStart();
         world.network().setConditions(new LinkConditions(100_000, 0, 0, 1, 0, 0, 0));
         cores = builder.cores;
         validators.put(0L, validatorOf(members.config()));

@@ -9,7 +9,7 @@ import java.util.TreeSet;
  * The calls that wait to start, in the order in which they were made. All times are in nanoseconds.
  *
  * <p>Under sustained overload, each would leave a plain queue just before its timeout, and all work would be wasted. So a call
- * that would time out is refused, in favour of a later one that would not. A burst thus gets its full timeout.
+ * that has no chance is refused. One that might just make it is refused only in favour of a later one, so a burst gets its full timeout.
  */
 public final class CallQueue {
     private final NavigableSet<Call> calls = new TreeSet<>(Comparator.comparingLong(call -> call.number));
@@ -42,6 +42,10 @@ public final class CallQueue {
         return calls.first();
     }
 
+    public boolean holdsUnsent(Call call) {
+        return calls.contains(call) && !call.wasOrdered();
+    }
+
     public boolean mayReadFast(Call call) {
         return reads.contains(call);
     }
@@ -56,8 +60,8 @@ public final class CallQueue {
         return !first().wasOrdered() && first().timesOutAt() - expectedEnd < 0;
     }
 
-    /** Whether the first call has to make way for a later one. */
-    public boolean shedsFirst(long expectedEnd) {
-        return isFirstStale(expectedEnd) && calls.last().timesOutAt() - expectedEnd >= 0;
+    /** Whether the first call has no chance, or has to make way for a later one. */
+    public boolean shedsFirst(long earliestEnd, long expectedEnd) {
+        return isFirstStale(calls.last().timesOutAt() - expectedEnd >= 0 ? expectedEnd : earliestEnd);
     }
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /** The open calls of a client. Each begins here, and ends here exactly once. */
 public final class Calls {
@@ -62,11 +63,11 @@ public final class Calls {
     }
 
     /** A call's timer has fired. */
-    public void onTimeout(long number, List<ClientEffect> effects) {
+    public void onTimeout(long number, Function<Call, InvocationException.Reason> reason, List<ClientEffect> effects) {
         Call call = byNumber.get(number);
         if (call != null) {
             call.hasTimer = false;
-            fail(call, InvocationException.Reason.TIMEOUT, effects);
+            fail(call, reason.apply(call), effects);
         }
     }
 

@@ -58,8 +58,21 @@ public final class CallTimes {
     private long lastWaitEnded;
     /** The shorter of the last two waits in that series. One outage cannot have lengthened both. */
     private long confirmedWait;
+    /** The longest wait since the last call of that series ended, and in the round before. Calls that start together end far apart. */
+    private long slowest;
+
+    private long slowestBefore;
+
+    /** The shorter of those two, when the last round ended. */
+    private long confirmedSlowest;
+
     /** The time that {@code n-f} replicas took to answer a query, which no primary can delay. */
     private Recent roundTrip;
+
+    private long lastRoundTrip;
+
+    /** The shorter of the last two, since one may span an outage. */
+    private long confirmedRoundTrip;
 
     public void configure(ClusterConfig config) {
 
@@ -69,6 +82,11 @@ public final class CallTimes {
         usual = 0;
         lastWait = 0;
         confirmedWait = 0;
+        slowest = 0;
+        slowestBefore = 0;
+        confirmedSlowest = 0;
+        lastRoundTrip = 0;
+        confirmedRoundTrip = 0;
         roundTrip = Recent.highest(2 * retry);
     }
 
@@ -99,16 +117,31 @@ public final class CallTimes {
             confirmedWait = Math.min(lastWait, nanos);
             lastWait = nanos;
             lastWaitEnded = now;
+            confirmedSlowest = Math.min(slowest, slowestBefore);
+            slowestBefore = slowest;
+            slowest = 0;
         }
+        slowest = Math.max(slowest, nanos);
     }
 
     public void onRoundTrip(long nanos) {
         roundTrip.add(nanos, now);
+        confirmedRoundTrip = Math.min(lastRoundTrip, nanos);
+        lastRoundTrip = nanos;
     }
 
     /** When a call that is sent now should have ended, with a margin. One outage does not move this. */
     public long expectedEnd() {
-        return now + Math.min(timeout / 10 + confirmedWait + confirmedWait / 4, timeout - timeout / 4);
+        return now + Math.min(timeout / 10 + expectedWait() + expectedWait() / 4, timeout - timeout / 4);
+    }
+
+    /** The same without the margin. */
+    public long earliestEnd() {
+        return now + Math.min(expectedWait(), timeout - timeout / 4);
+    }
+
+    private long expectedWait() {
+        return Math.max(confirmedWait, confirmedSlowest);
     }
 
     /** Like {@link #expectedEnd}, for a call that had to wait for its turn, which shows that the cluster is overloaded. */
@@ -137,6 +170,11 @@ public final class CallTimes {
     /** How long a call may spend on the links. */
     public long allowanceForLinks() {
         return ROUND_TRIPS_IN_A_CALL * roundTrip.value(now).orElse(0);
+    }
+
+    /** The part of the time since then which the links do not explain. Fewer calls would not shorten the rest. */
+    public long queuedSince(long then) {
+        return now - then - ROUND_TRIPS_IN_A_CALL * confirmedRoundTrip;
     }
 
     /** The time up to which the interval between two retransmissions doubles. */

@@ -14,6 +14,7 @@ import dev.quorate.core.message.Reservation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -21,6 +22,7 @@ import java.util.TreeMap;
  * executed, even after its caller has given up. A call that waits here costs the cluster nothing. All times are in nanoseconds.
  *
  * <p>The primary's answer admits the session, and so do those of {@code f+1} replicas. It stays admitted while its bulk is served quickly.
+ * After a call that took half its timeout, the cluster has too many sessions, and even small calls need a turn until one is quick.
  */
 final class Admission {
     private static final int BULK_BYTES_AFTER_SLOW_CALL = 2 << 10;
@@ -34,6 +36,10 @@ final class Admission {
 
     private boolean isAdmitted;
     private boolean wasSlow;
+    private boolean isCrowded;
+
+    /** When the last request was executed; empty before the first. */
+    private OptionalLong servedAt = OptionalLong.empty();
 
     /** When the session reserved its last turn. {@link #admittedAt} is when that turn was granted. */
     private long admittedSince;
@@ -68,8 +74,8 @@ final class Admission {
         backOff = times.configuredRetry();
     }
 
-    private boolean isBulk(long bytes) {
-        return isBulkToRepeat(bytes) && (wasSlow || bytes > Links.BULK_BYTES);
+    private boolean needsTurn(long bytes) {
+        return (isCrowded && canReserve()) || (isBulkToRepeat(bytes) && (wasSlow || bytes > Links.BULK_BYTES));
     }
 
     /** Retransmissions have the lower threshold, because they go to all replicas and all sessions send them at the same time. */
@@ -84,7 +90,7 @@ final class Admission {
     /** Whether the session may have this many bytes of operations outstanding. */
     boolean permits(long bytes) {
         isAdmitted &= times.now() - usedAt < times.longestBackOff();
-        return isAdmitted || !isBulk(bytes);
+        return isAdmitted || !needsTurn(bytes);
     }
 
     /**
@@ -93,13 +99,23 @@ final class Admission {
      * @param bytes the size of the outstanding operations
      */
     void onExecuted(Outstanding request, long bytes) {
+        servedAt = OptionalLong.of(times.now());
         if (isAdmitted && request.firstSentAt - admittedAt < 0) {
             return;
         }
         wasSlow = times.now() - request.firstSentAt
                 > RETRIES_OF_SLOW_CALL * times.configuredRetry() + times.allowanceForLinks();
+        isCrowded = wasSlow && (isCrowded || times.queuedSince(request.firstSentAt) > times.timeout() / 2);
         isAdmitted &= !wasSlow;
-        usedAt = isBulk(bytes) ? times.now() : usedAt;
+        usedAt = needsTurn(bytes) ? times.now() : usedAt;
+    }
+
+    /** Tells overload from an outage: the session is being served, or waits for its turn among too many. */
+    boolean isOverloaded() {
+        return (servedAt.isPresent() && times.now() - servedAt.getAsLong() < times.timeout() / 2)
+                || (isCrowded
+                        && reservation != null
+                        && links.connected() >= links.quorums().certificate());
     }
 
     /** Reserves a turn for a waiting call, unless its reservation was sent recently. */

@@ -230,9 +230,22 @@ public final class ClientSession {
                 : (int) (lastNumber - outstanding.oldest() + 1);
     }
 
-    /** Whether this many requests may start, as far as the capacity and the congestion window are concerned. */
+    /** How many requests may be in flight at the latency that they have had. */
+    public long maxCalls() {
+        return Math.min(maxOutstanding, outstanding.maxCalls());
+    }
+
+    /** Whether the replicas serve others, but not this session's queue. */
+    public boolean isOverloaded() {
+        return admission.isOverloaded();
+    }
+
+    /** Whether this many requests may start, as far as the capacity and both windows are concerned. */
     public boolean hasRoom(long requests) {
-        return open && !isClosing && room() >= requests && outstanding.hasRoom();
+        return open
+                && !isClosing
+                && Math.min(room(), maxCalls() - outstanding.unexecuted() - started.size()) >= requests
+                && outstanding.hasRoom();
     }
 
     /** Whether the next call can be given a {@linkplain SessionDeadline deadline}. */

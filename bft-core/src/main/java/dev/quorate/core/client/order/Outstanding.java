@@ -45,6 +45,9 @@ public final class Outstanding {
     long sentAt;
     long allowance;
 
+    /** How many requests were outstanding when it was first sent, including itself. */
+    int companions;
+
     State state = State.IN_FLIGHT;
     boolean wasResent;
 

@@ -17,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.EnumMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -63,6 +64,7 @@ final class OutstandingRequests {
 
     private final CongestionWindow window = new CongestionWindow();
 
+    private final CallWindow calls;
     private final Links links;
     private final CallTimes times;
 
@@ -73,6 +75,9 @@ final class OutstandingRequests {
 
     /** The number of the request that was last found to be executed. */
     private long lastExecuted;
+
+    /** How many of the requests are executed, and lack only their whole result. */
+    private int executed;
 
     private long weight;
     private long timeout;
@@ -86,6 +91,7 @@ final class OutstandingRequests {
         this.links = links;
         this.admission = admission;
         this.times = links.times;
+        this.calls = new CallWindow(times);
     }
 
     void configure() {
@@ -107,11 +113,12 @@ final class OutstandingRequests {
 
     /** The request that has waited longest for its execution; null if none waits. The session id query is not executed. */
     Outstanding oldestUnexecuted() {
-        return byNumber.values().stream()
-                .filter(request ->
-                        request.state != State.EXECUTED && !request.id().isQuestion())
-                .findFirst()
-                .orElse(null);
+        for (Outstanding request : byNumber.values()) {
+            if (request.state != State.EXECUTED && !request.id().isQuestion()) {
+                return request;
+            }
+        }
+        return null;
     }
 
     boolean isEmpty() {
@@ -132,9 +139,18 @@ final class OutstandingRequests {
         return byNumber.get(number);
     }
 
-    /** Whether the congestion window permits a new request. */
+    /** Whether a new request fits the congestion window, and would not wait behind a late one. */
     boolean hasRoom() {
-        return window.hasRoom();
+        return window.hasRoom() && !calls.isStalled(oldestUnexecuted());
+    }
+
+    int unexecuted() {
+        return size() - executed;
+    }
+
+    /** The size of the {@link CallWindow}. */
+    long maxCalls() {
+        return calls.size();
     }
 
     /** Reserves window space for an operation of {@code size} bytes, whose request is {@linkplain #add added} once it is sealed. */
@@ -155,6 +171,7 @@ final class OutstandingRequests {
         request.firstSentAt = times.now();
         request.sentAt = times.now();
         byNumber.put(request.id().number(), request);
+        request.companions = byNumber.size();
     }
 
     /**
@@ -162,6 +179,9 @@ final class OutstandingRequests {
      * whole result blocks nothing.
      */
     void onExecuted(Outstanding request, List<ClientEffect> effects) {
+        if (request.state != State.EXECUTED && !request.id().isQuestion()) {
+            calls.onExecuted(request, Math.max(request.companions, size()));
+        }
         if (request.state == State.LOST) {
             lost.remove(request);
         } else if (request.state == State.IN_FLIGHT) {
@@ -169,6 +189,7 @@ final class OutstandingRequests {
 
             window.onResult(request.size(), times.now() - request.sentAt);
         }
+        executed += request.state == State.EXECUTED ? 0 : 1;
         request.state = State.EXECUTED;
         lastExecuted = request.id().isQuestion() ? 0 : request.id().number();
         request.owed.clear();
@@ -193,6 +214,7 @@ final class OutstandingRequests {
         }
         boolean wasOldest = request.id().number() == oldest();
         byNumber.remove(request.id().number());
+        executed -= request.state == State.EXECUTED ? 1 : 0;
         bytes -= request.size();
         weight -= request.request.message().weight();
         if (wasOldest && !byNumber.isEmpty()) {
@@ -221,7 +243,11 @@ final class OutstandingRequests {
 
     /** A new epoch has begun: seals the requests anew, forgets their replies, and sends them again. The back-off ends. */
     void startOver(Function<Outstanding, Request> renew, List<ClientEffect> effects) {
-        byNumber.values().forEach(request -> request.startOver(links.seal(renew.apply(request))));
+        Iterator<Verified<Request>> sealed = links.sealer()
+                .sealAll(byNumber.values().stream().map(renew).toList())
+                .iterator();
+        byNumber.values().forEach(request -> request.startOver(sealed.next()));
+        executed = 0;
         loseAll(effects);
         if (!byNumber.isEmpty()) {
             timeout = times.retry(weight); // The old timeout came from the previous epoch's estimates.

@@ -37,7 +37,7 @@ final class CallScheduler implements ClientSession.Caller {
         START,
         /** It has timed out. After a pause of the process, a reply may be handled before the timer. */
         OVERDUE,
-        /** It would time out, and a later call would not. */
+        /** It would time out. */
         SHED,
         /** The queue is empty, or the session is not open or has no room. */
         WAIT,
@@ -150,7 +150,7 @@ final class CallScheduler implements ClientSession.Caller {
     @Override
     public void startWaiting(List<ClientEffect> effects) {
         // Avoids TCP's silly window syndrome, in which each result starts one request with a signature of its own.
-        long group = Math.min(queue.size(), Math.min(session.capacity(), budget.maxCalls()) / GROUPS_IN_A_WINDOW);
+        long group = Math.min(queue.size(), Math.min(session.maxCalls(), budget.maxCalls()) / GROUPS_IN_A_WINDOW);
         latest = verdict(group);
         while (carryOut(latest, effects)) {
             latest = verdict(0);
@@ -161,7 +161,7 @@ final class CallScheduler implements ClientSession.Caller {
     private boolean carryOut(Verdict verdict, List<ClientEffect> effects) {
         switch (verdict) {
             case START -> start(queue.first(), effects);
-            case OVERDUE -> calls.fail(queue.first(), Reason.TIMEOUT, effects);
+            case OVERDUE -> calls.fail(queue.first(), whyLate(queue.first()), effects);
             case SHED -> calls.fail(queue.first(), Reason.OVERLOADED, effects);
             case WAIT_FOR_DEADLINE -> session.askForTime(effects);
             case WAIT_FOR_TURN -> session.reserve(queue.first(), queue.size(), effects);
@@ -180,7 +180,7 @@ final class CallScheduler implements ClientSession.Caller {
             return Verdict.WAIT_FOR_ANSWERS;
         } else if (queue.first().timesOutAt() - times.now() <= 0) {
             return Verdict.OVERDUE;
-        } else if (queue.shedsFirst(times.expectedEnd())) {
+        } else if (queue.shedsFirst(times.earliestEnd(), times.expectedEnd())) {
             return Verdict.SHED;
         } else if (queue.mayReadFast(queue.first())) {
             return Verdict.START;
@@ -268,8 +268,12 @@ final class CallScheduler implements ClientSession.Caller {
     }
 
     void onTimeout(long number, List<ClientEffect> effects) {
-        calls.onTimeout(number, effects);
+        calls.onTimeout(number, this::whyLate, effects);
         startWaiting(effects); // The next call may need no turn.
+    }
+
+    private Reason whyLate(Call call) {
+        return queue.holdsUnsent(call) && session.isOverloaded() ? Reason.OVERLOADED : Reason.TIMEOUT;
     }
 
     /** A request that has a number stays, because later ones wait for it. But it is not repeated, and its result is not fetched. */

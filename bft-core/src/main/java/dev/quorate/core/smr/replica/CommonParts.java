@@ -9,6 +9,7 @@ import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.InTransit;
 import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Readings;
+import dev.quorate.core.smr.ServiceTimes;
 import dev.quorate.core.smr.Window;
 import dev.quorate.core.smr.checkpoint.Checkpoints;
 import dev.quorate.core.smr.execution.EpochEnd;
@@ -30,6 +31,10 @@ public class CommonParts {
 
     public SessionTable sessions(Limits limits) {
         return new SessionTable(limits);
+    }
+
+    public ServiceTimes serviceTimes(ClusterConfig config) {
+        return new ServiceTimes(config);
     }
 
     public ProtocolState protocolState(ClusterConfig config) {

@@ -149,7 +149,7 @@ public final class Departure {
                         ? timing
                         : new Carryover.Timing(
                                 keepsTimeout ? timing.doublings() : 0,
-                                next.usig().isPresent() ? timing.uiMillis() : 0,
+                                next.protocol() == config.protocol() ? timing.uiMillis() : 0,
                                 Optional.empty()),
                 parts.judge.carryover(),
                 parts.coolDown.carryover(),
@@ -159,7 +159,8 @@ public final class Departure {
                 parts.sessions.expired().carryover(),
                 parts.uploads.carryover().stream()
                         .filter(credit -> clients.contains(credit.client()))
-                        .toList());
+                        .toList(),
+                parts.serviceTimes.carryover(clients));
     }
 
     /** Takes over what the last epoch has {@linkplain #carryover carried over}. */
@@ -172,6 +173,7 @@ public final class Departure {
         parts.stateTransfer.inherit(carryover);
         carryover.expired().forEach(parts.sessions.expired()::keep);
         carryover.credits().forEach(parts.uploads::inherit);
+        parts.serviceTimes.inherit(carryover.serviceTimes());
     }
 
     /** The last state of the epoch is stable, and in the store of this replica. */

@@ -83,6 +83,11 @@ final class Pipeline {
         return Math.max(CongestionWindow.MIN_BYTES / 2, window.bytes() / Math.min(hops * batches, deepest));
     }
 
+    /** The shortest time in which a proposal was lately ordered. */
+    long bestNanos() {
+        return bestMillis * NANOS_PER_MILLI;
+    }
+
     /** How many proposals may ever be open. */
     int deepest() {
         return deepest;

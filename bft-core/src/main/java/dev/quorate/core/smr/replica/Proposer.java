@@ -33,6 +33,8 @@ public final class Proposer {
     /** More would cost a busy CPU more votes. With fewer, one batch could outlast the view timeout when a link narrows. */
     private static final int BATCHES_IN_WINDOW = 4;
 
+    private static final int HEARTBEATS_IN_TIMEOUT = 4;
+
     /** How a protocol orders a batch. */
     @FunctionalInterface
     public interface Ordering {
@@ -64,6 +66,7 @@ public final class Proposer {
     private final Respite respite;
 
     private SequenceNumber lastProposed = SequenceNumber.ZERO;
+    private long lastProposedTick;
     /** The position of the last marker that this replica proposed in this view, and how many positions it voids. */
     private SequenceNumber lastMarker = SequenceNumber.ZERO;
 
@@ -102,6 +105,7 @@ public final class Proposer {
         asked = null;
         lastRejoin = Optional.empty();
         pipeline.startOver();
+        parts.ahead.retain(parts.execution.executed(), parts.execution.scheduled());
     }
 
     /** Proposes whatever waits, in the order of priority, as far as the pipeline and the window reach. */
@@ -113,6 +117,7 @@ public final class Proposer {
         proposeRequests(checkpoint.isAfter(lastProposed));
         padUpTo(checkpoint);
         proposePulse();
+        proposeHeartbeat();
     }
 
     private void proposeOwnBatch() {
@@ -158,6 +163,7 @@ public final class Proposer {
         int fullBytes = fullBytes();
         while (parts.pool.hasReady()
                 && pipeline.hasRoom()
+                && parts.ahead.hasRoom()
                 && !respite.isRunning()
                 && reachCapacity(pipeline.deepest())
                 && (mayPropose(depth) || (mayFill() && fullBytes < maxBytes && parts.pool.hasReady(fullBytes)))) {
@@ -165,7 +171,8 @@ public final class Proposer {
             List<Verified<Request>> requests = parts.pool.nextBatch(
                     maxRequests,
                     (int) Math.min(fullBytes, room),
-                    (client, bytes) -> bytes > room || holdsBack(client, bytes));
+                    (client, bytes) -> bytes > room || holdsBack(client, bytes),
+                    request -> parts.ahead.tryAdd(lastProposed.next(), request));
             if (requests.isEmpty()) {
                 parts.windDown.onHeldBack();
                 return;
@@ -196,8 +203,19 @@ public final class Proposer {
         }
     }
 
+    /** A primary that waits for its service must not seem silent to backups whose services are quicker. */
+    private void proposeHeartbeat() {
+        if (parts.readings.ticks() - lastProposedTick > parts.synchronizer.timeoutTicks() / HEARTBEATS_IN_TIMEOUT
+                && parts.pool.hasReady()
+                && parts.execution.scheduled().isAfter(parts.execution.executed())
+                && !parts.budget.excusesWaiting()
+                && mayPropose(1)) {
+            propose(Batches.nullBatch());
+        }
+    }
+
     private boolean holdsBack(ClientId client, long bytes) {
-        if (parts.blocking.holdsBack(client, bytes)) {
+        if (parts.ahead.holdsBack(client) || parts.blocking.holdsBack(client, bytes)) {
             return true;
         }
         // The primary's vote for the open one would wait behind this one, and backups allow for the time of only one.
@@ -272,6 +290,8 @@ public final class Proposer {
         if (mayFill()) {
             propose(requests, event.prediction());
             proposeWaiting();
+        } else {
+            parts.ahead.retain(parts.execution.executed(), lastProposed);
         }
     }
 
@@ -289,6 +309,7 @@ public final class Proposer {
     private void propose(Batch batch) {
         SequenceNumber at = lastProposed.next();
         lastProposed = parts.window.endOf(at, batch.digest());
+        lastProposedTick = parts.readings.ticks();
         if (batch.isMarker()) {
             lastMarker = at;
             voided = lastProposed.value() - at.value();

@@ -1,5 +1,6 @@
 package dev.quorate.core.smr.request;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
@@ -7,6 +8,7 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Reservation;
 import dev.quorate.core.smr.CongestionWindow;
+import dev.quorate.core.smr.ServiceTimes;
 import dev.quorate.core.smr.Throughput;
 import dev.quorate.core.smr.state.SessionTable;
 import java.util.LinkedHashMap;
@@ -31,6 +33,9 @@ import java.util.function.Predicate;
  * {@code clientRetryMillis}. A reservation that has not been repeated for 10 times {@code clientRetryMillis} is answered, but
  * counts against no limit.
  *
+ * <p>A slow service is treated like a thin link: a call {@linkplain ServiceTimes#weight weighs} at least what the link would carry in
+ * its time, and the pool is also long if it holds twice {@code clientRetryMillis} of work.
+ *
  * <p>Bound: for each client, two reservations and two open turns for each of {@code S_c} sessions.
  */
 public final class AdmissionQueue {
@@ -43,6 +48,7 @@ public final class AdmissionQueue {
 
     private final RequestPool pool;
     private final SessionTable sessions;
+    private final ServiceTimes times;
     private final Throughput throughput;
     private final int turnsPerClient;
     private final long largest;
@@ -61,10 +67,14 @@ public final class AdmissionQueue {
     private boolean isPrimary;
     private boolean hasOldRequests;
 
-    public AdmissionQueue(ClusterConfig config, RequestPool pool, SessionTable sessions) {
+    /** The weight of the service's time for the pool as of the last tick, and for the turns granted since. */
+    private long workWeight;
+
+    public AdmissionQueue(ClusterConfig config, RequestPool pool, SessionTable sessions, ServiceTimes times) {
         Limits limits = config.limits();
         this.pool = pool;
         this.sessions = sessions;
+        this.times = times;
         this.throughput = new Throughput(limits, config.n());
         this.turnsPerClient = 2 * limits.get(Limit.SESSIONS_PER_CLIENT);
         this.largest = Math.max(limits.get(Limit.MAX_OPERATION_BYTES), CongestionWindow.MIN_BYTES);
@@ -124,7 +134,7 @@ public final class AdmissionQueue {
     private Optional<RequestId> grant() {
         open.close(this::hasArrived);
         boolean hasQueue = hasQueue();
-        boolean isFree = isPrimary && !(hasQueue && isLong());
+        boolean isFree = isPrimary && !isCongested(hasQueue);
         RequestId question = first(hasQueue);
         while (question != null && hasArrived(reservationOf(question).request())) {
             // A turn that others have given counts here too, or the rates of all replicas would add up.
@@ -142,6 +152,7 @@ public final class AdmissionQueue {
         }
         if (isPrimary) {
             open.add(reservationOf(question).request(), bytes(question));
+            workWeight += workOf(question.client(), 1);
         }
         return take(question, cost);
     }
@@ -179,7 +190,16 @@ public final class AdmissionQueue {
     }
 
     private long bytes(RequestId question) {
-        return Math.min(reservationOf(question).bytes(), largest) + Limits.REQUEST_OVERHEAD;
+        return weigh(question.client(), Math.min(reservationOf(question).bytes(), largest) + Limits.REQUEST_OVERHEAD);
+    }
+
+    private long weigh(ClientId client, long bytes) {
+        return Math.max(bytes, Math.min(largest, times.weight(client)));
+    }
+
+    /** No client can make the pool long by itself. */
+    private long workOf(ClientId client, int calls) {
+        return Math.min(calls * times.weight(client), burst() / 2);
     }
 
     private boolean hasArrived(RequestId request) {
@@ -214,8 +234,11 @@ public final class AdmissionQueue {
     public void onScheduled(List<Request> requests) {
         long bytes = requests.stream().mapToLong(Request::weight).sum();
         throughput.add(bytes);
-        if (!waiting.isEmpty() && hasQueue() && isLong()) {
-            credit += bytes * queue.clients() / (queue.clients() + pool.clients()) / 2;
+        if (!waiting.isEmpty() && isCongested(hasQueue())) {
+            long weight = requests.stream()
+                    .mapToLong(request -> weigh(request.client(), request.weight()))
+                    .sum();
+            credit += weight * queue.clients() / (queue.clients() + pool.clients()) / 2;
         }
     }
 
@@ -231,12 +254,20 @@ public final class AdmissionQueue {
         open.onTick();
         isPrimary = isActivePrimary;
         hasOldRequests = isPrimary && pool.waits().anyMatch(wait -> wait.ticks() > retryTicks);
+        workWeight = 0;
+        if (isPrimary) {
+            pool.orderableCalls().forEach((client, calls) -> workWeight += workOf(client, calls));
+        }
         credit += isPrimary ? 0 : throughput.floorPerTick() / 2;
     }
 
     /** Half of a long pool, or one request of the largest size. */
     private long mostCounted() {
         return Math.max(largest + 2 * Limits.REQUEST_OVERHEAD, throughput.recentBytes() / 2);
+    }
+
+    private boolean isCongested(boolean hasQueue) {
+        return workWeight > burst() || (hasQueue && isLong());
     }
 
     private boolean isLong() {

@@ -10,11 +10,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.ToLongFunction;
 
 /**
  * Decides whose bytes go next, by weighted fair queueing (Demers, Keshav and Shenker 1989). Clients that have
  * requests waiting get the same number of bytes, however many sessions they use. The sessions of one client take turns. A small
- * request passes the large ones of other clients.
+ * request passes the large ones of other clients. A request that keeps the service busy for long weighs more than its bytes.
  *
  * <p>Bound: one entry for each client of the configuration, and one for each session that waits.
  *
@@ -35,8 +36,13 @@ final class FairQueue<S> {
         private Client(ClientId id) {
             this.id = id;
         }
+
+        private long nextBytes() {
+            return sessions.values().iterator().next();
+        }
     }
 
+    private final ToLongFunction<ClientId> leastWeight;
     private final Map<ClientId, Client> clients = new TreeMap<>();
     /** The clients that have sessions. */
     private final NavigableSet<Client> queue = new TreeSet<>(
@@ -44,6 +50,18 @@ final class FairQueue<S> {
 
     private long virtualTime;
     private long lastTicket;
+
+    FairQueue() {
+        this(client -> 0);
+    }
+
+    FairQueue(ToLongFunction<ClientId> leastWeight) {
+        this.leastWeight = leastWeight;
+    }
+
+    private long weigh(ClientId id, long bytes) {
+        return bytes == 0 ? 0 : Math.max(bytes, leastWeight.applyAsLong(id));
+    }
 
     boolean isEmpty() {
         return queue.isEmpty();
@@ -60,7 +78,7 @@ final class FairQueue<S> {
 
     private void enqueue(Client client) {
         if (!client.sessions.isEmpty()) {
-            client.finish = client.start + client.sessions.values().iterator().next();
+            client.finish = client.start + weigh(client.id, client.nextBytes());
             client.ticket = ++lastTicket;
             queue.add(client);
         }
@@ -91,7 +109,7 @@ final class FairQueue<S> {
      */
     S first(BiPredicate<ClientId, Long> isHeldBack) {
         for (Client client : queue) {
-            if (!isHeldBack.test(client.id, client.finish - client.start)) {
+            if (!isHeldBack.test(client.id, client.nextBytes())) {
                 return client.sessions.keySet().iterator().next();
             }
         }
@@ -104,8 +122,9 @@ final class FairQueue<S> {
         if (!queue.first().id.equals(id)) {
             virtualTime = Math.max(virtualTime, client.start); // Clients that are passed over must not slow the clock.
         }
-        client.start = Math.max(client.start + bytes, virtualTime);
-        virtualTime += bytes / queue.size();
+        long weight = weigh(id, bytes);
+        client.start = Math.max(client.start + weight, virtualTime);
+        virtualTime += weight / queue.size();
         remove(id, session);
     }
 }

@@ -317,6 +317,10 @@ class DownloadsTest {
         client.invokesAll(2, "b", "c").whatever();
         for (int number = 2; number < 4; number++) {
             offer(0, MessageType.REPLY, new RequestId(ClientSteps.SELF, ClientSteps.SESSION, number), 100_000);
+            client.repliesByDigest(1, number, "x")
+                    .whatever()
+                    .repliesByDigest(2, number, "x")
+                    .whatever();
         }
         fetchesAfter(7_000);
         client.invokes(4, "d").whatever();

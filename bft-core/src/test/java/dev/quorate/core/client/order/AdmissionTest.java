@@ -138,7 +138,7 @@ class AdmissionTest {
 
     @Test
     void aSmallCallStartsWhenTheBulkBeforeItExpires() {
-        client.invokes(3, "a").whatever();
+        client.waits(6_000).whatever().invokes(3, "a").whatever();
         client.timerFires(-2).fails(2, Reason.TIMEOUT).sends(0, 2, "a");
     }
 

@@ -8,6 +8,7 @@ import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.client.ClientSteps;
 import dev.quorate.core.client.ClientTimer;
 import dev.quorate.core.message.Request;
+import dev.quorate.core.message.Reservation;
 import dev.quorate.core.smr.CongestionWindow;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -267,7 +269,7 @@ class OverloadTest {
     }
 
     /**
-     * Request 1 fills the window. Invocations 2 to 4 wait for {@code millis}, and then 2 and 3 start. After another
+     * Request 1 fills the window. Invocations 2 to 4 wait for {@code millis}, and then as many start as the latency allows. After another
      * {@code later}, invocations 5 and 6 make the queue as long as before.
      */
     private void queueAfter(long millis, long later) {
@@ -276,11 +278,67 @@ class OverloadTest {
         client.invokesAll(5, LARGE, LARGE).whatever();
     }
 
+    private void invokeSmall(int count) {
+        client.invokesAll(1, Collections.nCopies(count, "a").toArray(String[]::new))
+                .whatever();
+    }
+
+    @Test
+    void onlyAsManyCallsStartAsEndWithinAThirdOfTheTimeout() {
+        invokeSmall(200);
+        assertThat(inFlight()).hasSize(64);
+
+        client.waits(4_000).whatever();
+        LongStream.rangeClosed(1, 64).forEach(request -> answer(request).whatever());
+        assertThat(inFlight()).hasSizeBetween(40, 64 * 10 / 3 / 4);
+    }
+
+    @Test
+    void aWithheldResultTakesNoRoomInAWindowOfOne() {
+        client.invokes(1, "a").whatever().waits(1_700).whatever();
+        client.repliesByDigest(1, 1, "A").whatever().repliesByDigest(2, 1, "A").whatever();
+
+        client.invokes(2, "b");
+        assertThat(sent()).contains(2L);
+    }
+
+    @Test
+    void noCallStartsBehindALateOne() {
+        invokeSmall(1);
+        client.waits(3_400).whatever().invokes(2, "b");
+        assertThat(sent()).isEmpty();
+
+        answer(1);
+        assertThat(sent()).containsExactly(2L);
+    }
+
+    @Test
+    void aCallThatWasNeverSentTimesOutInAnOutage() {
+        invokeSmall(1);
+        client.waits(3_400).whatever().invokes(2, "b").whatever();
+
+        client.waits(10_000).whatever().timerFires(-2).fails(2, Reason.TIMEOUT);
+    }
+
+    @Test
+    void afterAVerySlowCallEvenASmallOneWaitsForItsTurnAndIsRefusedIfThatDoesNotCome() {
+        client.showsReservations();
+        invokeSmall(1);
+        client.waits(5_100).whatever();
+        answer(1).whatever().invokes(2, "b");
+        assertThat(ClientSteps.messagesIn(client.take(), Request.class))
+                .singleElement()
+                .matches(question -> Reservation.in(question).isPresent());
+
+        client.waits(10_000).whatever().timerFires(-2).fails(2, Reason.OVERLOADED);
+    }
+
     @Test
     void anInvocationThatWouldMissItsDeadlineIsRefusedInFavourOfANewOne() {
         queueAfter(8_776, 100); // A call takes 100 ms, and the margin is a quarter of that and a second.
         answer(2).stopsTimer(-2).completes(2, "A");
-        client.stopsTimer(-4).fails(4, Reason.OVERLOADED).sends(0, 4, LARGE);
+        client.stopsTimer(-3).fails(3, Reason.OVERLOADED);
+        client.stopsTimer(-4).fails(4, Reason.OVERLOADED).sends(0, 3, LARGE);
         client.whatever().timerFires(-4).nothingElse();
     }
 

@@ -93,11 +93,12 @@ class ExecutionTest extends TestParts {
     void aRequestThatWasSkippedIsProposedAgain() {
         waits(request(0, 1, 1));
         waits(request(0, 1, 2));
-        parts.pool.nextBatch(2, 1000, (held, size) -> false);
+        parts.pool.nextBatch(2, 1000, (held, size) -> false, any -> true);
 
         schedule(batch(2));
 
-        assertThat(parts.pool.nextBatch(2, 1000, (held, size) -> false)).hasSize(2);
+        assertThat(parts.pool.nextBatch(2, 1000, (held, size) -> false, any -> true))
+                .hasSize(2);
     }
 
     @Test

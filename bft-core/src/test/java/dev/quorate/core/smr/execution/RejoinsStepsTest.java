@@ -281,7 +281,8 @@ class RejoinsStepsTest extends TestParts {
                 0,
                 none.chunks(),
                 List.of(),
-                List.of()));
+                List.of(),
+                Map.of()));
         parts.rejoins.restore(new TreeMap<>(Map.of(2, seq(4))));
         parts.rejoins.onRejoin(rejoin(2, NONCE));
 
@@ -338,6 +339,14 @@ class RejoinsStepsTest extends TestParts {
     private void inherit(Carryover.Ends ends) {
         Carryover none = Carryover.NONE;
         bare.inherit(new Carryover(
-                none.timing(), none.judging(), none.coolDown(), ends, 0, none.chunks(), List.of(), List.of()));
+                none.timing(),
+                none.judging(),
+                none.coolDown(),
+                ends,
+                0,
+                none.chunks(),
+                List.of(),
+                List.of(),
+                Map.of()));
     }
 }

@@ -7,6 +7,7 @@ import dev.quorate.core.smr.TestParts;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -27,7 +28,8 @@ class RenewalDelayTest extends TestParts {
                 0,
                 none.chunks(),
                 List.of(),
-                List.of()));
+                List.of(),
+                Map.of()));
 
         repeat(ticks - 1, delay::onTick);
         assertThat(delay.permits(id(2))).isFalse();

@@ -8,6 +8,7 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,7 +57,8 @@ class CoolDownTest extends TestParts {
                 0,
                 new TreeMap<>(),
                 List.of(),
-                List.of());
+                List.of(),
+                Map.of());
         bare.inherit(last);
         assertThat(parts.coolDown.carryover()).isEqualTo(last.coolDown());
         assertThat(parts.judge.carryover()).isEqualTo(last.judging());

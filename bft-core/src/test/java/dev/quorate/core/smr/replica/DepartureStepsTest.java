@@ -16,6 +16,7 @@ import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.KnownClients;
 import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Step;
@@ -30,7 +31,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -78,6 +82,7 @@ class DepartureStepsTest extends TestParts {
         assertThat(step(departure::onTick).effects()).isEmpty();
 
         Event.Recovered memory = ends().get(0).memory();
+        Set<ClientId> clients = IntStream.range(0, 4).mapToObj(ClientId::new).collect(Collectors.toSet());
         assertThat(memory)
                 .isEqualTo(new Event.Recovered(
                         new TreeMap<>(),
@@ -93,7 +98,10 @@ class DepartureStepsTest extends TestParts {
                                 0,
                                 learned.chunks(),
                                 List.of(),
-                                List.of())));
+                                List.of(),
+                                new KnownClients.Pbft()
+                                        .serviceTimes(keys.config())
+                                        .carryover(clients))));
         assertThat(memory.at()).isEqualTo(seq(0));
         assertThat(departure.isDone()).isTrue();
     }
@@ -110,7 +118,8 @@ class DepartureStepsTest extends TestParts {
                 0,
                 none.chunks(),
                 List.of(),
-                List.of(credit, new Carryover.Credit(new ClientId(999), 7, 100, Optional.empty()))));
+                List.of(credit, new Carryover.Credit(new ClientId(999), 7, 100, Optional.empty())),
+                Map.of()));
         step(() -> departure.onHandover(handover(renewal)));
         step(departure::onTick);
 

@@ -47,7 +47,8 @@ class LaggardsTest extends TestParts {
                 epochsWithLaggard,
                 none.chunks(),
                 List.of(),
-                List.of()));
+                List.of(),
+                Map.of()));
         shows(0, 4);
         shows(3, 3);
     }

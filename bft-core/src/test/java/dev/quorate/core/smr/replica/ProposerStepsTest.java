@@ -12,6 +12,7 @@ import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.KnownClients;
 import dev.quorate.core.smr.Step;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.core.wire.Batches;
@@ -49,7 +50,8 @@ class ProposerStepsTest extends TestParts {
     }
 
     private void lead(TestCluster cluster) {
-        primary = new BareReplica(cluster.config(), id(0), cluster.replicaSealer(0), new CommonParts(), view -> {})
+        primary = new BareReplica(
+                        cluster.config(), id(0), cluster.replicaSealer(0), new KnownClients.Pbft(), view -> {})
                 .parts();
         proposer = new Proposer(primary, false, bytes, ordering);
         primary.readings.onStarted(new Event.Started(Unsigned.ROOT.toBytes()));
@@ -138,7 +140,7 @@ class ProposerStepsTest extends TestParts {
     /** Each proposal takes one status interval, and a timer is always due. */
     @Test
     void pulsesDoNotProlongARespite() {
-        use(keys.in(keys.config().withLimits(Limits.defaults())), new CommonParts());
+        use(keys.in(keys.config().withLimits(Limits.defaults())), new KnownClients.Pbft());
         parts.synchronizer.enter(new View(1));
         Event.Started started = new Event.Started(Unsigned.ROOT.toBytes(), true);
         parts.readings.onStarted(started);

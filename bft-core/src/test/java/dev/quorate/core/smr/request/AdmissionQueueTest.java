@@ -7,6 +7,7 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Reservation;
+import dev.quorate.core.smr.ServiceTimes;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
@@ -26,7 +27,8 @@ class AdmissionQueueTest extends TestParts {
     /** The client whose reservations are for repetitions. */
     private static final int REPEATER = 2;
 
-    private final AdmissionQueue queue = new AdmissionQueue(keys.config(), parts.pool, parts.sessions);
+    private final ServiceTimes times = new ServiceTimes(keys.config());
+    private final AdmissionQueue queue = new AdmissionQueue(keys.config(), parts.pool, parts.sessions, times);
 
     private long carriedBytes;
 
@@ -50,6 +52,29 @@ class AdmissionQueueTest extends TestParts {
             queue.onTick(isPrimary, carriedBytes);
         });
         return admitted();
+    }
+
+    private void reserveSmallCallsThatTake(int millis) {
+        for (int client : new int[] {0, 1, 3}) {
+            times.add(new ClientId(client), millis * 1_000_000L, 1);
+            LongStream.rangeClosed(1, 16).forEach(session -> reserve(client, session, 1, 100));
+        }
+    }
+
+    @Test
+    void aPrimaryAdmitsAboutASecondOfItsServicesTime() {
+        admittedAfter(1, true);
+        reserveSmallCallsThatTake(100);
+
+        assertThat(admitted()).hasSizeBetween(8, 12);
+    }
+
+    @Test
+    void aBackupAdmitsHalfOfWhatItsServiceCanDo() {
+        reserveSmallCallsThatTake(100);
+        admitted();
+
+        assertThat(admittedAfter(40, false)).hasSizeBetween(19, 21);
     }
 
     /** Client 3 reserves all that it may, and uses up the savings. */
@@ -222,7 +247,7 @@ class AdmissionQueueTest extends TestParts {
     void proposalsInFlightDoNotFillThePrimarysPool() {
         offerLarge(1);
         offerLarge(2);
-        parts.pool.nextBatch(2, Integer.MAX_VALUE, (held, size) -> false);
+        parts.pool.nextBatch(2, Integer.MAX_VALUE, (held, size) -> false, any -> true);
         admittedAfter(6, true);
         reserveOnce(20, BYTES);
         assertThat(admitted()).hasSize(4);

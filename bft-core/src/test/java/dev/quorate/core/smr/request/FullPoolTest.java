@@ -96,12 +96,13 @@ class FullPoolTest extends TestParts {
     @Test
     void aDisplacedRequestIsNotProposed() {
         fill(0, 1, 1, 2, 3);
-        assertThat(pool.nextBatch(16, Integer.MAX_VALUE, (held, size) -> false)).hasSize(15);
+        assertThat(pool.nextBatch(16, Integer.MAX_VALUE, (held, size) -> false, any -> true))
+                .hasSize(15);
         fill(0, 1, 4);
 
         fill(4, 1, 1);
 
-        assertThat(pool.nextBatch(16, Integer.MAX_VALUE, (held, size) -> false).stream()
+        assertThat(pool.nextBatch(16, Integer.MAX_VALUE, (held, size) -> false, any -> true).stream()
                         .map(Verified::message))
                 .containsExactly(request(4, 1, 1).message());
     }

@@ -54,7 +54,8 @@ class RequestPoolStepsTest extends TestParts {
         assertThat(pool.offer(request(0, 2, 2), 0)).isEqualTo(Offer.REFUSED);
         assertThat(pool.offer(half(2, 1), 0)).isEqualTo(Offer.ADDED);
 
-        assertThat(pool.nextBatch(9, 1 << 20, (held, size) -> false)).containsExactly(half(1, 1), half(2, 1));
+        assertThat(pool.nextBatch(9, 1 << 20, (held, size) -> false, any -> true))
+                .containsExactly(half(1, 1), half(2, 1));
         assertThat(pool.offer(request(0, 1, 2), 0)).isEqualTo(Offer.REFUSED);
     }
 
@@ -66,7 +67,7 @@ class RequestPoolStepsTest extends TestParts {
         pool.offer(half(2, 1), 0);
 
         assertThat(pool.size()).isEqualTo(2);
-        assertThat(pool.nextBatch(9, half(1, 1).frame().length(), (held, size) -> false))
+        assertThat(pool.nextBatch(9, half(1, 1).frame().length(), (held, size) -> false, any -> true))
                 .containsExactly(half(1, 1));
     }
 
@@ -84,7 +85,7 @@ class RequestPoolStepsTest extends TestParts {
         settle(1, 1);
         pool.tick();
         assertThat(pool.oldestWaiting()).contains(new RequestPool.Wait(request(0, 1, 2), 1));
-        assertThat(pool.nextBatch(9, 1000, (held, size) -> false)).containsExactly(request(0, 1, 2));
+        assertThat(pool.nextBatch(9, 1000, (held, size) -> false, any -> true)).containsExactly(request(0, 1, 2));
     }
 
     @Test
@@ -118,13 +119,14 @@ class RequestPoolStepsTest extends TestParts {
     @Test
     void aProposedRequestIsProposedAgainOnlyIfItWasSkipped() {
         LongStream.of(1, 2, 3).forEach(number -> pool.offer(request(0, 1, number), 0));
-        assertThat(pool.nextBatch(9, 1 << 20, (held, size) -> false)).hasSize(3);
+        assertThat(pool.nextBatch(9, 1 << 20, (held, size) -> false, any -> true))
+                .hasSize(3);
 
         settle(1, 1);
         assertThat(pool.hasReady()).isFalse();
 
         settle(3, 1);
-        assertThat(pool.nextBatch(9, 1 << 20, (held, size) -> false))
+        assertThat(pool.nextBatch(9, 1 << 20, (held, size) -> false, any -> true))
                 .containsExactly(request(0, 1, 2), request(0, 1, 3));
     }
 

@@ -62,7 +62,7 @@ class RequestPoolTest {
             offer(client, 1, 1);
         }
         assertThat(next(3)).hasSize(3);
-        assertThat(pool.nextBatch(10, 1, (held, size) -> false)).hasSize(1);
+        assertThat(pool.nextBatch(10, 1, (held, size) -> false, any -> true)).hasSize(1);
     }
 
     @Test
@@ -172,7 +172,7 @@ class RequestPoolTest {
         for (long session = 1; session <= 16; session++) {
             assertThat(large.offer(request(0, session, 1, MIB), 0)).isEqualTo(ADDED);
         }
-        assertThat(large.nextBatch(100, Integer.MAX_VALUE, (held, size) -> false))
+        assertThat(large.nextBatch(100, Integer.MAX_VALUE, (held, size) -> false, any -> true))
                 .hasSize(16);
         assertThat(large.bytes()).isLessThanOrEqualTo(Limits.defaults().pendingBytesPerClient());
         assertThat(large.offer(request(0, 1, 2, MIB), 0)).isEqualTo(REFUSED);
@@ -219,7 +219,7 @@ class RequestPoolTest {
 
         assertThat(fifth(large, 1, 2)).isEqualTo(REFUSED);
         assertThat(fifth(large, 1, 1)).isEqualTo(ADDED);
-        assertThat(large.nextBatch(100, Integer.MAX_VALUE, (held, size) -> false))
+        assertThat(large.nextBatch(100, Integer.MAX_VALUE, (held, size) -> false, any -> true))
                 .hasSize(64);
     }
 
@@ -242,7 +242,7 @@ class RequestPoolTest {
         }
 
         long[] bytes = new long[2];
-        for (Verified<Request> request : large.nextBatch(48, Integer.MAX_VALUE, (held, size) -> false)) {
+        for (Verified<Request> request : large.nextBatch(48, Integer.MAX_VALUE, (held, size) -> false, any -> true)) {
             bytes[request.message().client().value()] += request.frame().length() + Limits.REQUEST_OVERHEAD;
         }
 
@@ -298,7 +298,7 @@ class RequestPoolTest {
     }
 
     private List<RequestId> next(int max) {
-        return pool.nextBatch(max, Integer.MAX_VALUE, (held, size) -> false).stream()
+        return pool.nextBatch(max, Integer.MAX_VALUE, (held, size) -> false, any -> true).stream()
                 .map(request -> request.message().id())
                 .toList();
     }
@@ -317,7 +317,8 @@ class RequestPoolTest {
         }
         int small = request(1, 1, 1, 1_000).frame().length() + Limits.REQUEST_OVERHEAD;
 
-        assertThat(large.nextBatch(21, Integer.MAX_VALUE, (held, size) -> false).indexOf(bulk))
+        assertThat(large.nextBatch(21, Integer.MAX_VALUE, (held, size) -> false, any -> true)
+                        .indexOf(bulk))
                 .isEqualTo((small + 9_000) / small);
     }
 }

@@ -1,0 +1,137 @@
+package dev.quorate.core.pbft;
+
+import static dev.quorate.core.pbft.Steps.TICK;
+import static dev.quorate.core.pbft.Steps.batch;
+import static dev.quorate.core.pbft.Steps.seq;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.map.ChangedKeys;
+import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.PrePrepare;
+import dev.quorate.core.message.ReqViewChange;
+import dev.quorate.core.message.Result;
+import dev.quorate.core.smr.Event;
+import dev.quorate.crypto.Bytes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A primary orders only a little ahead of its service, and backups allow for that only while their own service has work. */
+class SlowServiceStepsTest {
+    private Steps primary = Steps.withProbes(0);
+    private final List<Batch> proposed = new ArrayList<>();
+    private final int[] sent = new int[4];
+    private int executed;
+
+    /** Returns the sizes of the batches that the last step has proposed. */
+    private List<Integer> proposals() {
+        List<Batch> batches = primary.sent(PrePrepare.class).stream()
+                .map(proposal -> proposal.batch().orElseThrow())
+                .toList();
+        proposed.addAll(batches);
+        return batches.stream().map(batch -> batch.requests().size()).toList();
+    }
+
+    private List<Integer> send(int client, int calls) {
+        primary.gathering();
+        for (int i = 0; i < calls; i++) {
+            primary.on(primary.request(client, ++sent[client], "x")).whatever();
+        }
+        primary.drained();
+        return proposals();
+    }
+
+    /** Commits and executes the next batch, all of whose calls are one client's. */
+    private List<Integer> execute(long millisPerCall, long timerMillis) {
+        Batch batch = proposed.get(executed++);
+        primary.commits(executed, batch);
+        assertThat(proposals()).isEmpty();
+        int calls = batch.requests().size();
+        long timerNanos = Duration.ofMillis(timerMillis).toNanos();
+        long nanos = Duration.ofMillis(calls * millisPerCall).toNanos();
+        primary.on(new Event.Executed(
+                seq(executed),
+                Collections.nCopies(calls, Result.ok(Bytes.EMPTY)),
+                ChangedKeys.NONE,
+                false,
+                List.of(),
+                Event.NO_DEADLINE,
+                new Event.Spent(
+                        Map.of(batch.requests().get(0).client(), nanos, new ClientId(3), timerNanos), timerNanos)));
+        return proposals();
+    }
+
+    @Test
+    void aNewClientGetsASlowStart() {
+        assertThat(send(0, 100)).containsExactly(1);
+        assertThat(execute(0, 0)).containsExactly(9);
+        assertThat(execute(0, 0)).containsExactly(81);
+    }
+
+    @Test
+    void slowCallsWaitInThePool() {
+        send(0, 100);
+
+        assertThat(execute(20, 0)).containsExactly(3, 3, 3);
+        assertThat(execute(20, 0)).containsExactly(3);
+    }
+
+    @Test
+    void aNeighbourWaitsForOneCostlyCallAndHasABatchOfItsOwn() {
+        send(1, 1);
+        execute(0, 0);
+        send(0, 100);
+        assertThat(execute(2_000, 0)).containsExactly(1);
+        assertThat(send(1, 20)).isEmpty();
+
+        assertThat(execute(2_000, 0)).startsWith(9);
+        assertThat(proposed.get(3).requests())
+                .allMatch(request -> request.client().value() == 1);
+    }
+
+    @Test
+    void duringABacklogOfTimersEachBatchWaitsForTheLast() {
+        send(0, 1);
+        execute(0, 300);
+
+        assertThat(send(0, 1)).containsExactly(1);
+        assertThat(send(0, 1)).isEmpty();
+        assertThat(execute(0, 0)).containsExactly(1);
+    }
+
+    @Test
+    void aClientThatSeemsCheapGetsOnlyAPipelineAndOneBatchAhead() {
+        primary =
+                Steps.replica(0, Limits.defaults().with(Limit.PIPELINE_DEPTH, 2).with(Limit.MAX_BATCH_REQUESTS, 4));
+        send(0, 100);
+        for (int at = 1; at <= proposed.size(); at++) {
+            primary.commits(at, proposed.get(at - 1));
+            proposals();
+        }
+
+        assertThat(proposed).flatMap(Batch::requests).hasSize(12);
+    }
+
+    @Test
+    void aBackupCountsSilenceOnlyOnceItsOwnServiceHasRunDry() {
+        Steps backup = Steps.backup(1);
+        for (int at = 1; at <= 30; at++) {
+            backup.commits(at, batch(backup.request(0, at, "x"))).whatever();
+        }
+        backup.on(backup.request(1, 1, "waits")).whatever();
+
+        for (int at = 1; at <= 25; at++) {
+            assertThat(backup.executed(at, "y").whatever().on(TICK).sent(ReqViewChange.class))
+                    .isEmpty();
+        }
+        IntStream.rangeClosed(26, 30).forEach(at -> backup.executed(at, "y").whatever());
+        assertThat(backup.afterTicks(10).on(TICK).sent(ReqViewChange.class)).isNotEmpty();
+    }
+}
