@@ -36,8 +36,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The backups that the parties have made of their stopped replicas and sent to each other. One faulty party's file may lie. */
@@ -46,6 +49,7 @@ public final class Exchange {
     private final Workstation station;
     private final Randomness random;
     private final Map<ReplicaId, Path> honest = new TreeMap<>();
+    private final Set<SequenceNumber> forgedAt = new TreeSet<>();
     private Optional<Path> lie = Optional.empty();
     private ClusterConfig config;
 
@@ -161,6 +165,7 @@ public final class Exchange {
                 SequenceNumber at = new SequenceNumber(1
                         + random.between(
                                 truth.checkpoint().value(), truth.position().value()));
+                forgedAt.add(at);
                 Digest digest = random.chance(0.3) ? ReplayCheck.NONE : Digest.sha256(new byte[left]);
                 records.add(new LogEntry.Logged(
                         at,
@@ -174,8 +179,21 @@ public final class Exchange {
 
     /** Whether the list names the liar's file alone for some change. */
     boolean exposesLie(ChangedResults changes) {
-        return lie.filter(file -> changes.sources().containsValue(List.of(file)))
-                .isPresent();
+        return !listedByLiarAlone(changes).isEmpty();
+    }
+
+    /** The listed positions at which only the liar has made up results, although a stable checkpoint covers them. */
+    Set<SequenceNumber> invented(ChangedResults changes, SequenceNumber stable) {
+        Set<SequenceNumber> positions = listedByLiarAlone(changes);
+        positions.removeIf(at -> !forgedAt.contains(at) || at.isAfter(stable));
+        return positions;
+    }
+
+    private Set<SequenceNumber> listedByLiarAlone(ChangedResults changes) {
+        return changes.sources().entrySet().stream()
+                .filter(change -> lie.isPresent() && change.getValue().equals(List.of(lie.get())))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Returns false if the files have no lie. */

@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -121,10 +122,11 @@ public final class Parties {
                 Decision proposed = recovery.propose(terms);
                 revision = new Revision(
                         files.checkpoint(), station.replayed(), terms, proposed.changes(), recovery.unrecorded());
+                checkRecord(proposed.next(config), exchange.invented(recovery.changes(), files.stable()));
                 return proposed;
             }
         });
-        checkRecord(decision.next(config));
+
         world.note("decision", "operator", "decides " + terms + ", with changes at [" + decision.changes() + "]");
         reachIf(leavesOutBadCall && incident.isBadCallKeyed(), Situation.KEYED_CALL_REFUSED);
         reachIf(givesUp && !decision.changes().isEmpty(), Situation.RESULTS_GIVEN_UP);
@@ -133,16 +135,20 @@ public final class Parties {
         return decision.with(decision.signed().signedBy(config, signers));
     }
 
-    /** Checkers believe every result up to the recorded checkpoint. */
-    private void checkRecord(ClusterConfig next) {
+    /**
+     * Checkers believe every result up to the recorded checkpoint.
+     *
+     * @param invented the listed changes whose earlier results no replica has had
+     */
+    private void checkRecord(ClusterConfig next, Set<SequenceNumber> invented) {
+        SequenceNumber lastUnchanged = revision.lastUnchanged(invented);
         long believed = next.recoveries()
                 .checkpoint(config.epoch().number())
                 .map(SequenceNumber::value)
                 .orElse(Long.MAX_VALUE);
-        if (next.versions().has(Versions.Feature.RECORDED_RECOVERIES)
-                && believed > revision.lastUnchanged().value()) {
-            world.violated(new Violation(
-                    "recorded recovery", next.recoveries() + " hides changes after " + revision.lastUnchanged()));
+        if (next.versions().has(Versions.Feature.RECORDED_RECOVERIES) && believed > lastUnchanged.value()) {
+            world.violated(
+                    new Violation("recorded recovery", next.recoveries() + " hides changes after " + lastUnchanged));
         }
     }
 

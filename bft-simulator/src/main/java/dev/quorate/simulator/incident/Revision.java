@@ -6,6 +6,7 @@ import dev.quorate.core.NumberRanges;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.simulator.check.Observation;
 import java.util.List;
+import java.util.Set;
 
 /**
  * How a recovery or a restore has rewritten the end of the history.
@@ -26,9 +27,15 @@ public record Revision(
 
     /** The last position up to which every call has ended as it did before. */
     public SequenceNumber lastUnchanged() {
+        return lastUnchanged(Set.of());
+    }
+
+    /** The same, if the changes at these positions are not real. */
+    SequenceNumber lastUnchanged(Set<SequenceNumber> invented) {
         return batches.stream()
                 .map(Observation.Executed::sequenceNumber)
-                .takeWhile(at -> !changes.contains(at.value()) && !unrecorded.contains(at.value()))
+                .takeWhile(at ->
+                        (!changes.contains(at.value()) || invented.contains(at)) && !unrecorded.contains(at.value()))
                 .reduce(checkpoint, (earlier, later) -> later);
     }
 
