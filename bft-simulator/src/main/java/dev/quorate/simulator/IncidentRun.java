@@ -255,6 +255,7 @@ final class IncidentRun {
         Members members = new Members(
                 restored.config(), world.members().replicas(), world.members().clients());
         World next = new World(world.seed(), members, plan.timing(), keyring, code::deployed, world.journal());
+        next.advanceWallClocks(world.skippedNanos());
         history.checkersOf(restored.config()).forEach(next::check);
         // The end of such a fault would set its clock back to before the outage.
         RunPlan again = plan.with(draft -> draft.faults = plan.faults().stream()

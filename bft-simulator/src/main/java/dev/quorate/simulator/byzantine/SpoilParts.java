@@ -26,7 +26,7 @@ public final class SpoilParts implements Behaviour {
     @Override
     public List<Outgoing> send(Outgoing original, Adversary adversary) {
         return original.as(AnswerPart.class)
-                .filter(part -> !part.content().isEmpty())
+                .filter(part -> !part.content().isEmpty() && part.replica().equals(adversary.self()))
                 .map(part -> spoil(part, original, adversary))
                 .orElse(List.of(original));
     }
