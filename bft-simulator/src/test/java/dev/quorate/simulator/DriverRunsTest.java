@@ -94,7 +94,7 @@ final class DriverRunsTest {
     @Tag("long")
     void anIgnoredTimerFiresWithoutSimulatingAnHourOfSkew(Protocol protocol) {
         SimulationResult run = Seeds.of(only(protocol, Feature.TIMERS_AND_RECEIPTS))
-                .timely(SECOND)
+                .timely(1) // A pulse that is dropped before the last call would end the view, for that call's sake.
                 .withLiar(0, ByzantineKind.IGNORES_TIMERS)
                 .edited(draft -> draft.limits = draft.limits.with(Limit.MAX_CLOCK_SKEW, 3_600_000))
                 .firstReaching(Situation.CLOCK_WAIT_SKIPPED);
