@@ -280,12 +280,12 @@ public final class Rounds {
         boolean isBusy = takeFrom(urgent, most);
         isBusy |= takeFrom(normal, Math.max(1, most / 2));
         isBusy |= fireTimers();
-        
+
         if (isBusy) {
             // Signalled at the end of each round even if more work has arrived, as it always has under load.
             handle(new Event.Drained(host.wallClockMillis()));
- }
- applier.syncIfDue(host.nanoTime()); // The round may have waited for the signer.
+        }
+        applier.syncIfDue(host.nanoTime()); // The round may have waited for the signer.
     }
 
     /** Returns whether there was any work. */
