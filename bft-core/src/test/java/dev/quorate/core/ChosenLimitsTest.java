@@ -18,7 +18,8 @@ class ChosenLimitsTest {
 
     @Test
     void withLimitsDoesNotDropAChoice() throws Exception {
-        ClusterConfig first = ClusterFolder.create(dir.resolve("a"), ClusterFolder.Choices.of(Protocol.PBFT), FOUR, 1)
+        ClusterConfig first = ClusterFolder.create(
+                        dir.resolve("a"), ClusterFolder.Choices.of(Protocol.PBFT), FOUR, 1, Versions.FIRST)
                 .config();
         Limits none = first.limits().with(Limit.MAX_CALL_READS, 0);
 
