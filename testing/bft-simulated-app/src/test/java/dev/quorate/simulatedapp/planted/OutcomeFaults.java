@@ -167,7 +167,10 @@ final class OutcomeFaults {
             new PlantedFault(
                     Invariant.CALLS_END,
                     "a call has no deadline",
-                    new Edit("client/protocol/CallScheduler", "[[calls.onTimeout(number, effects);]]", ""),
+                    new Edit(
+                            "client/protocol/CallScheduler",
+                            "[[calls.onTimeout(number, this::whyLate, effects);]]",
+                            ""),
                     application(RARE_LIMITS)),
             new PlantedFault(
                     Invariant.KEYS_RUN_ONCE,
