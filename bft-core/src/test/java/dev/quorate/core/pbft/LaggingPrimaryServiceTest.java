@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A correct primary beside a backup whose service finishes each batch at once. */
 class LaggingPrimaryServiceTest {
-    private Steps primary = Steps.withProbes(0);
+    private final Steps primary = Steps.withProbes(0);
     private final Steps backup = Steps.backup(1);
     private final List<Batch> ordered = new ArrayList<>();
     private final int[] sent = new int[4];

@@ -59,10 +59,9 @@ class OwedRepliesTest {
         return new RequestId(new ClientId(0), session, number);
     }
 
-    private static Result stated(int bytes) {
+    private static Result stated() {
         Origin origin = new Origin(new SequenceNumber(1), 2, Instant.EPOCH, 4, Optional.empty());
-        return new Statement(origin, new ClientId(0), Digest.sha256(), Result.ok(Bytes.wrap(new byte[bytes])))
-                .toResult();
+        return new Statement(origin, new ClientId(0), Digest.sha256(), Result.ok(Bytes.EMPTY)).toResult();
     }
 
     private void execute(RequestId request, int at, Result result) {
@@ -84,8 +83,8 @@ class OwedRepliesTest {
         start(TestCluster.pbft(4).with(Limit.SESSIONS_PER_CLIENT, 1), isExternal);
         sessions.schedule(id(7, 1), new SequenceNumber(1));
         sessions.schedule(id(8, 1), new SequenceNumber(2));
-        sessions.complete(new SequenceNumber(1), List.of(id(7, 1)), List.of(stated(0)));
-        replies.executed(id(7, 1), stated(0), View.ZERO);
+        sessions.complete(new SequenceNumber(1), List.of(id(7, 1)), List.of(stated()));
+        replies.executed(id(7, 1), stated(), View.ZERO);
 
         assertThat(answered()).containsExactly(id(7, 1));
     }

@@ -104,7 +104,10 @@ class ReceiptSignaturesTest {
     @Test
     void aClientDisplacesOnlyItsOwnSignatures() {
         RequestId neighbour = execute(1, 1);
-        for (int number = 1; number <= 5; number++) {
+        RequestId oldest = execute(0, 1);
+        Result ofOldest = sessions.answer(oldest).orElseThrow();
+        signAll();
+        for (int number = 2; number <= 5; number++) {
             execute(0, number);
             signAll();
         }
@@ -112,5 +115,8 @@ class ReceiptSignaturesTest {
 
         assertThat(signAll()).containsExactly(neighbour);
         assertThat(signer.lengths()).hasSize(6);
+
+        replies.again(oldest, ofOldest, View.ZERO, false);
+        assertThat(signAll()).as("a remembered signature would be sent at once").isEmpty();
     }
 }
