@@ -112,7 +112,8 @@ public record ClusterFolder(Path path) {
 
     /**
      * Sets the versions of a cluster that has never been started. If the level allows it, client 0 may back up, calls get the
-     * default budget, and a small cluster takes fewer checkpoints. A limit at its plain default counts as unset here, since the file omits it.
+     * default budget, and a small cluster takes fewer checkpoints. A limit at its plain default counts as unset here,
+     * since the file omits it.
      */
     public void setVersions(Versions versions) throws IOException {
         DurableWrite.FOLDER_FILE.replace(

@@ -148,7 +148,7 @@ public enum Limit {
             0,
             64,
             "votes",
-            "PBFT votes that an external key signs at once; 0 for as many as need no more heap");
+            "PBFT votes that an external key signs at once; 0 for the most that need no extra heap");
 
     private final String configName;
     private final int defaultValue;

@@ -325,12 +325,12 @@ final class Run {
 
     private boolean outlastsSplitResult(BooleanSupplier advances) {
         Limits limits = cluster.config().limits();
-        Duration kept = limits.period(Limit.CLIENT_TIMEOUT);
-        if (!splitResults.exist() || kept.toSeconds() <= limits.get(Limit.KEPT_RESULT_SECONDS)) {
+        Duration timeout = limits.period(Limit.CLIENT_TIMEOUT);
+        if (!splitResults.exist() || timeout.toSeconds() <= limits.get(Limit.KEPT_RESULT_SECONDS)) {
             return false;
         }
         world.exempt(Exemption.SPLIT_RESULT);
-        return runUntil(world.now() + kept.toNanos(), advances);
+        return runUntil(world.now() + timeout.toNanos(), advances);
     }
 
     private Optional<Violation> requireServed(boolean served) {

@@ -3,11 +3,11 @@ package dev.quorate.core.driver;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Keeps fast reads from taking the service away from ordered calls. A read that is declined costs nothing, and its client has it ordered,
- * where clients take turns. All times are in nanoseconds, and none is an estimate.
+ * Keeps fast reads from starving ordered calls. Declining a read takes no service time. Its client then has it ordered, which shares
+ * the service fairly. All times are measured, in nanoseconds.
  *
- * <p>A read is declined if the reads ahead of it in the queue have used up the allowance. And if one read has kept a batch waiting
- * beyond the allowance, reads rest for as long again.
+ * <p>A read is declined if the reads ahead of it in the queue have used up the allowance. If a single read exceeds the allowance while
+ * a batch waits, further reads are declined for the length of the excess.
  */
 final class ReadShare {
     /** The moment at which a read joined the queue. */

@@ -280,7 +280,6 @@ public final class Rounds {
         boolean isBusy = takeFrom(urgent, most);
         isBusy |= takeFrom(normal, Math.max(1, most / 2));
         isBusy |= fireTimers();
-
         if (isBusy) {
             // Signalled at the end of each round even if more work has arrived, as it always has under load.
             handle(new Event.Drained(host.wallClockMillis()));

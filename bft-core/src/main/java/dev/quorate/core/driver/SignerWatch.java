@@ -33,7 +33,7 @@ final class SignerWatch {
         meter.useClock(nanoTime);
     }
 
-    /** Whether the thread has waited for the signer since the last {@link #poll}, for any length of time. */
+    /** Whether the signer has been used since the last {@link #poll}. If so, any amount of time may have passed. */
     boolean hasSigned() {
         return meter.count() != count;
     }

@@ -156,7 +156,7 @@ public final class ServiceRunner {
         clock = nanoTime;
     }
 
-    /** Those of the present epoch. */
+    /** The limits of the current epoch. */
     public Limits limits() {
         return rules.limits();
     }
@@ -491,7 +491,7 @@ public final class ServiceRunner {
         Operation operation = fastRead(effect.read().client(), effect.operation());
         onCall.accept(operation);
         running = new RunningCall(operation, true);
-        Event.ReadDone done = askService(effect.read(), operation);
+        Event.ReadDone done = askService(effect, operation);
         running = null;
         return maps.hasFault() ? decline(effect) : done;
     }
@@ -501,7 +501,8 @@ public final class ServiceRunner {
         return new Event.ReadDone(effect.read(), executed, Result.error(Result.Outcome.SERVICE_FAILED));
     }
 
-    private Event.ReadDone askService(RequestId id, Operation operation) {
+    private Event.ReadDone askService(Effect.Read effect, Operation operation) {
+        RequestId id = effect.read();
         try {
             ReadResult read = service.read(operation);
             SequenceNumber stamp = read.lastChanged().orElse(executed);
@@ -510,7 +511,7 @@ public final class ServiceRunner {
             }
             return new Event.ReadDone(id, stamp, result(read.value(), operation));
         } catch (UnsupportedOperationException e) {
-            return new Event.ReadDone(id, executed, Result.error(Result.Outcome.SERVICE_FAILED));
+            return decline(effect);
         } catch (OperationRefusedException e) {
             return new Event.ReadDone(id, executed, refused(e));
         } catch (Exception e) {

@@ -227,8 +227,8 @@ public sealed interface Event {
     /**
      * How long this replica's service has worked on a batch.
      *
-     * @param nanos for each client's calls and timers
-     * @param timerNanos the part of all that which went into timers
+     * @param nanos the time of each client's calls and timers
+     * @param timerNanos how much of the total was spent on timers
      */
     record Spent(Map<ClientId, Long> nanos, long timerNanos) {
         public static final Spent NOTHING = new Spent(Collections.emptySortedMap(), 0);

@@ -9,21 +9,21 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * How long each client's calls have recently taken this replica's service. A client that has not called yet is taken to be average.
- * Not replicated: the estimates decide only what is proposed and admitted when.
+ * How long each client's calls have recently taken this replica's service. A client without calls gets the overall mean.
+ * The estimates are not replicated: they affect only when requests are admitted and proposed.
  *
  * <p>Bound: one entry for each client of the configuration.
  */
 public final class ServiceTimes {
-    /** The mean covers about so many calls, or so much time if that is less. */
+    /** The mean covers about this many calls, or {@link #MEMORY_NANOS} of service time if that is less. */
     private static final int MEMORY_CALLS = 256;
 
     private static final long MEMORY_NANOS = Duration.ofSeconds(2).toNanos();
 
-    /** No call counts for more than so many times {@code clientRetryMillis}: the process may have been paused. */
+    /** No call counts for more than this multiple of {@code clientRetryMillis}, since the process may have been paused. */
     private static final int RETRIES_IN_LONGEST_CALL = 10;
 
-    /** Before the first call, so many are taken to fit into {@code clientRetryMillis}. */
+    /** The initial estimate is that this many calls fit into {@code clientRetryMillis}. */
     private static final int FIRST_CALLS_IN_A_RETRY = 512;
 
     /**
@@ -78,7 +78,7 @@ public final class ServiceTimes {
         return clients.getOrDefault(client, Usage.NONE).measured();
     }
 
-    /** The least weight of the client's next call in a queue of bytes: what the {@linkplain Throughput#floorPerTick floor} carries meanwhile. */
+    /** The expected time of the client's next call, converted to bytes at the {@linkplain Throughput#floorPerTick floor} rate. */
     public long weight(ClientId client) {
         return (long) (nanos(client) * bytesPerNano);
     }

@@ -34,7 +34,8 @@ import java.util.TreeMap;
  * Then {@code f+1} correct replicas must have asked for a higher view, and so have left for it.
  *
  * <p>The bound is the sum below. {@code T} is the
- * view timeout, including the time for eight UIs, or in PBFT eight signatures as slow as the plan ever makes them. After a view change, it is twice the longest time that any correct replica was
+ * view timeout, including the time for eight UIs, or in PBFT for eight of the plan's slowest signatures.
+ * After a view change, it is twice the longest time that any correct replica was
  * prepared to wait for its last NEW-VIEW. The first six terms use the slowest clock, and other clients' load excuses only
  * queueing time.
  *
@@ -243,7 +244,7 @@ public final class PrimaryReplacementChecker {
                 + 2 * ownWorkNanos(limits);
     }
 
-    /** A replica that has not signed since keeps its estimate. Two outages in a row pass for a signer's speed. */
+    /** The highest estimate of its signer that a replica can hold. It outlasts the fault, and two outages in a row look like a slow signer. */
     private long signatureNanos(Limits limits) {
         boolean failsTwice = plan.faults().stream()
                         .filter(fault -> fault.kind() == Fault.Kind.FAILING_SIGNER)

@@ -182,7 +182,7 @@ public final class Exchange {
         return !listedByLiarAlone(changes).isEmpty();
     }
 
-    /** The listed positions at which only the liar has made up results, although a stable checkpoint covers them. */
+    /** The positions up to the stable checkpoint that are listed as changed only because the liar forged their results. */
     Set<SequenceNumber> invented(ChangedResults changes, SequenceNumber stable) {
         Set<SequenceNumber> positions = listedByLiarAlone(changes);
         positions.removeIf(at -> !forgedAt.contains(at) || at.isAfter(stable));

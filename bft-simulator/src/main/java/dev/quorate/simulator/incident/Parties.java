@@ -126,7 +126,6 @@ public final class Parties {
                 return proposed;
             }
         });
-
         world.note("decision", "operator", "decides " + terms + ", with changes at [" + decision.changes() + "]");
         reachIf(leavesOutBadCall && incident.isBadCallKeyed(), Situation.KEYED_CALL_REFUSED);
         reachIf(givesUp && !decision.changes().isEmpty(), Situation.RESULTS_GIVEN_UP);

@@ -12,7 +12,7 @@ import dev.quorate.core.driver.Host;
  * @param maxDrainNanos until a round takes the events that have come
  * @param longestRound how many events a round takes at most: see {@link dev.quorate.core.driver.Host#longestRound}
  * @param extraSnapshotNanos what writing a snapshot takes besides, at every replica alike
- * @param callNanos what each call of an even client takes besides. Those of the others take a tenth
+ * @param callNanos the extra time of each call by an even-numbered client. Other clients' calls take a tenth of it
  */
 public record NodeTiming(
         long maxSyncNanos,

@@ -10,7 +10,11 @@ import java.util.function.ToLongFunction;
 public final class WorkTimes {
     private final Map<ReplicaId, Long> signatures = new TreeMap<>();
     private final Map<ReplicaId, Long> signersBackAt = new TreeMap<>();
-    private ToLongFunction<Operation> calls = call -> 0;
+    private ToLongFunction<Operation> calls;
+
+    WorkTimes(ToLongFunction<Operation> calls) {
+        this.calls = calls;
+    }
 
     /** Applies to timers and fast reads, too. */
     public void setCalls(ToLongFunction<Operation> nanos) {

@@ -45,7 +45,7 @@ public final class World {
     private final NodeTiming timing;
     private final CoreFactory cores;
     private final SimulatedUsigs usigs;
-    private final WorkTimes workTimes = new WorkTimes();
+    private final WorkTimes workTimes;
     private final Set<RequestId> changes = new HashSet<>();
     private final Supplier<? extends ReplicatedService> services;
     private final Scheduler scheduler = new Scheduler();
@@ -75,7 +75,7 @@ public final class World {
         this.seed = seed;
         this.members = members;
         this.timing = timing;
-        workTimes.setCalls(timing::nanosOf);
+        this.workTimes = new WorkTimes(timing::nanosOf);
         this.cores = cores;
         this.usigs = new SimulatedUsigs(members.replicas().size(), seed.stream("usigs"));
         this.services = services;

@@ -5,6 +5,7 @@ import static dev.quorate.simulator.steady.Figure.FAILED;
 import static dev.quorate.simulator.steady.Figure.RATE;
 import static dev.quorate.simulator.steady.Figure.SHARE;
 import static dev.quorate.simulator.steady.Figure.WAIT;
+import static dev.quorate.simulator.steady.SiteCases.NO_FAILURE;
 import static dev.quorate.simulator.steady.SiteCases.full;
 import static dev.quorate.simulator.steady.SiteCases.scripted;
 import static dev.quorate.simulator.steady.SiteCases.steady;
@@ -25,7 +26,6 @@ final class ClientCases {
     private static final int WATCHERS = 250;
     private static final int WRITES = 30;
     private static final int VALUE_BYTES = 1_300;
-    private static final Goal NO_FAILURE = FAILED.atMost(0);
     private static final Goal SENT_ONCE = COPIES.atMost(1.25);
 
     private ClientCases() {}

@@ -30,7 +30,7 @@ enum Scene {
             run.setFrameMillis(4);
         }
     },
-    /** The calls in flight are worth twice their timeout. */
+    /** Executing all calls in flight would take twice their timeout. */
     SLOW_SERVICE(Deployment.of(4, 2, 100).withDepth(512).withLinks(1_000, 1)) {
         @Override
         void prepare(SiteRun run) {

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 final class SiteCases {
     private static final int KIB = 1 << 10;
     private static final int BULK = 100 * KIB;
-    private static final Goal NO_FAILURE = FAILED.atMost(0);
+    static final Goal NO_FAILURE = FAILED.atMost(0);
     /** Three seconds of work for the primary's uplink. */
     private static final Deployment FULL = Deployment.of(4, 24, BULK);
 
@@ -286,7 +286,7 @@ final class SiteCases {
     }
 
     /** Just before a checkpoint, a view change has most to prove. */
-    static void killPrimary(SiteRun run) {
+    private static void killPrimary(SiteRun run) {
         run.awaitCheckpoint(-4);
         run.beginMeasurement();
         run.kill(run.testbed().primary());

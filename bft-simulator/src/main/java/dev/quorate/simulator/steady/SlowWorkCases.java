@@ -3,6 +3,7 @@ package dev.quorate.simulator.steady;
 import static dev.quorate.simulator.steady.Figure.GAP;
 import static dev.quorate.simulator.steady.Figure.SHARE;
 import static dev.quorate.simulator.steady.Figure.WAIT;
+import static dev.quorate.simulator.steady.SiteCases.NO_FAILURE;
 import static dev.quorate.simulator.steady.SiteCases.scripted;
 import static dev.quorate.simulator.steady.Testbed.MILLI;
 
@@ -16,7 +17,6 @@ import java.util.function.Consumer;
  */
 final class SlowWorkCases {
     private static final int CALL_BYTES = 100;
-    private static final Goal NO_FAILURE = Figure.FAILED.atMost(0);
     private static final Goal ALL_SERVED =
             new Goal("every client is served", run -> run.rates().stream().allMatch(rate -> rate > 0));
 

@@ -44,6 +44,19 @@ public final class CallTimes {
     /** The latest call has a weight of {@code 1/SMOOTHING} in the smoothed latency. */
     private static final int SMOOTHING = 4;
 
+    /**
+     * The latest of a series of samples, or 0 before the first.
+     *
+     * @param confirmed the shorter of the last two samples. One outage cannot have lengthened both
+     */
+    private record LastTwo(long last, long confirmed) {
+        static final LastTwo NONE = new LastTwo(0, 0);
+
+        LastTwo plus(long sample) {
+            return new LastTwo(sample, Math.min(last, sample));
+        }
+    }
+
     private long now;
 
     private long retry;
@@ -52,27 +65,20 @@ public final class CallTimes {
 
     private long usual;
     private long usualAt;
-    /** The latency of the last call in a series of non-overlapping calls; 0 if there is none. */
-    private long lastWait;
+    /** The latencies of a series of non-overlapping calls. The end of each one ends a <i>round</i>. */
+    private LastTwo waits = LastTwo.NONE;
 
     private long lastWaitEnded;
-    /** The shorter of the last two waits in that series. One outage cannot have lengthened both. */
-    private long confirmedWait;
-    /** The longest wait since the last call of that series ended, and in the round before. Calls that start together end far apart. */
+
+    /** The longest latency in the current round. Calls that start together may end far apart. */
     private long slowest;
 
-    private long slowestBefore;
-
-    /** The shorter of those two, when the last round ended. */
-    private long confirmedSlowest;
+    private LastTwo slowestOfRounds = LastTwo.NONE;
 
     /** The time that {@code n-f} replicas took to answer a query, which no primary can delay. */
     private Recent roundTrip;
 
-    private long lastRoundTrip;
-
-    /** The shorter of the last two, since one may span an outage. */
-    private long confirmedRoundTrip;
+    private LastTwo roundTrips = LastTwo.NONE;
 
     public void configure(ClusterConfig config) {
 
@@ -80,13 +86,10 @@ public final class CallTimes {
         timeout = config.limits().period(Limit.CLIENT_TIMEOUT).toNanos();
         longestRetry = Math.max(retry, timeout / 2);
         usual = 0;
-        lastWait = 0;
-        confirmedWait = 0;
+        waits = LastTwo.NONE;
         slowest = 0;
-        slowestBefore = 0;
-        confirmedSlowest = 0;
-        lastRoundTrip = 0;
-        confirmedRoundTrip = 0;
+        slowestOfRounds = LastTwo.NONE;
+        roundTrips = LastTwo.NONE;
         roundTrip = Recent.highest(2 * retry);
     }
 
@@ -113,12 +116,10 @@ public final class CallTimes {
 
     /** Records the time from a call's first transmission to its end, including any retransmissions. */
     public void onWait(long nanos) {
-        if (lastWait == 0 || nanos <= now - lastWaitEnded) {
-            confirmedWait = Math.min(lastWait, nanos);
-            lastWait = nanos;
+        if (waits.last() == 0 || nanos <= now - lastWaitEnded) {
+            waits = waits.plus(nanos);
             lastWaitEnded = now;
-            confirmedSlowest = Math.min(slowest, slowestBefore);
-            slowestBefore = slowest;
+            slowestOfRounds = slowestOfRounds.plus(slowest);
             slowest = 0;
         }
         slowest = Math.max(slowest, nanos);
@@ -126,8 +127,7 @@ public final class CallTimes {
 
     public void onRoundTrip(long nanos) {
         roundTrip.add(nanos, now);
-        confirmedRoundTrip = Math.min(lastRoundTrip, nanos);
-        lastRoundTrip = nanos;
+        roundTrips = roundTrips.plus(nanos);
     }
 
     /** When a call that is sent now should have ended, with a margin. One outage does not move this. */
@@ -141,13 +141,13 @@ public final class CallTimes {
     }
 
     private long expectedWait() {
-        return Math.max(confirmedWait, confirmedSlowest);
+        return Math.max(waits.confirmed(), slowestOfRounds.confirmed());
     }
 
     /** Like {@link #expectedEnd}, for a call that had to wait for its turn, which shows that the cluster is overloaded. */
     public long expectedEndAfterTurn() {
-        return now
-                + Math.max(timeout / 4, Math.min(confirmedWait > 0 ? confirmedWait : lastWait, timeout - timeout / 4));
+        long wait = waits.confirmed() > 0 ? waits.confirmed() : waits.last();
+        return now + Math.max(timeout / 4, Math.min(wait, timeout - timeout / 4));
     }
 
     /** The smoothed time of an ordered call; 0 if there was none lately. */
@@ -172,9 +172,9 @@ public final class CallTimes {
         return ROUND_TRIPS_IN_A_CALL * roundTrip.value(now).orElse(0);
     }
 
-    /** The part of the time since then which the links do not explain. Fewer calls would not shorten the rest. */
+    /** The time since {@code then}, less the round trips of a call, which fewer calls in flight would not shorten. */
     public long queuedSince(long then) {
-        return now - then - ROUND_TRIPS_IN_A_CALL * confirmedRoundTrip;
+        return now - then - ROUND_TRIPS_IN_A_CALL * roundTrips.confirmed();
     }
 
     /** The time up to which the interval between two retransmissions doubles. */
@@ -194,7 +194,7 @@ public final class CallTimes {
 
     /** Caps a timeout derived from samples. One sample may span an outage, so a long timeout requires two slow calls in a row. */
     private long credible(long measured) {
-        return Math.min(measured, Math.max(longestBackOff(), 2 * confirmedWait));
+        return Math.min(measured, Math.max(longestBackOff(), 2 * waits.confirmed()));
     }
 
     /** The timeout after which an unanswered call counts as lost. It is at least {@code clientRetryMillis}. */

@@ -110,7 +110,7 @@ final class Admission {
         usedAt = needsTurn(bytes) ? times.now() : usedAt;
     }
 
-    /** Tells overload from an outage: the session is being served, or waits for its turn among too many. */
+    /** Distinguishes overload from an outage: a call was executed recently, or the session is queued for a turn in a crowded cluster. */
     boolean isOverloaded() {
         return (servedAt.isPresent() && times.now() - servedAt.getAsLong() < times.timeout() / 2)
                 || (isCrowded

@@ -3,8 +3,8 @@ package dev.quorate.core.client.order;
 import dev.quorate.core.client.link.CallTimes;
 
 /**
- * Allows a session only as many requests in flight as the cluster executes within a third of their timeout, links aside. The congestion window counts
- * bytes, and so cannot see a slow service. All times are in nanoseconds.
+ * Limits a session to as many requests in flight as the cluster executes within a third of their timeout, not counting round trips.
+ * The congestion window counts bytes, so it cannot detect a slow service. All times are in nanoseconds.
  */
 final class CallWindow {
     private static final int TARGETS_IN_A_TIMEOUT = 3;
@@ -16,7 +16,7 @@ final class CallWindow {
         this.times = times;
     }
 
-    /** A request has been executed, with at most so many in flight, including itself. */
+    /** @param inFlight how many requests were in flight when this one was sent or executed, whichever is more, including itself */
     void onExecuted(Outstanding request, int inFlight) {
         long latency = times.queuedSince(request.firstSentAt);
         size = 2 * latency <= target() ? size + 1 : Math.max(1, Math.min(size + 1, inFlight * target() / latency));

@@ -230,12 +230,12 @@ public final class ClientSession {
                 : (int) (lastNumber - outstanding.oldest() + 1);
     }
 
-    /** How many requests may be in flight at the latency that they have had. */
+    /** How many requests may be in flight, given their recent latency. */
     public long maxCalls() {
         return Math.min(maxOutstanding, outstanding.maxCalls());
     }
 
-    /** Whether the replicas serve others, but not this session's queue. */
+    /** Whether calls wait because the cluster is overloaded, rather than down. */
     public boolean isOverloaded() {
         return admission.isOverloaded();
     }

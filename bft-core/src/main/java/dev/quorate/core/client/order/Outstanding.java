@@ -46,7 +46,7 @@ public final class Outstanding {
     long allowance;
 
     /** How many requests were outstanding when it was first sent, including itself. */
-    int companions;
+    int outstandingAtStart;
 
     State state = State.IN_FLIGHT;
     boolean wasResent;

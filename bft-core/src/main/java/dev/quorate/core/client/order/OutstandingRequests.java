@@ -171,7 +171,7 @@ final class OutstandingRequests {
         request.firstSentAt = times.now();
         request.sentAt = times.now();
         byNumber.put(request.id().number(), request);
-        request.companions = byNumber.size();
+        request.outstandingAtStart = byNumber.size();
     }
 
     /**
@@ -180,7 +180,7 @@ final class OutstandingRequests {
      */
     void onExecuted(Outstanding request, List<ClientEffect> effects) {
         if (request.state != State.EXECUTED && !request.id().isQuestion()) {
-            calls.onExecuted(request, Math.max(request.companions, size()));
+            calls.onExecuted(request, Math.max(request.outstandingAtStart, size()));
         }
         if (request.state == State.LOST) {
             lost.remove(request);

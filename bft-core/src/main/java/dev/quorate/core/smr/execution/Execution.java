@@ -179,6 +179,11 @@ public final class Execution {
         return executed;
     }
 
+    /** Whether the service has yet to finish a batch that it was given. */
+    public boolean isServiceBusy() {
+        return scheduled.isAfter(executed);
+    }
+
     /** The agreed time at the last position that was given to the service. */
     public long timeMillis() {
         return timeMillis;

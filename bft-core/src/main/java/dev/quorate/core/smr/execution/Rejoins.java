@@ -74,9 +74,8 @@ public final class Rejoins {
     private Sealer sealer;
 
     private boolean askedForUsig;
-    private boolean sentOwn;
 
-    /** Kept, because a signature may take longer than a status interval. Null before the first. */
+    /** The REJOIN that was last sent, or null. It is kept because signing may take longer than a status interval. */
     private Verified<Rejoin> sealedOwn;
 
     private boolean saidThatTooMany;
@@ -118,12 +117,11 @@ public final class Rejoins {
         }
         if (ownIncarnation > 0) {
             Rejoin own = new Rejoin(self, ownIncarnation, 0, ownNonce, ownUsig);
-            Verified<Rejoin> sealed =
-                    sealedOwn != null && sealedOwn.message().equals(own) ? sealedOwn : sealer.seal(own);
-            sealedOwn = sealed;
-            effects.add(new Effect.Broadcast(sealed));
-            sentOwn = true;
-            onRejoin(sealed);
+            if (sealedOwn == null || !sealedOwn.message().equals(own)) {
+                sealedOwn = sealer.seal(own);
+            }
+            effects.add(new Effect.Broadcast(sealedOwn));
+            onRejoin(sealedOwn);
             warnIfTooMany();
         } else if (!askedForUsig) {
             askedForUsig = true;
@@ -134,7 +132,7 @@ public final class Rejoins {
 
     /** Whether this replica's first REJOIN is still to come, and may take long, because it has to name a new USIG. */
     public boolean isRejoinDelayed() {
-        return !ownNonce.isEmpty() && config.usig().isPresent() && !sentOwn;
+        return !ownNonce.isEmpty() && config.usig().isPresent() && sealedOwn == null;
     }
 
     /** This replica has a new USIG. */

@@ -71,6 +71,6 @@ public final class CurrentMode implements Supplier<Mode> {
 
     /** @param moves whether something was executed in the status interval */
     void onTick(boolean moves) {
-        serviceIsBusy = !moves && execution.scheduled().isAfter(execution.executed());
+        serviceIsBusy = !moves && execution.isServiceBusy();
     }
 }

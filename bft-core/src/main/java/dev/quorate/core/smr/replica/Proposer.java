@@ -205,9 +205,9 @@ public final class Proposer {
 
     /** A primary that waits for its service must not seem silent to backups whose services are quicker. */
     private void proposeHeartbeat() {
-        if (parts.readings.ticks() - lastProposedTick > parts.synchronizer.timeoutTicks() / HEARTBEATS_IN_TIMEOUT
-                && parts.pool.hasReady()
-                && parts.execution.scheduled().isAfter(parts.execution.executed())
+        if (parts.pool.hasReady()
+                && parts.execution.isServiceBusy()
+                && parts.readings.ticks() - lastProposedTick > parts.synchronizer.timeoutTicks() / HEARTBEATS_IN_TIMEOUT
                 && !parts.budget.excusesWaiting()
                 && mayPropose(1)) {
             propose(Batches.nullBatch());

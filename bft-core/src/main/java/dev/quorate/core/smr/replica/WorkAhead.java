@@ -22,13 +22,13 @@ import java.util.function.BooleanSupplier;
  * <p>Bound: the calls of one window.
  */
 final class WorkAhead {
-    /** The service gets {@code clientRetryMillis} divided by this, which is half the time after which a call is slow. */
+    /** The <i>lead</i> is the work that is ordered ahead of the service: half the time after which a call counts as slow. */
     private static final int LEADS_IN_A_RETRY = 4;
 
-    /** Where UIs are scarce, each has to order more. */
+    /** While UIs are scarce, a batch holds this many leads, so that each UI orders more calls. */
     private static final int SCARCE_LEADS = 8;
 
-    /** Slow start: each measured call of a client allows it so many more ahead. */
+    /** Slow start: each measured call allows its client this many more calls ahead. */
     private static final int GROWTH = 8;
 
     private static final class Position {
@@ -41,14 +41,14 @@ final class WorkAhead {
     private final BooleanSupplier areUisScarce;
     private final long leadNanos;
 
-    /** What a client can have ahead whatever its calls seem to cost: a full pipeline, and one batch in the service. */
+    /** The most calls that a client can have ahead, however cheap they seem: a full pipeline, and one batch in the service. */
     private final long mostCalls;
 
     private final NavigableMap<SequenceNumber, Position> positions = new TreeMap<>();
     private final Map<ClientId, Integer> calls = new TreeMap<>();
     private long nanos;
 
-    /** What the timers of the last batch with calls or timers took. During a backlog, the next one fires as many. */
+    /** The time spent on timers in the last batch that ran the service. During a backlog, the next batch fires as many. */
     private long timerNanos;
 
     WorkAhead(Limits limits, ServiceTimes times, Pipeline pipeline, BooleanSupplier areUisScarce) {
@@ -72,7 +72,7 @@ final class WorkAhead {
         return calls.getOrDefault(client, 0) >= Math.min(mostCalls, 1 + GROWTH * times.measured(client));
     }
 
-    /** Adds a request to the batch that the primary makes, unless that has enough. Calls get at least as much time as timers. */
+    /** Adds a request to the primary's next batch, unless the batch holds enough work. Calls get at least as much time as timers. */
     boolean tryAdd(SequenceNumber at, Request request) {
         Position batch = positions.get(at);
         boolean fits = batch == null

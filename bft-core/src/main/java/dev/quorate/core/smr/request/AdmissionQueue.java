@@ -67,7 +67,7 @@ public final class AdmissionQueue {
     private boolean isPrimary;
     private boolean hasOldRequests;
 
-    /** The weight of the service's time for the pool as of the last tick, and for the turns granted since. */
+    /** The expected service time, in bytes, of the calls that were in the pool at the last tick or have been admitted since. */
     private long workWeight;
 
     public AdmissionQueue(ClusterConfig config, RequestPool pool, SessionTable sessions, ServiceTimes times) {

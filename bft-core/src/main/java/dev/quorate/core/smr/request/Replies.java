@@ -184,7 +184,7 @@ public final class Replies {
     }
 
     private void reply(RequestId request, Result result, boolean isWhole, View view) {
-        Answer answer = answer(request, result, isWhole);
+        Answer answer = toAnswer(request, result, isWhole);
         Optional<Bytes> signature = result.outcome() == Result.Outcome.STATED
                 ? signatures.signOrOwe(new ReceiptSignatures.Owed(request, isWhole), answer.digest())
                 : Optional.of(Bytes.EMPTY);
@@ -198,7 +198,7 @@ public final class Replies {
             RequestId request = owed.request();
             Optional<Result> kept = sessions.kept(request).filter(result -> result.outcome() == Result.Outcome.STATED);
             if (kept.isPresent()) {
-                Answer answer = answer(request, kept.get(), owed.isWhole());
+                Answer answer = toAnswer(request, kept.get(), owed.isWhole());
                 Bytes signature = signatures.sign(request.client(), answer.digest());
                 send(request, answer, sent -> new Reply(self, view, request, sent, signature));
                 break;
@@ -213,7 +213,7 @@ public final class Replies {
                 && readings.wallClockMillis() - result.value().unsafeBuffer().getLong() > lifetimeMillis;
     }
 
-    private Answer answer(RequestId request, Result result, boolean isWhole) {
+    private Answer toAnswer(RequestId request, Result result, boolean isWhole) {
         if (hasOldTime(result)) {
             return Answer.whole(Result.error(Result.Outcome.EXPIRED));
         }
@@ -234,10 +234,7 @@ public final class Replies {
         return Reply.chosen(request, config).equals(self);
     }
 
-    /** If the result has to be fetched, its digest follows the offer: the client's quorum should not wait for a transfer. */
     private void send(RequestId call, Answer answer, Function<Answer, ReplicaMessage> message) {
-        if (!uploads.send(call, message.apply(answer), () -> message.apply(answer.digestOnly()))) {
-            uploads.send(call, message.apply(answer.digestOnly()));
-        }
+        uploads.send(call, message.apply(answer), () -> message.apply(answer.digestOnly()));
     }
 }

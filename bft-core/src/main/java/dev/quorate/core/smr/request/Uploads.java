@@ -124,20 +124,38 @@ public final class Uploads {
 
     /** Sends or offers the answer to a call. Returns whether it was sent whole. */
     public boolean send(RequestId call, ReplicaMessage message) {
-        return send(call, message, () -> message);
+        return sendOrOffer(call, sealer.seal(message));
     }
 
-    /** @param summary a message that differs whenever the answer does, and is cheaper to hash. It names the offer */
-    boolean send(RequestId call, ReplicaMessage message, Supplier<ReplicaMessage> summary) {
+    /**
+     * Sends or offers a result. An offer is followed by the result's digest, because the client's quorum should not wait for a transfer.
+     *
+     * @param digestOnly makes the same message with the digest in place of the result
+     */
+    void send(RequestId call, ReplicaMessage message, Supplier<ReplicaMessage> digestOnly) {
         Verified<ReplicaMessage> answer = sealer.seal(message);
-        int length = answer.frame().length();
-        boolean isWhole = !Credit.isNeeded(call, length) || tryCharge(call, message instanceof Reply, length);
-        if (isWhole) {
-            effects.add(new Effect.SendToClient(call.client(), call.session(), answer));
-        } else {
-            offer(call, answer, Digest.sha256(sealer.seal(summary.get()).frame()));
+        if (!trySendWhole(call, answer)) {
+            Verified<ReplicaMessage> summary = sealer.seal(digestOnly.get());
+            offer(call, answer, Digest.sha256(summary.frame())); // As distinct as the answer, and cheaper to hash.
+            sendOrOffer(call, summary);
+        }
+    }
+
+    private boolean sendOrOffer(RequestId call, Verified<ReplicaMessage> answer) {
+        boolean isWhole = trySendWhole(call, answer);
+        if (!isWhole) {
+            offer(call, answer, Digest.sha256(answer.frame()));
         }
         return isWhole;
+    }
+
+    private boolean trySendWhole(RequestId call, Verified<ReplicaMessage> answer) {
+        int length = answer.frame().length();
+        boolean fits = !Credit.isNeeded(call, length) || tryCharge(call, answer.message() instanceof Reply, length);
+        if (fits) {
+            effects.add(new Effect.SendToClient(call.client(), call.session(), answer));
+        }
+        return fits;
     }
 
     private boolean tryCharge(RequestId call, boolean isResult, int length) {

@@ -79,10 +79,10 @@ final class KeptResult {
         return new Result(outcome, Bytes.wrap(value.array()));
     }
 
-    /** @param same this result, which the caller has at hand */
-    Answer withDigest(Result same) {
-        digest = digest == null ? Answer.whole(same).digest() : digest;
-        return new Answer(Optional.of(same), digest);
+    /** @param copy a copy of this result that the caller already has, which saves making another */
+    Answer withDigest(Result copy) {
+        digest = digest == null ? Answer.whole(copy).digest() : digest;
+        return new Answer(Optional.of(copy), digest);
     }
 
     /** The bytes that it counts against {@code keptResultBytes}. */

@@ -13,7 +13,8 @@ import java.util.Optional;
  * It halves after a short tenure and {@value #BATCHES} batches in which no work was stuck and no silence lasted a quarter of the timeout.
  *
  * <p>In MinBFT, the time includes that of {@value #UIS} UIs. A request waits for four in a row: primary and backup each finish the
- * one that they have begun, and then make that for its batch. The rest allows for batches before it, and for slower devices. In PBFT, an external signer's time counts like that of a UI.
+ * one that they have begun, and then make that for its batch. The rest allows for batches before it, and for slower devices.
+ * In PBFT, a signature by an external key counts as a UI.
  */
 final class ViewTimeout {
     private static final int MAX_DOUBLINGS = 6;
