@@ -69,6 +69,9 @@ public final class Rounds {
     /** Whether the protocol has been given the time in this round. */
     private boolean clockIsRead;
 
+    /** The status for all INSPECTs of this round; null before the first. */
+    private ReplicaStatus inspected;
+
     /** The USIG's write budget, as last reported to the protocol. */
     private Optional<UsigBudget> budget = Optional.empty();
 
@@ -166,7 +169,7 @@ public final class Rounds {
             assembler.get().onReceived(from.id(), work.message(), () -> add(work, true));
         } else if (work.message().message() instanceof Inspect inspect
                 && driver.health().signerFailure().isPresent()) {
-            answer(inspect, work.source()); // The round thread may be waiting for the signer.
+            answer(inspect, recentStatus(), work.source()); // The round thread may be waiting for the signer.
             work.source().handled(work.message());
         } else {
             add(work, work.source().peer() instanceof Peer.OfReplica);
@@ -274,6 +277,7 @@ public final class Rounds {
             return;
         }
         clockIsRead = false;
+        inspected = null;
         roundNanos = host.nanoTime();
         assembler.ifPresent(ProposalAssembler::releaseOverdue);
         int most = host.longestRound();
@@ -327,8 +331,7 @@ public final class Rounds {
 
     private void take(Verified<? extends Message> message, Inbox.Channel source) {
         if (message.message() instanceof Inspect inspect) {
-            updateStatus();
-            answer(inspect, source);
+            answer(inspect, statusOfRound(), source);
         } else if (message.message() instanceof CrossCheck check) {
             checks.onReceived(check, protocol.status().stable());
             driver.health().judge().linksReported(check, host.wallClockMillis(), roundNanos);
@@ -344,8 +347,17 @@ public final class Rounds {
         source.handled(message);
     }
 
-    private void answer(Inspect inspect, Inbox.Channel source) {
-        Inspection inspection = new Inspection(epoch.core().id(), inspect.nonce(), recentStatus(), inspect.figures());
+    /** An INSPECT costs its sender a few bytes, but a status takes a pass over the pool and the log, and a search of the links. */
+    private ReplicaStatus statusOfRound() {
+        if (inspected == null) {
+            updateStatus();
+            inspected = recentStatus();
+        }
+        return inspected;
+    }
+
+    private void answer(Inspect inspect, ReplicaStatus status, Inbox.Channel source) {
+        Inspection inspection = new Inspection(epoch.core().id(), inspect.nonce(), status, inspect.figures());
         source.answer(epoch.core().sealer().seal(inspection).frame());
     }
 

@@ -25,6 +25,7 @@ import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Handover;
+import dev.quorate.core.message.Inspect;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.RequestId;
@@ -90,6 +91,7 @@ class ReplicaDriverTest {
     private boolean isSlow;
     private boolean isBroken;
     private long clockMillis;
+    private int statuses;
     private ReplicaDriver driver;
     private Rounds rounds;
 
@@ -258,7 +260,7 @@ class ReplicaDriverTest {
     @Test
     void aPeerInTheEpochBeforeIsToldAgainAfterAPauseThatFitsTheBytes() {
         long bytesOfAll = (long) keys.config().n() * endEpoch().length();
-        Inbox inbox = rounds.inbox(new Late());
+        Inbox inbox = rounds.inbox(new From(PEER));
 
         inbox.receive(reply.frame());
         clockMillis = bytesOfAll / 25 - 1;
@@ -271,8 +273,26 @@ class ReplicaDriverTest {
     }
 
     @Test
+    void allInspectsOfARoundShareOneStatus() {
+        Inbox inbox = rounds.inbox(new From(new Peer.OfClient(new ClientId(0))));
+        Bytes inspect =
+                keys.clientSealer(0).seal(new Inspect(new ClientId(0), 1)).frame();
+        statuses = 0;
+
+        for (int round = 1; round <= 2; round++) {
+            for (int i = 0; i < 100; i++) {
+                inbox.receive(inspect);
+            }
+            driver.runRound();
+
+            assertThat(statuses).isEqualTo(round);
+            assertThat(happened).filteredOn("answer"::equals).hasSize(100 * round);
+        }
+    }
+
+    @Test
     void aReplyIsNotForReplicas() {
-        Validation validation = rounds.inbox(new Late()).screen(reply.frame(), new Validation.Accepted(reply));
+        Validation validation = rounds.inbox(new From(PEER)).screen(reply.frame(), new Validation.Accepted(reply));
 
         assertThat(validation).isInstanceOf(Validation.Rejected.class);
     }
@@ -391,10 +411,16 @@ class ReplicaDriverTest {
         return handover.frame();
     }
 
-    private final class Late implements Inbox.Channel {
+    private final class From implements Inbox.Channel {
+        private final Peer peer;
+
+        private From(Peer peer) {
+            this.peer = peer;
+        }
+
         @Override
         public Peer peer() {
-            return PEER;
+            return peer;
         }
 
         @Override
@@ -421,6 +447,7 @@ class ReplicaDriverTest {
 
                 @Override
                 public ProtocolStatus status() {
+                    statuses++;
                     return real.protocol().status();
                 }
             };
