@@ -7,7 +7,6 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
 import dev.quorate.core.message.Rejoin;
-import dev.quorate.core.message.Request;
 import dev.quorate.core.smr.BackOff;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
@@ -151,12 +150,10 @@ public final class Rejoins {
 
     // --- everybody
 
-    /** Whether a request would retry a failed migration too soon. It stays out of the pool, and its client repeats it. */
-    public boolean defers(Request request, boolean isPrimary) {
+    /** Whether it is too soon to retry a failed migration. */
+    public boolean defersMigrations(boolean isPrimary) {
         return delay.followsFailedMigration()
-                && request.kind() == Request.Kind.CHANGE
-                && (isUnderWay() || !(isPrimary ? delay.isOver() : delay.isOverEverywhere()))
-                && ChangeKind.of(request, config) == ChangeKind.MIGRATION;
+                && (isUnderWay() || !(isPrimary ? delay.isOver() : delay.isOverEverywhere()));
     }
 
     /** A change would take the place of this renewal. */

@@ -6,6 +6,7 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Reservation;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.smr.execution.ChangeKind;
 import dev.quorate.core.smr.request.RequestPool;
 import dev.quorate.core.wire.Verified;
 import java.util.Optional;
@@ -84,7 +85,7 @@ final class RequestHandler {
         }
         boolean hasResult = answerAgain(id, request.isForwarded());
         boolean isNew = !hasResult && offer(request);
-        parts.budget.onRequest(request.message());
+        parts.budget.onRequest(request);
         // A faulty replica can replay any request. And clients send each one to the primary first.
         if (!request.isForwarded() && !(isNew && parts.isPrimary())) {
             waits.onRepeated(request.message(), hasResult);
@@ -120,14 +121,20 @@ final class RequestHandler {
         if (id.number() <= scheduled) {
             return false; // With the service right now: its reply is on the way.
         }
-        RequestPool.Offer offer = parts.rejoins.defers(request.message(), parts.isPrimary())
-                ? RequestPool.Offer.REFUSED
-                : parts.pool.offer(request, scheduled);
+        RequestPool.Offer offer =
+                isDeferred(request) ? RequestPool.Offer.REFUSED : parts.pool.offer(request, scheduled);
         if (offer == RequestPool.Offer.REFUSED) {
             parts.effects.reject(RejectionReason.QUOTA_EXCEEDED, request);
         } else if (offer == RequestPool.Offer.ADDED) {
             forwarding.onAdded(request);
         }
         return offer == RequestPool.Offer.ADDED;
+    }
+
+    /** Whether a request may retry a failed migration too soon. It stays out of the pool, and its client repeats it. */
+    private boolean isDeferred(Verified<Request> request) {
+        return request.message().kind() == Request.Kind.CHANGE
+                && parts.rejoins.defersMigrations(parts.isPrimary())
+                && parts.changes.kindOf(request).orElse(ChangeKind.MIGRATION) == ChangeKind.MIGRATION;
     }
 }

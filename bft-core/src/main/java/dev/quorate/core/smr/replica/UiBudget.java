@@ -1,16 +1,13 @@
 package dev.quorate.core.smr.replica;
 
 import dev.quorate.core.message.Request;
-import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.execution.ChangeKind;
 import dev.quorate.core.smr.request.RequestPool;
+import dev.quorate.core.wire.Verified;
 import dev.quorate.usig.UsigBudget;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.LinkedHashSet;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
 
 /**
  * Keeps a replica within the {@linkplain UsigBudget budget of its USIG} (docs/internals/minbft.md, "The write budget"). It decides only when a
@@ -23,7 +20,7 @@ final class UiBudget {
     /** A backup suspects a primary that has cost it one of this many parts of its reserve. */
     private static final int PARTS_OF_RESERVE = 4;
 
-    private final Function<Request, ChangeKind> kinds;
+    private final ChangeVerifier changes;
     private final RequestPool pool;
 
     /** Empty if the USIG has none, and in PBFT. */
@@ -35,25 +32,20 @@ final class UiBudget {
     /** The last change that has opened the reserve. */
     private Optional<Request> change = Optional.empty();
 
-    /** The changes in the pool that have been verified and do not open the reserve. Repeating one costs its client nothing. */
-    private final Set<RequestId> dismissed = new LinkedHashSet<>();
-
     /** The ticks in which the last {@link UsigBudget#MARGIN} UIs were spent, the oldest first. */
     private final Deque<Long> spentAt = new ArrayDeque<>();
 
     private long tick;
     private long enteredAt;
 
-    /** @param kinds verifies a change */
-    UiBudget(Function<Request, ChangeKind> kinds, RequestPool pool) {
-        this.kinds = kinds;
+    UiBudget(ChangeVerifier changes, RequestPool pool) {
+        this.changes = changes;
         this.pool = pool;
     }
 
     /** A status interval has passed. */
     void onTick() {
         tick++;
-        dismissed.removeIf(id -> pool.orderable(id).isEmpty());
     }
 
     void onRead(UsigBudget now) {
@@ -75,16 +67,13 @@ final class UiBudget {
     }
 
     /** A signed change opens the reserve, because it may raise the budget or revoke the client that spends it. */
-    void onRequest(Request request) {
+    void onRequest(Verified<Request> received) {
+        Request request = received.message();
         if (request.kind() == Request.Kind.CHANGE
                 && excusesWaiting()
-                && !dismissed.contains(request.id())
-                && pool.canOrder(request)) {
-            if (kinds.apply(request) == ChangeKind.PLAIN) {
-                change = Optional.of(request);
-            } else {
-                dismissed.add(request.id());
-            }
+                && pool.canOrder(request)
+                && changes.kindOf(received).equals(Optional.of(ChangeKind.PLAIN))) {
+            change = Optional.of(request);
         }
     }
 

@@ -2,15 +2,8 @@ package dev.quorate.core.smr.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.ClientId;
-import dev.quorate.core.message.Request;
-import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.TestParts;
-import dev.quorate.core.smr.execution.ChangeKind;
-import dev.quorate.crypto.Bytes;
 import dev.quorate.usig.UsigBudget;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class UiBudgetTest extends TestParts {
@@ -62,35 +55,5 @@ class UiBudgetTest extends TestParts {
 
         read(-22);
         assertThat(parts.budget.isOverdrawn()).isTrue();
-    }
-
-    @Test
-    void aChangeIsVerifiedOnlyOnceWhileItWaitsInThePool() {
-        List<Request> verified = new ArrayList<>();
-        UiBudget budget = new UiBudget(
-                change -> {
-                    verified.add(change);
-                    return ChangeKind.INVALID;
-                },
-                parts.pool);
-        budget.onRead(new UsigBudget(0, 100, 40));
-        List<Request> changes = List.of(pooledChange(1), pooledChange(2));
-
-        repeat(100, () -> {
-            changes.forEach(budget::onRequest);
-            budget.onTick();
-        });
-        assertThat(verified).isEqualTo(changes);
-
-        parts.pool.drop(changes.get(0).id());
-        budget.onTick();
-        budget.onRequest(pooledChange(1));
-        assertThat(verified).hasSize(3);
-    }
-
-    private Request pooledChange(long number) {
-        Request change = new Request(new RequestId(new ClientId(0), 1, number), Bytes.EMPTY, Request.Kind.CHANGE);
-        parts.pool.offer(keys.clientSealer(0).seal(change), 0);
-        return change;
     }
 }
