@@ -2,6 +2,7 @@ package dev.quorate.core.service;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Operation;
+import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.Event;
 import java.util.Map;
 import java.util.TreeMap;
@@ -9,6 +10,9 @@ import java.util.function.LongSupplier;
 
 /** Measures the service's time for one batch, by client. It reads the clock only when the client changes. */
 final class CallMeter {
+    /** Roughly what it costs the replica to hash and encode a result. That happens on the protocol's thread, where it cannot be measured. */
+    private static final long NANOS_PER_RESULT_BYTE = 4;
+
     private final LongSupplier clock;
     private final Map<ClientId, Long> nanos = new TreeMap<>();
     private long timerNanos;
@@ -17,6 +21,7 @@ final class CallMeter {
     private Operation running;
 
     private long since;
+    private long resultNanos;
 
     CallMeter(LongSupplier clock) {
         this.clock = clock;
@@ -29,13 +34,20 @@ final class CallMeter {
         }
     }
 
+    /** The running operation has returned. */
+    void onResult(Result result) {
+        resultNanos += NANOS_PER_RESULT_BYTE * result.value().length();
+    }
+
     /** What follows, up to the next operation, is charged to nobody. */
     void pause() {
         long now = clock.getAsLong();
-        if (running != null && now - since > 0) {
-            nanos.merge(running.client(), now - since, Long::sum);
-            timerNanos += running.isTimer() ? now - since : 0;
+        long spent = now - since + resultNanos;
+        if (running != null && spent > 0) {
+            nanos.merge(running.client(), spent, Long::sum);
+            timerNanos += running.isTimer() ? spent : 0;
         }
+        resultNanos = 0;
         running = null;
         since = now;
     }

@@ -318,6 +318,7 @@ public final class ServiceRunner {
                 bytes = 0;
             }
             Result result = run(operation, logged, meter);
+            meter.onResult(result);
             results.add(result);
             bytes += result.value().length();
         }

@@ -38,14 +38,15 @@ import java.util.function.Function;
  *
  * <p>Budget: the result of an executed request is resent once in a status interval. Requests are transferable, so
  * anybody may ask, again and again, for results that go to somebody else. So forwarded requests draw only one reply
- * for each client in an interval. More would crowd the client's other replies out of its channel. And a client's repeats draw
- * only {@value #REPEAT_BYTES_PER_TICK} bytes of results in an interval, once it has used up what a replica holds for downloads.
+ * for each client in an interval. More would crowd the client's other replies out of its channel. And a client pays for repeats
+ * of large results: each one that it has had executed earns it as many bytes again. Beyond that, it gets
+ * {@value #REPEAT_BYTES_PER_TICK} bytes in an interval.
  */
 public final class Replies {
     /** A new session learns the agreed time only to this part of a lifetime, so that the answers of busy replicas match. */
     private static final int ROUGH_TIMES_IN_LIFETIME = 6;
 
-    private static final int REPEAT_BYTES_PER_TICK = 4 << 20;
+    private static final int REPEAT_BYTES_PER_TICK = 256 << 10;
 
     private final ReplicaId self;
     private final SessionTable sessions;
@@ -71,8 +72,8 @@ public final class Replies {
     /** The clients that got a reply to a forwarded request in this interval. */
     private final Set<ClientId> answeredForOthers = new LinkedHashSet<>();
 
-    /** The bytes that each client's repeats have drawn, less what the intervals since have allowed. */
-    private final Map<ClientId, Long> repeatedBytes = new TreeMap<>();
+    /** The bytes of large results that each client's repeats may still draw. Negative if it is in debt. */
+    private final Map<ClientId, Long> earnedBytes = new TreeMap<>();
 
     public Replies(
             ReplicaId self,
@@ -99,6 +100,7 @@ public final class Replies {
 
     /** A request has just been executed. */
     public void executed(RequestId request, Result result, View view) {
+        earn(request.client(), result, 1);
         boolean maySpare =
                 backupsSuffice && ticksNeeded == 0 && view.primary(config.n()).equals(self);
         boolean isFirstOrLast = request.number() == 1 || result.outcome() == Result.Outcome.SESSION_EVICTED;
@@ -121,10 +123,18 @@ public final class Replies {
             withheld.add(request);
         } else if ((!isForwarded || answeredForOthers.add(request.client()))
                 && (result.value().isEmpty() || answeredAgain.add(request))) {
-            if (isLarge(result)) {
-                repeatedBytes.merge(request.client(), (long) result.value().length(), Long::sum);
-            }
+            earn(request.client(), result, -1);
             reply(request, result, true, view);
+        }
+    }
+
+    /** @param sign 1 for a result that was executed, -1 for one that is repeated */
+    private void earn(ClientId client, Result result, int sign) {
+        if (isLarge(result)) {
+            earnedBytes.merge(
+                    client,
+                    (long) sign * result.value().length(),
+                    (old, more) -> Math.min(old + more, Uploads.HELD_BYTES));
         }
     }
 
@@ -132,8 +142,7 @@ public final class Replies {
     public boolean hasAnsweredAgain(RequestId request, boolean isForwarded) {
         return answeredAgain.contains(request)
                 || (isForwarded && withheld.contains(request))
-                || (repeatedBytes.getOrDefault(request.client(), 0L) > Uploads.HELD_BYTES
-                        && sessions.keptLength(request) > wholeBytes);
+                || (earnedBytes.getOrDefault(request.client(), 0L) < 0 && sessions.keptLength(request) > wholeBytes);
     }
 
     /** A client asks which session it may use: needs no budget, since the answer is no longer than the question. */
@@ -164,8 +173,7 @@ public final class Replies {
         answeredAgain.clear();
         withheld.clear();
         answeredForOthers.clear();
-        repeatedBytes.replaceAll((client, bytes) -> bytes - REPEAT_BYTES_PER_TICK);
-        repeatedBytes.values().removeIf(bytes -> bytes <= 0);
+        earnedBytes.replaceAll((client, bytes) -> bytes < 0 ? bytes + REPEAT_BYTES_PER_TICK : bytes);
         ticksNeeded = Math.max(0, ticksNeeded - 1);
     }
 

@@ -27,6 +27,7 @@ class RepeatBudgetTest extends TestParts {
         RequestId request = new RequestId(new ClientId(client), 7, number);
         parts.sessions.schedule(request, new SequenceNumber(number));
         parts.sessions.complete(new SequenceNumber(number), List.of(request), List.of(LARGE));
+        step(() -> parts.replies.executed(request, LARGE, View.ZERO));
         return request;
     }
 
@@ -45,17 +46,25 @@ class RepeatBudgetTest extends TestParts {
     }
 
     @Test
-    void afterABurstAClientGetsFourMibInAnIntervalAndOthersAreUnaffected() {
+    void aClientGetsEachResultOnceMoreAndThenOnlyATrickle() {
+        List<RequestId> hoard = IntStream.rangeClosed(1, 10)
+                .mapToObj(number -> execute(0, number))
+                .toList();
+        assertThat(repeat(hoard)).isEqualTo(10);
+        assertThat(IntStream.range(0, 9).map(tick -> repeat(hoard))).containsExactly(1, 0, 0, 0, 1, 0, 0, 0, 1);
+
+        assertThat(parts.replies.hasAnsweredAgain(execute(1, 1), false)).isFalse();
+        assertThat(parts.replies.hasAnsweredAgain(new RequestId(new ClientId(0), 7, 11), false))
+                .as("a new request")
+                .isFalse();
+    }
+
+    @Test
+    void aClientSavesUpOnlyWhatAReplicaHoldsForDownloads() {
         List<RequestId> hoard = IntStream.rangeClosed(1, 40)
                 .mapToObj(number -> execute(0, number))
                 .toList();
-
         assertThat(repeat(hoard)).isEqualTo(33);
-        assertThat(repeat(hoard)).isEqualTo(4);
-        assertThat(parts.replies.hasAnsweredAgain(execute(1, 1), false)).isFalse();
-        assertThat(parts.replies.hasAnsweredAgain(new RequestId(new ClientId(0), 7, 41), false))
-                .as("a new request")
-                .isFalse();
     }
 
     @Test
