@@ -3,12 +3,15 @@ package dev.quorate.simulator.steady;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
+import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReadResult;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateMap;
+import dev.quorate.core.timer.MapTimers;
+import dev.quorate.crypto.Bytes;
 
 /** A service that costs nothing, and answers with so many zeros. */
 record BlankResults(int bytes) implements ReplicatedService {
@@ -43,6 +46,26 @@ record BlankResults(int bytes) implements ReplicatedService {
         @Override
         protected boolean mayProve(ClientId client, ProofQuery query, StateMap state) {
             return true;
+        }
+    }
+
+    /** Each call of the given size sets a timer that is due at once. */
+    static final class WithTimers extends MapService {
+        private final MapTimers timers = new MapTimers(this, Bytes.fromHex("fe"), (timer, state) -> {});
+        private final int callBytes;
+
+        WithTimers(int callBytes) {
+            this.callBytes = callBytes;
+        }
+
+        @Override
+        protected byte[] execute(Operation call, StateMap state) throws OperationRefusedException {
+            if (call.bytes().length() == callBytes) {
+                byte[] key = new byte[Long.BYTES];
+                call.random().nextBytes(key);
+                timers.set(call, state, Bytes.wrap(key), call.time());
+            }
+            return new byte[0];
         }
     }
 }

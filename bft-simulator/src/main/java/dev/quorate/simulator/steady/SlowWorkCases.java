@@ -37,6 +37,15 @@ final class SlowWorkCases {
                         SlowWorkCases::floodWithCostlyCalls,
                         NO_FAILURE,
                         WAIT.atMost(2_500)),
+                scripted(
+                        "service-timers",
+                        new Trial.AtSites(
+                                busy(2, 512),
+                                () -> new BlankResults.WithTimers(CALL_BYTES),
+                                SlowWorkCases::withSlowTimers),
+                        NO_FAILURE,
+                        ALL_SERVED,
+                        WAIT.atMost(2_500)),
                 signers("signers-failover", busy(3, 1), SlowWorkCases::failOver, GAP.atMost(3_000)),
                 signers(
                         "signers-receipts",
@@ -89,6 +98,12 @@ final class SlowWorkCases {
         run.keepClients(1);
         run.testbed().faultyClient().sendAtOnce(512, CALL_BYTES);
         besideNeighbour(run, 0, 60);
+    }
+
+    /** The calls themselves are free, but each causes a timer of 20 ms. */
+    private static void withSlowTimers(SiteRun run) {
+        run.testbed().world().workTimes().setCalls(call -> call.isTimer() ? 20 * MILLI : 0);
+        besideNeighbour(run, 30, 60);
     }
 
     private static void failOver(SiteRun run) {

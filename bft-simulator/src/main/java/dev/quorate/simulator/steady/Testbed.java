@@ -6,6 +6,7 @@ import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaUsig;
@@ -132,7 +133,7 @@ final class Testbed {
                 SimulatedSignatures.NAME,
                 setting.replicas(),
                 workload.clients() + FAULTY_CLIENTS,
-                workload.limits().apply(setting.limits()),
+                workload.limits().apply(setting.limits()).ofNewCluster(setting.replicas(), Versions.newest()),
                 workload.calls() == Workload.Calls.FAST_READS || workload.calls() == Workload.Calls.ORDERED_READS);
     }
 
