@@ -22,7 +22,8 @@ import java.util.TreeSet;
  * <p>Each call has an {@linkplain CallTimes allowance}, which also has to cover its wait for {@link Admission}. Slower
  * calls add to a debt, and faster ones pay it off. The excess of concurrent calls is averaged. Once per retry interval,
  * the session complains if the debt exceeds {@value #GRACE_RETRIES} such intervals. So one pause of a healthy primary
- * is forgiven, but on average its calls must stay within the allowance.
+ * is forgiven, but on average its calls must stay within the allowance. The client's own latest pause, as in an
+ * outage of its external signer, does not count.
  *
  * <p>The session sends a comparison if its calls take longer than the links explain, and twice as long as under
  * {@linkplain PrimaryTimes earlier primaries}. It does so even alongside a complaint, because replicas may dismiss the
@@ -52,6 +53,12 @@ final class Complaints {
     private long heaviest;
 
     private boolean isTimerRunning;
+    private long reviewDueAt;
+
+    // The client's latest pause.
+    private long pauseLength;
+    private long resumedAt;
+
     /** The probe in flight; null if there is none. Successive probes have different ids, so that late answers are ignored. */
     private RequestId probe;
 
@@ -89,12 +96,28 @@ final class Complaints {
             isTimerRunning = true;
             long retry = times.configuredRetry();
             long pause = Math.min(MOST_RETRIES_BETWEEN_REVIEWS, Math.max(retries, 1 + lastRoundTrips / retry));
+            reviewDueAt = times.now() + pause * retry;
             effects.add(new ClientEffect.StartTimer(TIMER, Duration.ofNanos(pause * retry)));
         }
     }
 
+    /** An overdue review shows that this thread was blocked, so that it could neither send requests nor read replies. */
+    private void detectPause() {
+        long overdue = times.now() - reviewDueAt;
+        if (isTimerRunning && overdue > times.configuredRetry()) {
+            pauseLength = overdue;
+            resumedAt = times.now();
+        }
+    }
+
+    /** Deducts the latest pause from a wait that lasts until now. Earlier ones count, or a busy client would never complain. */
+    private long withoutPause(long waited) {
+        return waited - Math.max(0, Math.min(pauseLength, waited - (times.now() - resumedAt)));
+    }
+
     /** Records the latency of an executed request. */
     void onExecuted(Outstanding request, ReplicaId primary) {
+        detectPause();
         primaries.onCall(primary, times.now() - request.beganAt, times.now());
         mostUnderWay = Math.max(mostUnderWay, outstanding.size());
         heaviest = Math.max(heaviest, outstanding.weight());
@@ -105,12 +128,13 @@ final class Complaints {
     }
 
     private long excessOf(Outstanding request) {
-        return times.now() - request.beganAt - request.allowance;
+        return withoutPause(times.now() - request.beganAt) - request.allowance;
     }
 
     /** Starts a review. {@code session} is the session's current id. */
     void onTimer(long session, List<ClientEffect> effects) {
         Outstanding oldest = outstanding.oldestUnexecuted();
+        detectPause();
         isTimerRunning = false;
         primaries.onReview();
         if (probe == null && lateness(oldest) == 0 && comparison().isEmpty()) {
@@ -157,7 +181,7 @@ final class Complaints {
 
     /** By how much that request, or the call that waits for a turn, already exceeds its allowance. */
     private long latenessOf(Outstanding waiting) {
-        long forTurn = admission.waited() - times.allowanceForWork(admission.awaitedBytes());
+        long forTurn = withoutPause(admission.waited()) - times.allowanceForWork(admission.awaitedBytes());
         return beyondLinks(waiting == null ? forTurn : Math.max(forTurn, excessOf(waiting)));
     }
 

@@ -38,6 +38,10 @@ class ComplaintsTest {
     private Request unanswered;
     private int probeAge;
     private long lastNumber;
+
+    /** How long the signer takes for a probe. */
+    private int signatureMillis;
+
     private final List<ClientEffect> effects = new ArrayList<>();
 
     private void note(ClientSteps step) {
@@ -50,7 +54,7 @@ class ComplaintsTest {
             if (request.id().isQuestion() && Reservation.in(request).isEmpty() && !request.equals(unanswered)) {
                 probes.add(request);
                 unanswered = request;
-                probeAge = 0;
+                probeAge = -signatureMillis;
             }
         }
     }
@@ -182,6 +186,41 @@ class ComplaintsTest {
         calls(20, 10);
 
         assertThat(complaints).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"135, false", "800, true"})
+    void theRoundTripAllowsForASlowSigner(int millis, boolean complains) {
+        signatureMillis = 125;
+        calls(40, millis); // More probes than they have ids.
+
+        assertThat(complaints.isEmpty()).isEqualTo(!complains);
+    }
+
+    /** A signer's outage blocks the client's thread, so no timer fires meanwhile. */
+    @ParameterizedTest
+    @CsvSource({"a, true", "a, false", "bulk, false"})
+    void aPauseOfTheClientIsNotBlamedOnThePrimary(String operation, boolean repliesPrecedeTimer) {
+        calls(1, 0);
+        note(client.showsReservations().invokes(++lastNumber, operation.equals("bulk") ? BULK : operation));
+        note(client.waits(3000));
+        pass(repliesPrecedeTimer ? 0 : 10);
+        admits(0);
+        IntStream.of(1, 2).forEach(replica -> note(client.replies(replica, lastNumber, "A")));
+        pass(300);
+
+        assertThat(complaints).isEmpty();
+    }
+
+    @Test
+    void aClientThatPausesAgainAndAgainStillComplains() {
+        note(client.invokes(1, "a"));
+        for (int pause = 0; pause < 2; pause++) {
+            note(client.waits(1000));
+            pass(2);
+        }
+
+        assertThat(complaints).isNotEmpty();
     }
 
     @Test
