@@ -5,10 +5,13 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.client.ClientParts;
 import dev.quorate.core.message.ClientMessage;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
@@ -17,6 +20,8 @@ import java.util.function.ToLongFunction;
 public final class Links {
     /** More bytes than this are <i>bulk</i>. TCP sends about as much before it waits for a round trip. */
     public static final int BULK_BYTES = 16 << 10;
+
+    private static final int KEPT_QUESTIONS = 16;
 
     public final ClientId self;
     /** The id that the session first proposes. Watches and credits keep it, because eviction affects only requests. */
@@ -29,6 +34,10 @@ public final class Links {
     public final UnvouchedBytes unvouched;
 
     private final Set<ReplicaId> disconnected = new TreeSet<>();
+    /** The questions that were sent last, oldest first. */
+    private final Map<Request, Verified<Request>> questions =
+            new LinkedHashMap<>(2 * KEPT_QUESTIONS, 1, /* accessOrder= */ true);
+
     private ClusterConfig config;
     private List<ReplicaId> replicas;
     private Sealer sealer;
@@ -52,6 +61,7 @@ public final class Links {
         config = inForce;
         replicas = config.replicas().stream().map(ClusterConfig.ReplicaInfo::id).toList();
         sealer = by;
+        questions.clear();
         disconnected.clear();
         times.configure(config);
         probes.startOver();
@@ -68,6 +78,15 @@ public final class Links {
 
     public <M extends ClientMessage> Verified<M> seal(M message) {
         return sealer.seal(message);
+    }
+
+    /** Signs a {@link Question}, unless it was sent lately. Timers and reconnections repeat them, and an external signer is slow. */
+    public Verified<Request> seal(Request question) {
+        Verified<Request> sealed = questions.computeIfAbsent(question, sealer::seal);
+        if (questions.size() > KEPT_QUESTIONS) {
+            questions.remove(questions.keySet().iterator().next());
+        }
+        return sealed;
     }
 
     public List<ReplicaId> replicas() {

@@ -8,6 +8,7 @@ import dev.quorate.core.client.link.Links;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.time.Duration;
 import java.util.List;
@@ -60,7 +61,7 @@ final class Complaints {
     private long resumedAt;
 
     /** The probe in flight; null if there is none. Successive probes have different ids, so that late answers are ignored. */
-    private RequestId probe;
+    private Verified<Request> probe;
 
     private long probes;
     private long probedAt;
@@ -152,16 +153,18 @@ final class Complaints {
 
     private void probe(long session, List<ClientEffect> effects) {
         if (probe == null) {
-            probe = new RequestId(
+            RequestId id = new RequestId(
                     links.self, session + (1 + probes++ % PROBE_IDS) * RequestId.SESSION_STEP, RequestId.QUESTION);
+            // Signed afresh, so that the round trip allows for a slow signer, which delays calls too.
+            probe = links.sealer().seal(new Request(id, Bytes.EMPTY));
             probedAt = times.now();
             answered.clear();
         }
-        effects.add(new ClientEffect.SendToAll(links.seal(new Request(probe, Bytes.EMPTY))));
+        effects.add(new ClientEffect.SendToAll(probe));
     }
 
     boolean isProbe(RequestId id) {
-        return id.equals(probe);
+        return probe != null && id.equals(probe.message().id());
     }
 
     /** A replica has answered the {@linkplain #isProbe probe}. */
