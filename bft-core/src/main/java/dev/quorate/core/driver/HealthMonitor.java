@@ -20,6 +20,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -59,6 +60,9 @@ public final class HealthMonitor {
     private volatile Verdict verdict;
 
     private volatile Optional<ExternalSigner> signer = Optional.empty();
+
+    /** When the signer was last seen to fail. Each tick looks. */
+    private volatile OptionalLong signerFailedAt = OptionalLong.empty();
 
     // Guarded by this.
     private ReplicaHealth logged = ReplicaHealth.STARTING;
@@ -118,6 +122,7 @@ public final class HealthMonitor {
             return ReplicaHealth.STOPPED;
         }
         if (signerFailure().isPresent()) {
+            signerFailedAt = OptionalLong.of(host.nanoTime());
             return ReplicaHealth.NO_SIGNER;
         }
         if (last == null) {
@@ -127,6 +132,10 @@ public final class HealthMonitor {
         long blockedNanos = Math.max(host.nanoTime() - last.at(), overdueNanos.getAsLong());
         ReplicaHealth health =
                 last.healthAt(last.at() + blockedNanos, Math.max(service.busyNanos(), disk.waitingNanos()));
+        if (health == ReplicaHealth.HUNG
+                && signerFailedAt.stream().anyMatch(at -> host.nanoTime() - at <= last.nanosUntilHung())) {
+            return ReplicaHealth.BLOCKED; // The round that waited for the signer has yet to end.
+        }
         return health.isReady() && usig.isExhausted() ? ReplicaHealth.ABSTAINING : health;
     }
 

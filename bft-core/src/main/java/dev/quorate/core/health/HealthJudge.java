@@ -86,10 +86,15 @@ public final class HealthJudge {
         public ReplicaHealth healthAt(long now, long serviceBusy) {
             // A service that is slow on all replicas, as in a migration, must not have them all restarted.
             long behindAlone = health == ReplicaHealth.CATCHING_UP ? Math.min(serviceBusy, now - since) : 0;
-            if (Math.max(now - at, behindAlone) > GRACE_PERIODS_UNTIL_HUNG * grace) {
+            if (Math.max(now - at, behindAlone) > nanosUntilHung()) {
                 return ReplicaHealth.HUNG;
             }
             return isStale(now) || serviceBusy > grace ? ReplicaHealth.BLOCKED : health;
+        }
+
+        /** How long a replica may be blocked before only a restart can help. */
+        public long nanosUntilHung() {
+            return GRACE_PERIODS_UNTIL_HUNG * grace;
         }
 
         /** Whether the replica's thread should have made another verdict by now. */

@@ -1,6 +1,7 @@
 package dev.quorate.core.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -47,9 +48,14 @@ import dev.quorate.core.wire.Validation;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import dev.quorate.crypto.ExternalKey;
+import dev.quorate.crypto.ExternalSigner;
+import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.crypto.SignerException;
 import dev.quorate.usig.UsigBudget;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -60,6 +66,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** The driver around a protocol that wants what a test says. */
@@ -307,6 +314,28 @@ class ReplicaDriverTest {
         counter.setBudget(new UsigBudget(-1000, 5000, 1000));
         assertThat(driver.health().health()).as("it has no peers").isEqualTo(ReplicaHealth.NO_QUORUM);
         counter.setBudget(new UsigBudget(-999, 5000, 1000));
+        assertThat(driver.health().health()).isEqualTo(ReplicaHealth.HUNG);
+    }
+
+    @Test
+    void aSignersOutageDoesNotCountTowardsAHang(@TempDir Path directory) throws Exception {
+        ExternalKey key = new ExternalKey(
+                "ssh-agent:" + directory.resolve("missing"),
+                keys.config().replicas().get(0).key().encoded(),
+                Duration.ofMinutes(1));
+        ExternalSigner signer = ExternalSigner.of(key, SignatureScheme.named(SignatureScheme.DEFAULT));
+        assertThatThrownBy(signer::test).isInstanceOf(SignerException.class);
+        clockMillis += 1000;
+        apply();
+        driver.health().enter(keys.config(), Optional.of(signer));
+        clockMillis += 300_000;
+        driver.health().logChange("replica 0");
+        assertThat(driver.health().health()).isEqualTo(ReplicaHealth.NO_SIGNER);
+
+        driver.health().enter(keys.config(), Optional.empty()); // The failure is over, but the round is not.
+        clockMillis += 60_000;
+        assertThat(driver.health().health()).isEqualTo(ReplicaHealth.BLOCKED);
+        clockMillis++;
         assertThat(driver.health().health()).isEqualTo(ReplicaHealth.HUNG);
     }
 
