@@ -54,7 +54,7 @@ public interface Replica extends AutoCloseable {
      * Shuts the replica down gracefully. Further calls do nothing.
      *
      * <p>It first waits for a checkpoint, so that its next start has nothing to replay. That takes up to 10 seconds, or 70 with a slow
-     * USIG, and is skipped if no quorum is connected or the calling thread is interrupted.
+     * USIG, and is skipped if no quorum is connected, its external key cannot sign, or the calling thread is interrupted.
      *
      * <p>Then it waits up to 30 seconds for its threads. If one is still running, this method logs a warning and returns. A thread that
      * is stuck in a disk or USIG call keeps the store locked until that call ends.

@@ -5,6 +5,7 @@ import dev.quorate.core.ConfigException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaFiles;
+import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.driver.Host;
@@ -553,20 +554,22 @@ public final class NettyReplica implements ControlledReplica {
             // Each position up to the checkpoint takes a UI.
             long positions = cluster().limits().get(Limit.CHECKPOINT_INTERVAL);
             long forUis = Math.min(positions * driver.usig().lastUiTime().toMillis(), LONGEST_FOR_UIS_MILLIS);
-            prepareToStop(epoch, CHECKPOINT_TIMEOUT_MILLIS + forUis);
+            prepareToStop(CHECKPOINT_TIMEOUT_MILLIS + forUis);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Waits for a checkpoint, so that a restart has nothing to replay. Gives up if too few replicas are connected for one. */
-    private static void prepareToStop(InEpoch current, long timeoutMillis) throws InterruptedException {
+    /** Waits for a checkpoint, so that a restart has nothing to replay. Gives up without a quorum or a signer for one. */
+    void prepareToStop(long timeoutMillis) throws InterruptedException {
+        InEpoch current = epoch;
         ClusterConfig config = current.rounds().epoch().membership().config();
         current.rounds().post(new Event.Stopping());
         for (long left = timeoutMillis; left > 0; left -= WITHOUT_QUORUM_MILLIS) {
             boolean hasQuorum = current.network().connected().size() + 1
                     >= config.protocol().quorum(config.n());
-            if (current.mayStop().await(WITHOUT_QUORUM_MILLIS, TimeUnit.MILLISECONDS) || !hasQuorum) {
+            boolean canSign = recentStatus().health() != ReplicaHealth.NO_SIGNER;
+            if (current.mayStop().await(WITHOUT_QUORUM_MILLIS, TimeUnit.MILLISECONDS) || !hasQuorum || !canSign) {
                 return;
             }
         }
