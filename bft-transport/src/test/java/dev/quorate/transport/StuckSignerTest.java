@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.BftClient;
+import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
@@ -21,6 +23,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AutoClose;
@@ -130,6 +133,32 @@ class StuckSignerTest {
                     .isInstanceOf(IOException.class);
         }
         assertThat(add(client, 1)).isEqualTo(2);
+    }
+
+    @Test
+    void aClientWithASlowSignerFreesItsSession() throws Exception {
+        cluster = TestCluster.of(Counter::new).replicas(1).open();
+        key = GatedCustodian.take(SignatureScheme.named(SignatureScheme.DEFAULT).generate(new SecureRandom()));
+        KeyFiles.write(
+                ClusterFolder.next(cluster.folder().clientKey(0)),
+                key.external().asPrivateKey());
+        ClusterConfig config = cluster.change(
+                change -> change.clientKey(new ClientId(0), key.signer().publicKey()));
+
+        // A busy machine may miss the second that a close allows, so try again.
+        Patience.eventually().until(() -> {
+            long executed;
+            CompletableFuture<Void> signed;
+            try (BftClient slow = cluster.folder().connect(config, 0)) {
+                add(slow, 1);
+                executed = cluster.replica(0).status().executed().value();
+                key.messages().shut();
+                signed = CompletableFuture.runAsync(
+                        key.messages()::open, CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS));
+            }
+            signed.join();
+            return cluster.replica(0).status().executed().value() > executed;
+        });
     }
 
     @ParameterizedTest

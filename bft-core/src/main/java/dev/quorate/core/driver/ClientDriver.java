@@ -35,6 +35,7 @@ import java.util.OptionalLong;
 public final class ClientDriver {
     private static final ClientTimer EPOCH_TIMER = new ClientTimer(ClientTimer.Kind.EPOCH, 0);
     private static final Duration EPOCH_POLL = Duration.ofMillis(100);
+    private static final Duration LAST_SIGNATURES = Duration.ofSeconds(1);
 
     private final ClientHost host;
     private final AwaitedChanges changes;
@@ -45,7 +46,10 @@ public final class ClientDriver {
 
     private boolean isClosed;
     private volatile Optional<ExternalSigner> signer;
-    private volatile boolean awaitsSigner = true;
+    private volatile boolean isSignerAbandoned;
+
+    /** When the wait for an abandoned signer ends. */
+    private OptionalLong signerDeadline = OptionalLong.empty();
 
     public ClientDriver(ClientCore core, ClientHost host) {
         this.core = core;
@@ -56,7 +60,14 @@ public final class ClientDriver {
 
     private void awaitSigner() {
         signer = core.sealer().externalSigner();
-        signer.ifPresent(external -> external.retryWhile(() -> awaitsSigner));
+        signer.ifPresent(external -> external.retryWhile(this::awaitsSigner));
+    }
+
+    private boolean awaitsSigner() {
+        if (isSignerAbandoned && signerDeadline.isEmpty()) {
+            signerDeadline = OptionalLong.of(host.nanoTime() + LAST_SIGNATURES.toNanos());
+        }
+        return signerDeadline.stream().allMatch(deadline -> host.nanoTime() - deadline < 0);
     }
 
     /** Returns why the client's external key cannot sign. The driver blocks meanwhile, so this may be called from any thread. */
@@ -64,9 +75,12 @@ public final class ClientDriver {
         return signer.flatMap(ExternalSigner::failure);
     }
 
-    /** Makes a method that waits for an external signer throw a {@link SignerException}. May be called from any thread. */
+    /**
+     * Makes a method that waits for an external signer throw a {@link SignerException} after one more second, in which a
+     * slow signer can sign the session's last requests. May be called from any thread.
+     */
     public void abandonSigner() {
-        awaitsSigner = false;
+        isSignerAbandoned = true;
     }
 
     /** Returns the client's components for its current epoch. */

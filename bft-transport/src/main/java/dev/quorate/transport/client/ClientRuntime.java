@@ -346,9 +346,7 @@ public final class ClientRuntime implements BftClient {
 
     private void closeOnce() {
         List<OpenCalls.Call> lastCalls = calls.close(Failures.of(Reason.CLOSED));
-        if (lastCalls.isEmpty()) {
-            session.abandonSigner();
-        }
+        session.abandonSigner();
         calls.execute(() -> {
             CompletableFuture<Void> unused = session.close(lastCalls).thenRun(() -> disconnected.complete(null));
         });
@@ -358,7 +356,6 @@ public final class ClientRuntime implements BftClient {
         }
         if (!lastCalls.isEmpty()) {
             Blocking.awaitUninterruptibly(disconnected, NettySession.LAST_CALLS);
-            session.abandonSigner();
         }
         Blocking.awaitUninterruptibly(disconnected, STOP_TIMEOUT);
         release();

@@ -339,7 +339,7 @@ final class NettySession {
         return driver.signerFailure();
     }
 
-    /** Frees an event loop that waits for the signer, so that the client can close. On any thread. */
+    /** Soon frees an event loop that waits for the signer, so that the client can close. On any thread. */
     void abandonSigner() {
         driver.abandonSigner();
     }
