@@ -46,7 +46,7 @@ public final class Replies {
     /** A new session learns the agreed time only to this part of a lifetime, so that the answers of busy replicas match. */
     private static final int ROUGH_TIMES_IN_LIFETIME = 6;
 
-    private static final int REPEAT_BYTES_PER_TICK = 256 << 10;
+    private static final int REPEAT_BYTES_PER_TICK = 128 << 10;
 
     private final ReplicaId self;
     private final SessionTable sessions;
@@ -131,10 +131,9 @@ public final class Replies {
     /** @param sign 1 for a result that was executed, -1 for one that is repeated */
     private void earn(ClientId client, Result result, int sign) {
         if (isLarge(result)) {
-            earnedBytes.merge(
-                    client,
-                    (long) sign * result.value().length(),
-                    (old, more) -> Math.min(old + more, Uploads.HELD_BYTES));
+            // Results from before a restart or a new epoch count as earned.
+            long earned = Math.min(earnedBytes.computeIfAbsent(client, sessions::keptBytes), Uploads.HELD_BYTES);
+            earnedBytes.put(client, earned + (long) sign * result.value().length());
         }
     }
 

@@ -238,6 +238,11 @@ public class SessionTable {
         return Math.max(results.length(request), expired.length(request));
     }
 
+    /** The bytes that a client's kept results count against {@code keptResultBytes}. */
+    public long keptBytes(ClientId client) {
+        return results.bytesOf(client);
+    }
+
     /** Adds the digest to a request's result. A kept result is hashed only once, however often its client asks. */
     public Answer withDigest(RequestId request, Result result) {
         KeptResult kept = results.entry(request);

@@ -294,12 +294,26 @@ class OverloadTest {
     }
 
     @Test
-    void aWithheldResultTakesNoRoomInAWindowOfOne() {
-        client.invokes(1, "a").whatever().waits(1_700).whatever();
-        client.repliesByDigest(1, 1, "A").whatever().repliesByDigest(2, 1, "A").whatever();
+    void aWindowKeepsFourCallsWhileNoneHasNearlyTimedOut() {
+        invokeSmall(1);
+        client.waits(4_900).whatever();
+        answer(1).whatever();
+        client.invokesAll(2, "b", "b", "b", "b", "b").whatever();
+        assertThat(inFlight()).containsExactly(2L, 3L, 4L, 5L);
+    }
 
-        client.invokes(2, "b");
-        assertThat(sent()).contains(2L);
+    @Test
+    void aWithheldResultTakesNoRoomInTheWindow() {
+        client.invokesAll(1, "a", "a", "a", "a").whatever().waits(3_000).whatever();
+        for (int number = 1; number <= 4; number++) {
+            client.repliesByDigest(1, number, "A")
+                    .whatever()
+                    .repliesByDigest(2, number, "A")
+                    .whatever();
+        }
+
+        client.invokes(5, "b");
+        assertThat(sent()).contains(5L);
     }
 
     @Test

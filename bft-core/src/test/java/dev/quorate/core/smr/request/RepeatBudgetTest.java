@@ -27,7 +27,6 @@ class RepeatBudgetTest extends TestParts {
         RequestId request = new RequestId(new ClientId(client), 7, number);
         parts.sessions.schedule(request, new SequenceNumber(number));
         parts.sessions.complete(new SequenceNumber(number), List.of(request), List.of(LARGE));
-        step(() -> parts.replies.executed(request, LARGE, View.ZERO));
         return request;
     }
 
@@ -51,12 +50,26 @@ class RepeatBudgetTest extends TestParts {
                 .mapToObj(number -> execute(0, number))
                 .toList();
         assertThat(repeat(hoard)).isEqualTo(10);
-        assertThat(IntStream.range(0, 9).map(tick -> repeat(hoard))).containsExactly(1, 0, 0, 0, 1, 0, 0, 0, 1);
+        assertThat(repeat(hoard)).isEqualTo(1);
+        assertThat(IntStream.range(0, 80).map(tick -> repeat(hoard)).sum()).isEqualTo(10);
 
         assertThat(parts.replies.hasAnsweredAgain(execute(1, 1), false)).isFalse();
         assertThat(parts.replies.hasAnsweredAgain(new RequestId(new ClientId(0), 7, 11), false))
                 .as("a new request")
                 .isFalse();
+    }
+
+    @Test
+    void eachExecutedResultEarnsARepeat() {
+        List<RequestId> hoard = IntStream.rangeClosed(1, 10)
+                .mapToObj(number -> execute(0, number))
+                .toList();
+        repeat(hoard);
+        for (int number = 11; number <= 15; number++) {
+            RequestId request = execute(0, number);
+            step(() -> parts.replies.executed(request, LARGE, View.ZERO));
+        }
+        assertThat(repeat(hoard)).isEqualTo(6);
     }
 
     @Test
