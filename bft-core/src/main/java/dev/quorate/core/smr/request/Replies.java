@@ -40,7 +40,7 @@ import java.util.function.Function;
  * anybody may ask, again and again, for results that go to somebody else. So forwarded requests draw only one reply
  * for each client in an interval. More would crowd the client's other replies out of its channel. And a client pays for repeats
  * of large results: each one that it has had executed earns it as many bytes again. Beyond that, it gets
- * {@value #REPEAT_BYTES_PER_TICK} bytes in an interval.
+ * {@value #REPEAT_BYTES_PER_TICK} bytes in an interval. But no debt withholds the first repeat of a result, which may be its only reply.
  */
 public final class Replies {
     /** A new session learns the agreed time only to this part of a lifetime, so that the answers of busy replicas match. */
@@ -123,7 +123,12 @@ public final class Replies {
             withheld.add(request);
         } else if ((!isForwarded || answeredForOthers.add(request.client()))
                 && (result.value().isEmpty() || answeredAgain.add(request))) {
-            earn(request.client(), result, -1);
+            if (isLarge(result)) {
+                sessions.onResent(request);
+            }
+            if (!isInDebt(request.client())) {
+                earn(request.client(), result, -1);
+            }
             reply(request, result, true, view);
         }
     }
@@ -141,7 +146,11 @@ public final class Replies {
     public boolean hasAnsweredAgain(RequestId request, boolean isForwarded) {
         return answeredAgain.contains(request)
                 || (isForwarded && withheld.contains(request))
-                || (earnedBytes.getOrDefault(request.client(), 0L) < 0 && sessions.keptLength(request) > wholeBytes);
+                || (isInDebt(request.client()) && sessions.wasResent(request));
+    }
+
+    private boolean isInDebt(ClientId client) {
+        return earnedBytes.getOrDefault(client, 0L) < 0;
     }
 
     /** A client asks which session it may use: needs no budget, since the answer is no longer than the question. */

@@ -41,8 +41,9 @@ public final class ExpiredResults {
         deadlines.put(carried.request(), nowMillis + carried.millisLeft());
     }
 
-    int length(RequestId request) {
-        return results.length(request);
+    /** Null if it is not kept. */
+    KeptResult entry(RequestId request) {
+        return results.entry(request);
     }
 
     Optional<Result> find(RequestId request) {

@@ -37,6 +37,9 @@ final class KeptResult {
     /** Null until a reply has needed it. */
     private Digest digest;
 
+    /** Whether this replica has sent it in answer to a repeat. Not replicated. */
+    private boolean wasResent;
+
     KeptResult(RequestId request, long order, Result result) {
         this.request = request;
         this.order = order;
@@ -83,6 +86,14 @@ final class KeptResult {
     Answer withDigest(Result copy) {
         digest = digest == null ? Answer.whole(copy).digest() : digest;
         return new Answer(Optional.of(copy), digest);
+    }
+
+    boolean wasResent() {
+        return wasResent;
+    }
+
+    void onResent() {
+        wasResent = true;
     }
 
     /** The bytes that it counts against {@code keptResultBytes}. */

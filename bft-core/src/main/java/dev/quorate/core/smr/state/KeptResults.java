@@ -114,12 +114,6 @@ final class KeptResults {
         return kept == null ? null : kept.result();
     }
 
-    /** 0 if it is not kept. */
-    int length(RequestId request) {
-        KeptResult kept = entry(request);
-        return kept == null ? 0 : kept.length();
-    }
-
     boolean has(RequestId request) {
         return entry(request) != null;
     }

@@ -233,9 +233,18 @@ public class SessionTable {
         return Optional.ofNullable(results.find(request)).or(() -> expired.find(request));
     }
 
-    /** The length of that result, without copying it; 0 if it is not kept. */
-    public int keptLength(RequestId request) {
-        return Math.max(results.length(request), expired.length(request));
+    /** Notes that this replica has answered a repeat with that result. Not replicated. */
+    public void onResent(RequestId request) {
+        keptEntry(request).ifPresent(KeptResult::onResent);
+    }
+
+    /** Whether that has happened to the result, while it is kept. Does not copy it. */
+    public boolean wasResent(RequestId request) {
+        return keptEntry(request).filter(KeptResult::wasResent).isPresent();
+    }
+
+    private Optional<KeptResult> keptEntry(RequestId request) {
+        return Optional.ofNullable(results.entry(request)).or(() -> Optional.ofNullable(expired.entry(request)));
     }
 
     /** The bytes that a client's kept results count against {@code keptResultBytes}. */

@@ -23,10 +23,15 @@ class RepeatBudgetTest extends TestParts {
         use(4, Limits.defaults());
     }
 
+    /** Keeps a result without a reply, as a state transfer does. */
     private RequestId execute(int client, int number) {
+        return execute(client, number, LARGE);
+    }
+
+    private RequestId execute(int client, int number, Result result) {
         RequestId request = new RequestId(new ClientId(client), 7, number);
         parts.sessions.schedule(request, new SequenceNumber(number));
-        parts.sessions.complete(new SequenceNumber(number), List.of(request), List.of(LARGE));
+        parts.sessions.complete(new SequenceNumber(number), List.of(request), List.of(result));
         return request;
     }
 
@@ -36,7 +41,8 @@ class RepeatBudgetTest extends TestParts {
         return step(() -> {
                     for (RequestId request : requests) {
                         if (!parts.replies.hasAnsweredAgain(request, false)) {
-                            parts.replies.again(request, LARGE, View.ZERO, false);
+                            parts.replies.again(
+                                    request, parts.sessions.kept(request).orElseThrow(), View.ZERO, false);
                         }
                     }
                 })
@@ -77,7 +83,36 @@ class RepeatBudgetTest extends TestParts {
         List<RequestId> hoard = IntStream.rangeClosed(1, 40)
                 .mapToObj(number -> execute(0, number))
                 .toList();
-        assertThat(repeat(hoard)).isEqualTo(33);
+        assertThat(IntStream.range(0, 40)
+                        .map(tick -> repeat(hoard.subList(0, 1)))
+                        .sum())
+                .isEqualTo(33);
+    }
+
+    @Test
+    void eachResultFromAStateTransferIsSentOnce() {
+        RequestId first = execute(0, 1);
+        step(() -> parts.replies.executed(first, LARGE, View.ZERO));
+
+        List<RequestId> transferred = IntStream.rangeClosed(2, 21)
+                .mapToObj(number -> execute(0, number))
+                .toList();
+        assertThat(repeat(transferred)).isEqualTo(20);
+        assertThat(repeat(transferred)).isZero();
+    }
+
+    @Test
+    void aDebtDoesNotWithholdTheNextResultNorDoesThatResultCancelIt() {
+        List<RequestId> old = List.of(execute(0, 1));
+        assertThat(repeat(old) + repeat(old)).isEqualTo(2);
+
+        Result smaller = Result.ok(Bytes.wrap(new byte[2 << 10]));
+        RequestId next = execute(0, 2, smaller);
+        step(() -> parts.replies.executed(next, smaller, View.ZERO));
+        step(() -> parts.replies.again(next, smaller, View.ZERO, /* isForwarded= */ true));
+        assertThat(repeat(List.of(next))).isEqualTo(1);
+        assertThat(repeat(List.of(next))).isZero();
+        assertThat(repeat(old)).isZero();
     }
 
     @Test
