@@ -136,8 +136,8 @@ public final class Replies {
     /** @param sign 1 for a result that was executed, -1 for one that is repeated */
     private void earn(ClientId client, Result result, int sign) {
         if (isLarge(result)) {
-            // Results from before a restart or a new epoch count as earned.
-            long earned = Math.min(earnedBytes.computeIfAbsent(client, sessions::keptBytes), Uploads.HELD_BYTES);
+
+            long earned = Math.min(earnedBytes.getOrDefault(client, 0L), Uploads.HELD_BYTES);
             earnedBytes.put(client, earned + (long) sign * result.value().length());
         }
     }

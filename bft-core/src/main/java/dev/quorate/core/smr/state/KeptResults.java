@@ -164,10 +164,6 @@ final class KeptResults {
         return removed;
     }
 
-    long bytesOf(ClientId client) {
-        return clients.containsKey(client) ? clients.get(client).bytes : 0;
-    }
-
     /** Drops the results of all other clients. */
     void retain(Set<ClientId> admitted) {
         for (Client client : List.copyOf(clients.values())) {

@@ -247,11 +247,6 @@ public class SessionTable {
         return Optional.ofNullable(results.entry(request)).or(() -> Optional.ofNullable(expired.entry(request)));
     }
 
-    /** The bytes that a client's kept results count against {@code keptResultBytes}. */
-    public long keptBytes(ClientId client) {
-        return results.bytesOf(client);
-    }
-
     /** Adds the digest to a request's result. A kept result is hashed only once, however often its client asks. */
     public Answer withDigest(RequestId request, Result result) {
         KeptResult kept = results.entry(request);

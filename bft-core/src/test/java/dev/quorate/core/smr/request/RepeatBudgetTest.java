@@ -23,12 +23,18 @@ class RepeatBudgetTest extends TestParts {
         use(4, Limits.defaults());
     }
 
-    /** Keeps a result without a reply, as a state transfer does. */
     private RequestId execute(int client, int number) {
         return execute(client, number, LARGE);
     }
 
     private RequestId execute(int client, int number, Result result) {
+        RequestId request = install(client, number, result);
+        step(() -> parts.replies.executed(request, result, View.ZERO));
+        return request;
+    }
+
+    /** Keeps a result without a reply, as a state transfer does. */
+    private RequestId install(int client, int number, Result result) {
         RequestId request = new RequestId(new ClientId(client), 7, number);
         parts.sessions.schedule(request, new SequenceNumber(number));
         parts.sessions.complete(new SequenceNumber(number), List.of(request), List.of(result));
@@ -72,8 +78,7 @@ class RepeatBudgetTest extends TestParts {
                 .toList();
         repeat(hoard);
         for (int number = 11; number <= 15; number++) {
-            RequestId request = execute(0, number);
-            step(() -> parts.replies.executed(request, LARGE, View.ZERO));
+            execute(0, number);
         }
         assertThat(repeat(hoard)).isEqualTo(6);
     }
@@ -91,11 +96,10 @@ class RepeatBudgetTest extends TestParts {
 
     @Test
     void eachResultFromAStateTransferIsSentOnce() {
-        RequestId first = execute(0, 1);
-        step(() -> parts.replies.executed(first, LARGE, View.ZERO));
+        execute(0, 1);
 
         List<RequestId> transferred = IntStream.rangeClosed(2, 21)
-                .mapToObj(number -> execute(0, number))
+                .mapToObj(number -> install(0, number, LARGE))
                 .toList();
         assertThat(repeat(transferred)).isEqualTo(20);
         assertThat(repeat(transferred)).isZero();
@@ -108,7 +112,7 @@ class RepeatBudgetTest extends TestParts {
 
         Result smaller = Result.ok(Bytes.wrap(new byte[2 << 10]));
         RequestId next = execute(0, 2, smaller);
-        step(() -> parts.replies.executed(next, smaller, View.ZERO));
+
         step(() -> parts.replies.again(next, smaller, View.ZERO, /* isForwarded= */ true));
         assertThat(repeat(List.of(next))).isEqualTo(1);
         assertThat(repeat(List.of(next))).isZero();
