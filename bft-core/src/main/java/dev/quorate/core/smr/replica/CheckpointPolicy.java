@@ -100,10 +100,15 @@ final class CheckpointPolicy {
 
     private boolean mustWait(Reason reason) {
         return switch (reason) {
-            case CLIENT -> ticksToRest > 0 || (coolDown.isRunning() && calls.hasCallers());
+            case CLIENT -> ticksToRest > 0 || ((coolDown.isRunning() || isUnstable()) && calls.hasCallers());
             case STOP -> ticksToNextStop > 0 || (coolDown.isRunning() && calls.hasCallers());
             case SHRUNK_MAP, VIEWS, RENEWAL -> coolDown.isRunning();
         };
+    }
+
+    /** Whether the service has been given a checkpoint that is not stable yet. Its cool-down is still to come. */
+    private boolean isUnstable() {
+        return coolDown.isUnstable(execution.scheduled().next());
     }
 
     /** After every event: repeats the requests that follow from this replica's own state. */
@@ -184,7 +189,7 @@ final class CheckpointPolicy {
             calls.onIdleTick();
         }
         // A backup cannot tell which checkpoints the primary rests after, so it allows for that after each.
-        boolean isOver = !coolDown.isUnstable(execution.scheduled().next()) && coolDown.mostTicks() == 0;
+        boolean isOver = !isUnstable() && coolDown.mostTicks() == 0;
         awaitedTicks = isOver && wanted().equals(awaited) ? awaitedTicks + 1 : 0;
         awaited = wanted();
     }

@@ -77,4 +77,17 @@ class CoolDownTest extends TestParts {
         parts.checkpointPolicy.request(CheckpointPolicy.Reason.CLIENT, seq(1));
         assertThat(parts.checkpointPolicy.target(seq(1))).isEqualTo(seq(4));
     }
+
+    /** Otherwise a backup that became the primary during a snapshot would head for the next one at once. */
+    @Test
+    void aProofAlsoWaitsForACheckpointWhoseCoolDownIsStillToCome() {
+        executeUpTo(4);
+        schedule(batch(1));
+        parts.checkpointPolicy.request(CheckpointPolicy.Reason.CLIENT, seq(5));
+        assertThat(parts.checkpointPolicy.target(seq(5))).isEqualTo(seq(0));
+
+        stable(4);
+        parts.checkpointPolicy.request(CheckpointPolicy.Reason.CLIENT, seq(5));
+        assertThat(parts.checkpointPolicy.target(seq(5))).isEqualTo(seq(8));
+    }
 }
