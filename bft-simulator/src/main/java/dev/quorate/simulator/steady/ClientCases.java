@@ -119,10 +119,11 @@ final class ClientCases {
                         run -> {
                             run.settle();
                             run.kill(0);
-                            run.pass(15);
+                            run.pass(45); // In less time, the share depends on which replicas happen to be chosen.
                         },
                         NO_FAILURE,
                         SENT_ONCE,
+                        Figure.GAP.atMost(2_000),
                         SHARE.atLeast(0.55)));
     }
 
