@@ -70,7 +70,7 @@ public final class CallTimes {
 
     private long lastWaitEnded;
 
-    /** The longest latency in the current round. Calls that start together may end far apart. */
+    /** The longest wait for execution in the current round. Calls that start together may end far apart. */
     private long slowest;
 
     private LastTwo slowestOfRounds = LastTwo.NONE;
@@ -114,15 +114,19 @@ public final class CallTimes {
         usualAt = now;
     }
 
-    /** Records the time from a call's first transmission to its end, including any retransmissions. */
-    public void onWait(long nanos) {
+    /**
+     * Records the time from a call's first transmission to its end, including any retransmissions.
+     *
+     * @param untilExecuted the part of it before the download of a large result, which clients schedule by deadline
+     */
+    public void onWait(long nanos, long untilExecuted) {
         if (waits.last() == 0 || nanos <= now - lastWaitEnded) {
             waits = waits.plus(nanos);
             lastWaitEnded = now;
             slowestOfRounds = slowestOfRounds.plus(slowest);
             slowest = 0;
         }
-        slowest = Math.max(slowest, nanos);
+        slowest = Math.max(slowest, untilExecuted);
     }
 
     public void onRoundTrip(long nanos) {

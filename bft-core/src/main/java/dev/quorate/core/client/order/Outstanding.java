@@ -48,6 +48,9 @@ public final class Outstanding {
     /** How many requests were outstanding when it was first sent, including itself. */
     int outstandingAtStart;
 
+    /** How long after its first transmission enough replicas vouched for its result. */
+    long untilExecuted;
+
     State state = State.IN_FLIGHT;
     boolean wasResent;
 

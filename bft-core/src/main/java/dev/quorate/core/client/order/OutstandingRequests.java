@@ -3,6 +3,7 @@ package dev.quorate.core.client.order;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientTimer;
+import dev.quorate.core.client.call.Call;
 import dev.quorate.core.client.link.CallTimes;
 import dev.quorate.core.client.link.Links;
 import dev.quorate.core.client.link.Question;
@@ -79,6 +80,7 @@ final class OutstandingRequests {
     /** How many of the requests are executed, and lack only their whole result. */
     private int executed;
 
+    private boolean hasSentCall;
     private long weight;
     private long timeout;
     private long expiresAt;
@@ -167,7 +169,11 @@ final class OutstandingRequests {
             expireIn(timeout, effects);
         }
         request.allowance = times.allowanceForWork(weight);
-        request.beganAt = admission.onSent(request.id());
+        long waitingSince = admission.onSent(request.id());
+        // When many clients start at once, newcomers wait twice as long for a turn as the others. That is not the
+        // primary's fault.
+        request.beganAt = hasSentCall ? waitingSince : times.now();
+        hasSentCall |= request.call != Call.NONE;
         request.firstSentAt = times.now();
         request.sentAt = times.now();
         byNumber.put(request.id().number(), request);
@@ -181,6 +187,7 @@ final class OutstandingRequests {
     void onExecuted(Outstanding request, List<ClientEffect> effects) {
         if (request.state != State.EXECUTED && !request.id().isQuestion()) {
             calls.onExecuted(request, Math.max(request.outstandingAtStart, size()));
+            request.untilExecuted = times.now() - request.firstSentAt;
         }
         if (request.state == State.LOST) {
             lost.remove(request);
@@ -210,7 +217,7 @@ final class OutstandingRequests {
     /** An {@linkplain #onExecuted executed} request has its whole result. */
     void remove(Outstanding request, List<ClientEffect> effects) {
         if (!request.id().isQuestion()) {
-            times.onWait(times.now() - request.firstSentAt);
+            times.onWait(times.now() - request.firstSentAt, request.untilExecuted);
         }
         boolean wasOldest = request.id().number() == oldest();
         byNumber.remove(request.id().number());
