@@ -100,13 +100,18 @@ final class CheckpointPolicy {
 
     private boolean mustWait(Reason reason) {
         return switch (reason) {
-            case CLIENT -> ticksToRest > 0 || ((coolDown.isRunning() || isUnstable()) && calls.hasCallers());
+            case CLIENT -> ticksToRest > 0 || (isCoolDownAhead() && calls.hasCallers());
             case STOP -> ticksToNextStop > 0 || (coolDown.isRunning() && calls.hasCallers());
             case SHRUNK_MAP, VIEWS, RENEWAL -> coolDown.isRunning();
         };
     }
 
-    /** Whether the service has been given a checkpoint that is not stable yet. Its cool-down is still to come. */
+    /** Whether a cool-down runs, or is still to come. A checkpoint that has stalled may need the next one to replace it. */
+    private boolean isCoolDownAhead() {
+        return coolDown.isRunning() || (isUnstable() && !coolDown.hasStalled());
+    }
+
+    /** Whether the service has been given a checkpoint that is not stable yet. */
     private boolean isUnstable() {
         return coolDown.isUnstable(execution.scheduled().next());
     }

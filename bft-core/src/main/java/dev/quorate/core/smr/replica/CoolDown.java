@@ -71,6 +71,11 @@ final class CoolDown {
         return window.checkpointBelow(at).isAfter(window.low());
     }
 
+    /** Whether a checkpoint has been unstable for as long as clients wait. */
+    boolean hasStalled() {
+        return unstableTicks >= longestTicks;
+    }
+
     /** Whether the checkpoint below a position may still hold up the service, or has done so and is not stable yet. */
     boolean isComing(SequenceNumber at) {
         return isUnstable(at)

@@ -90,4 +90,19 @@ class CoolDownTest extends TestParts {
         parts.checkpointPolicy.request(CheckpointPolicy.Reason.CLIENT, seq(5));
         assertThat(parts.checkpointPolicy.target(seq(5))).isEqualTo(seq(8));
     }
+
+    /** A checkpoint for which a repaired replica has vouched wrongly may never become stable, while the next one does. */
+    @ParameterizedTest
+    @CsvSource({"99, 0", "100, 8"})
+    void aProofWaitsForAnUnstableCheckpointNoLongerThanTheClientsTimeout(int ticks, long target) {
+        executeUpTo(4);
+        schedule(batch(1));
+        repeat(ticks, () -> {
+            parts.coolDown.onTick(0);
+            parts.checkpointPolicy.onTick();
+        });
+
+        parts.checkpointPolicy.request(CheckpointPolicy.Reason.CLIENT, seq(5));
+        assertThat(parts.checkpointPolicy.target(seq(5))).isEqualTo(seq(target));
+    }
 }
