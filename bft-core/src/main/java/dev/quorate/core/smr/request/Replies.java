@@ -136,7 +136,6 @@ public final class Replies {
     /** @param sign 1 for a result that was executed, -1 for one that is repeated */
     private void earn(ClientId client, Result result, int sign) {
         if (isLarge(result)) {
-
             long earned = Math.min(earnedBytes.getOrDefault(client, 0L), Uploads.HELD_BYTES);
             earnedBytes.put(client, earned + (long) sign * result.value().length());
         }

@@ -12,6 +12,7 @@ import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Reservation;
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -160,6 +161,46 @@ class ComplaintsTest {
 
         assertThat(complaints).extracting(Complaint::lateMillis).containsExactly(297L, 397L, 497L);
         assertThat(complaints).allMatch(complaint -> complaint.bytes() >= BULK.length());
+    }
+
+    /** A new session has to order a request for the time. Its first call then waits for its turn. */
+    private void firstCallAwaitsItsTurn() {
+        client = ClientSteps.beforeItsSessionIsOpen().showsReservations();
+        client.invokes(1, BULK).whatever();
+        RequestId question = new RequestId(ClientSteps.SELF, ClientSteps.SESSION, RequestId.QUESTION);
+        byte[] idWithoutTime =
+                ByteBuffer.allocate(2 * Long.BYTES).putLong(ClientSteps.SESSION).array();
+        client.repliesTo(0, 0, question, Result.ok(Bytes.wrap(idWithoutTime))).mayUse(1, ClientSteps.SESSION);
+        assertThat(ClientSteps.messagesIn(client.take(), Request.class))
+                .extracting(Request::kind)
+                .containsExactly(Request.Kind.TIME);
+
+        RequestId time = new RequestId(ClientSteps.SELF, ClientSteps.SESSION, ++lastNumber);
+        IntStream.of(1, 2)
+                .forEach(
+                        replica -> note(client.repliesTo(replica, 0, time, Result.expired(ClientSteps.AGREED_MILLIS))));
+    }
+
+    @Test
+    void theLatencyOfAFirstCallOmitsItsWaitForATurnAlsoAfterARequestForTheTime() {
+        firstCallAwaitsItsTurn();
+        pass(280);
+        admits(0);
+        pass(90);
+        IntStream.of(1, 2).forEach(replica -> note(client.replies(replica, 2, "A")));
+        pass(300);
+
+        assertThat(effects).anyMatch(ClientEffect.Complete.class::isInstance);
+        assertThat(complaints).isEmpty();
+    }
+
+    /** Otherwise a faulty primary could starve new sessions. */
+    @Test
+    void aSessionsFirstCallIsComplainedOfWhileItsTurnDoesNotCome() {
+        firstCallAwaitsItsTurn();
+        pass(601);
+
+        assertThat(complaints).extracting(Complaint::lateMillis).containsExactly(297L, 397L, 497L);
     }
 
     @Test

@@ -365,6 +365,30 @@ class OverloadTest {
         assertThat(inFlight()).isNotEmpty();
     }
 
+    /** In two rounds, one call takes 10 ms and another 4 s. Then a queued call has 3 s left. */
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, true"})
+    void aSlowExecutionBesideQuickCallsShedsLaterOnesButASlowDownloadDoesNot(boolean isDownload, boolean sheds) {
+        for (int quick = 1; quick <= 3; quick += 2) {
+            int slow = quick + 1;
+            client.invokesAll(100 + quick, "a", "b").whatever().waits(10);
+            answer(quick).whatever();
+            if (isDownload) {
+                client.repliesByDigest(1, slow, "A")
+                        .repliesByDigest(2, slow, "A")
+                        .whatever();
+            }
+            client.waits(3_990).whatever();
+            client.replies(1, slow, "A").whatever().replies(2, slow, "A").whatever();
+        }
+        invokesLarge(10).whatever().waits(7_000).whatever();
+
+        List<ClientEffect> effects = answer(5).take();
+        assertThat(effects).anyMatch(ClientEffect.Complete.class::isInstance);
+        assertThat(effects.contains(new ClientEffect.Fail(10, Reason.OVERLOADED)))
+                .isEqualTo(sheds);
+    }
+
     /** The cluster answers one request every 40 ms, in the order in which they come, and is offered three. */
     @Test
     @Tag("slow")
