@@ -12,8 +12,10 @@ import static dev.quorate.simulator.steady.SiteCases.steady;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.simulator.byzantine.SpoilParts;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
@@ -25,6 +27,7 @@ final class ClientCases {
     private static final int MB = 1_000_000;
     private static final int WATCHERS = 250;
     private static final int WRITES = 30;
+    private static final int SEEDS_IN_A_MEAN = 8;
     private static final int VALUE_BYTES = 1_300;
     private static final Goal SENT_ONCE = COPIES.atMost(1.25);
 
@@ -115,16 +118,33 @@ final class ClientCases {
                         RATE.atLeast(0.5)),
                 scripted(
                         "results-failover",
-                        fetching(12, MB),
-                        run -> {
+                        meanShare(new Trial.AtSites(fetching(12, MB), run -> {
                             run.settle();
                             run.kill(0);
-                            run.pass(45); // In less time, the share depends on which replicas happen to be chosen.
-                        },
+                            run.pass(15);
+                        })),
                         NO_FAILURE,
                         SENT_ONCE,
                         Figure.GAP.atMost(2_000),
                         SHARE.atLeast(0.55)));
+    }
+
+    /** The sessions' ids choose the replicas, which moves the share of a short run by a tenth. The other figures are the highest. */
+    private static Trial meanShare(Trial trial) {
+        return setting -> {
+            List<Measurement> runs = IntStream.range(0, SEEDS_IN_A_MEAN)
+                    .mapToObj(i -> trial.measure(setting.withSeed(setting.seed() + i)))
+                    .toList();
+            Map<Figure, Double> figures = new EnumMap<>(Figure.class);
+            runs.forEach(run -> run.figures().forEach((figure, value) -> figures.merge(figure, value, Math::max)));
+            figures.put(
+                    SHARE,
+                    runs.stream()
+                            .mapToDouble(run -> run.figures().get(SHARE))
+                            .average()
+                            .orElseThrow());
+            return new Measurement(runs.get(0).load(), figures, runs.get(0).rates());
+        };
     }
 
     /** The correct replicas have three quarters of the uplinks. */

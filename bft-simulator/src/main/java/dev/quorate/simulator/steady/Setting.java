@@ -26,6 +26,10 @@ public record Setting(Protocol protocol, int f, long seed, OptionalInt seconds, 
         return new Setting(protocol, f, seed, seconds, limits.with(limit, value));
     }
 
+    Setting withSeed(long other) {
+        return new Setting(protocol, f, other, seconds, limits);
+    }
+
     int replicas() {
         return (protocol == Protocol.PBFT ? 3 : 2) * f + 1;
     }

@@ -101,9 +101,10 @@ final class Testbed {
         for (int i = 0; i < members.config().n(); i++) {
             addReplica(new ReplicaId(i));
         }
+        long firstSession = 1 + 1_000L * Math.floorMod(seed.value() - 1, 1_000);
         for (int i = 0; i < workload.clients(); i++) {
             // With equal session ids, all clients would get their large results from the same replica.
-            callers.add(new Caller(world, new ClientId(i), 1L + i, workload, links));
+            callers.add(new Caller(world, new ClientId(i), firstSession + i, workload, links));
             attach(new Peer.OfClient(new ClientId(i)), callers.get(i));
         }
         for (int i = 0; i < FAULTY_CLIENTS; i++) {
