@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
 import dev.quorate.core.ClientId;
-import dev.quorate.core.Operation;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.TestOperations;
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,7 @@ class CallMeterTest {
     private final CallMeter meter = new CallMeter(() -> now);
 
     private void call(int client, long nanos, int resultBytes) {
-        meter.begin(new Operation(new ClientId(client), new SequenceNumber(1), Bytes.EMPTY));
+        meter.begin(TestOperations.of(new ClientId(client), new SequenceNumber(1), Bytes.EMPTY));
         now += nanos;
         meter.onResult(Result.ok(Bytes.wrap(new byte[resultBytes])));
     }
