@@ -75,6 +75,23 @@ public interface BftClient extends AutoCloseable {
     CompletableFuture<byte[]> read(byte[] operation);
 
     /**
+     * Returns a view of this client whose {@link #read} and {@link #watch(KeyRange)} ask only one replica, <b>and believe it</b>.
+     * These <i>local reads</i> need no quorum, and never reach another replica. All other calls are unchanged. Closing the view leaves
+     * this client open.
+     *
+     * <p>A local read sees committed state of any age, which includes this client's completed ordered calls, local reads and watched
+     * changes. It fails with {@code TIMEOUT} if the replica is down or does not get that far. It fails with {@code REFUSED}, caused by
+     * a {@link ConfigException}, if the replica does not {@linkplain Replica.Builder#localReaders allow} this client or has left the
+     * cluster, even if another one now has its number.
+     *
+     * @param replica the replica's {@linkplain ClusterConfig.ReplicaInfo#number number} in {@link #cluster()}
+     * @throws IllegalArgumentException if there is no such replica
+     */
+    default BftClient readingFrom(int replica) {
+        throw new UnsupportedOperationException("this client cannot read from one replica");
+    }
+
+    /**
      * Requests a proof of entries in a {@link MapService}'s map, which anybody who has the cluster's configuration can check. Its
      * checkpoint covers all earlier calls of {@link #invoke} on this client, and every operation of any client that had
      * completed.

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A running replica of one cluster. Thread-safe.
@@ -78,6 +79,7 @@ public interface Replica extends AutoCloseable {
         private boolean bootstrap;
         private boolean acceptChangedResults;
         private ReplicaFiles files = ReplicaFiles.NONE;
+        private Set<ClientId> localReaders = Set.of();
 
         private Builder() {}
 
@@ -153,6 +155,15 @@ public interface Replica extends AutoCloseable {
             return this;
         }
 
+        /**
+         * Sets the clients that may {@linkplain BftClient#readingFrom read from this replica alone}. Their calls of {@link
+         * ReplicatedService#read} can slow or stop this replica, so list only your own. Default: none.
+         */
+        public Builder localReaders(Set<ClientId> clients) {
+            this.localReaders = Set.copyOf(clients);
+            return this;
+        }
+
         /** Sets a listener for the replica's events, which is called on its own thread. Default: none. */
         public Builder listener(ReplicaListener listener) {
             this.listener = Optional.of(listener);
@@ -195,7 +206,8 @@ public interface Replica extends AutoCloseable {
                             acceptChangedResults ? storage : storage.map(this::guarded),
                             bootstrap,
                             files,
-                            acceptChangedResults));
+                            acceptChangedResults,
+                            localReaders));
         }
 
         private StoreProvider guarded(StoreProvider stores) {

@@ -10,6 +10,7 @@ import dev.quorate.core.proof.ReceiptContent;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.time.Duration;
+import java.util.Optional;
 
 /** An action that the client protocol asks its driver to perform. */
 public sealed interface ClientEffect {
@@ -31,8 +32,16 @@ public sealed interface ClientEffect {
     /** A watch has ended with the changes that enough replicas reported. */
     record Watched(long ticket, MapChanges changes) implements ClientEffect {}
 
-    /** An invocation ended without a result. */
-    record Fail(long ticket, InvocationException.Reason reason) implements ClientEffect {}
+    /**
+     * An invocation ended without a result.
+     *
+     * @param why for a local read, what is wrong with its replica
+     */
+    record Fail(long ticket, InvocationException.Reason reason, Optional<String> why) implements ClientEffect {
+        public Fail(long ticket, InvocationException.Reason reason) {
+            this(ticket, reason, Optional.empty());
+        }
+    }
 
     /** All parts of a large answer have arrived. The driver validates the frame like any other. This is an event's last effect. */
     record Downloaded(ReplicaId replica, Bytes frame) implements ClientEffect {}

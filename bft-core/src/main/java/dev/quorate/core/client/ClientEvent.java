@@ -44,7 +44,7 @@ public sealed interface ClientEvent {
         }
     }
 
-    /** The caller has cancelled an {@link Invoke} or a {@link Read}. It ends without an outcome, and is not sent if it still waits. */
+    /** The caller has cancelled an {@link Invoke} or a read. It ends without an outcome, and is not sent if it still waits. */
     record Cancel(long ticket) implements ClientEvent {}
 
     /** The client closes, and frees its session if it can. This ends like an {@link Invoke}, within a second. */
@@ -52,6 +52,15 @@ public sealed interface ClientEvent {
 
     /** The caller wants a read-only operation answered; otherwise like {@link Invoke}. */
     record Read(long ticket, Bytes operation) implements ClientEvent {}
+
+    /**
+     * The caller wants one replica's answer. It ends like an {@link Invoke}.
+     *
+     * @param replica as listed in a configuration that this client has had
+     * @param range if present, the result is not the operation's, but the replica's position in eight bytes, as for a watch of this range
+     */
+    record ReadLocally(long ticket, ClusterConfig.ReplicaInfo replica, Bytes operation, Optional<KeyRange> range)
+            implements ClientEvent {}
 
     /**
      * The caller wants a proof. It ends like an {@link Invoke}, with the encoded proof as its result.

@@ -13,6 +13,8 @@ public record ClientTimer(Kind kind, long number) {
         DEADLINE,
         /** The replicas did not agree in time about the read of that number. */
         READ,
+        /** Time to repeat or give up the local read of that call. */
+        LOCAL,
         /** Time to ask the next replica for the proof of that call. */
         PROOF,
         /** Time to ask the next replica for the whole result of the request of that number. */

@@ -6,6 +6,7 @@ import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Watch;
 import dev.quorate.crypto.SignerException;
+import java.nio.charset.StandardCharsets;
 
 /** What the caller of a client is told when an invocation has no result. */
 public final class Failures {
@@ -13,6 +14,16 @@ public final class Failures {
 
     public static InvocationException of(Reason reason) {
         return new InvocationException(reason, message(reason));
+    }
+
+    /** A local read has failed. A refusal is not the service's, and its cause tells so. */
+    public static InvocationException ofLocalRead(Reason reason, String why) {
+        if (reason != Reason.REFUSED) {
+            return new InvocationException(reason, why);
+        }
+        InvocationException failure = InvocationException.refused(why.getBytes(StandardCharsets.UTF_8));
+        failure.initCause(new ConfigException(why));
+        return failure;
     }
 
     /** What the cluster's answer means if it is no result. */

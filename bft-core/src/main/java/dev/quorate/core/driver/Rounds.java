@@ -8,7 +8,11 @@ import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Inspect;
 import dev.quorate.core.message.Inspection;
 import dev.quorate.core.message.Message;
+import dev.quorate.core.message.Obstacle;
+import dev.quorate.core.message.Read;
+import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Watch;
 import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
@@ -336,7 +340,7 @@ public final class Rounds {
             checks.onReceived(check, protocol.status().stable());
             driver.health().judge().linksReported(check, host.wallClockMillis(), roundNanos);
         } else if (!(source.peer() instanceof Peer.OfReplica peer)) {
-            handle(new Event.Received(message));
+            takeFromClient(message, source);
         } else if (checks.listensTo(peer.id())) {
             driver.health().judge().heard(peer.id(), message.message(), roundNanos);
             handle(new Event.Received(message));
@@ -345,6 +349,21 @@ public final class Rounds {
             handle(new Event.Received(message));
         }
         source.handled(message);
+    }
+
+    /** Only the replica's owner decides who may read locally, since a poison read would halt this replica alone. */
+    private void takeFromClient(Verified<? extends Message> message, Inbox.Channel source) {
+        RequestId id = message.message() instanceof Read read
+                ? read.id()
+                : message.message() instanceof Watch watch ? watch.id() : null;
+        if (id != null && Read.isLocal(id) && !driver.lifecycle().isLocalReader(id.client())) {
+            source.answer(epoch.core()
+                    .sealer()
+                    .seal(ReadReply.refusing(epoch.core().id(), id, Obstacle.NOT_ALLOWED))
+                    .frame());
+        } else {
+            handle(new Event.Received(message));
+        }
     }
 
     /** An INSPECT costs its sender a few bytes, but a status takes a pass over the pool and the log, and a search of the links. */

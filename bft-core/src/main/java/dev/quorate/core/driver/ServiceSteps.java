@@ -156,7 +156,7 @@ public class ServiceSteps {
         long allowance = service.limits().period(Limit.CLIENT_RETRY).toNanos() / 2;
         long began = host.nanoTime();
         if (reads.declines(place, began, allowance)) {
-            return service.decline(read);
+            return service.postpone(read);
         }
         Event answer = service.call(read, first);
         reads.onRead(place, began, host.nanoTime(), allowance);

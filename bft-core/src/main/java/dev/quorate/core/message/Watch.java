@@ -8,7 +8,7 @@ import dev.quorate.core.SequenceNumber;
  * WATCH: a client asks a replica for the changes in a range. It replaces an earlier WATCH with the same id.
  *
  * @param id the watch's id; watches are numbered separately from requests
- * @param after the position up to which the client knows the changes
+ * @param after the position up to which the client knows the changes. In a {@linkplain Read#isLocal local read}, as in {@link Read}
  */
 public record Watch(RequestId id, Kind kind, KeyRange range, SequenceNumber after) implements ClientMessage {
 

@@ -52,6 +52,13 @@ public abstract class ClientView implements BftClient {
         return client.read(operation);
     }
 
+    /** A view cannot pass its own behaviour on, so this has to come first. */
+    @Override
+    public BftClient readingFrom(int replica) {
+        throw new UnsupportedOperationException(
+                "call readingFrom on the client itself, and make other views from the result");
+    }
+
     @Override
     public CompletableFuture<MapChanges> watch(KeyRange range) {
         return client.watch(range);

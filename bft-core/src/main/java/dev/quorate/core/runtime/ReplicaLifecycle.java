@@ -1,5 +1,6 @@
 package dev.quorate.core.runtime;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.MapService;
@@ -364,6 +365,11 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     /** Returns this replica's name for log messages, even after its removal. May be called from any thread. */
     public String name() {
         return ReplicaNames.of(number, membership.self());
+    }
+
+    /** Returns whether the replica's owner allows a client local reads. */
+    public boolean isLocalReader(ClientId client) {
+        return setup.localReaders().contains(client);
     }
 
     /** Returns the epoch that the replica entered most recently. */

@@ -1,5 +1,6 @@
 package dev.quorate.core.runtime;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.ReplicaFiles;
@@ -9,6 +10,7 @@ import dev.quorate.core.storage.StoreProvider;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The settings that a runtime needs to start a replica. No component is null.
@@ -23,6 +25,7 @@ import java.util.Optional;
  * @param bootstrap whether an empty store means that the replica has never run before
  * @param files the files from which the replica is started
  * @param acceptChangedResults whether a replay may produce results that differ from the stored ones
+ * @param localReaders the clients that may read from this replica alone
  */
 public record ReplicaSetup(
         ClusterConfig cluster,
@@ -34,7 +37,8 @@ public record ReplicaSetup(
         Optional<StoreProvider> storage,
         boolean bootstrap,
         ReplicaFiles files,
-        boolean acceptChangedResults) {
+        boolean acceptChangedResults,
+        Set<ClientId> localReaders) {
     /** Creates the setup for a replica whose key never changes. */
     public ReplicaSetup(
             ClusterConfig cluster,
@@ -45,7 +49,18 @@ public record ReplicaSetup(
             Optional<Path> usig,
             Optional<StoreProvider> storage,
             boolean bootstrap) {
-        this(cluster, identity, service, observer, listener, usig, storage, bootstrap, ReplicaFiles.NONE, false);
+        this(
+                cluster,
+                identity,
+                service,
+                observer,
+                listener,
+                usig,
+                storage,
+                bootstrap,
+                ReplicaFiles.NONE,
+                false,
+                Set.of());
     }
 
     public ReplicaSetup {
@@ -57,5 +72,6 @@ public record ReplicaSetup(
         Objects.requireNonNull(usig);
         Objects.requireNonNull(storage);
         Objects.requireNonNull(files);
+        localReaders = Set.copyOf(localReaders);
     }
 }

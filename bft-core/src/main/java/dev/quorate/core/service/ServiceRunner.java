@@ -494,12 +494,12 @@ public final class ServiceRunner {
         running = new RunningCall(operation, true);
         Event.ReadDone done = askService(effect, operation);
         running = null;
-        return maps.hasFault() ? decline(effect) : done;
+        return maps.hasFault() ? postpone(effect) : done;
     }
 
-    /** The answer that makes a client have its read ordered. */
-    public Event.ReadDone decline(Effect.Read effect) {
-        return new Event.ReadDone(effect.read(), executed, Result.error(Result.Outcome.SERVICE_FAILED));
+    /** The answer that makes a client have its fast read ordered, or repeat its local read. */
+    public Event.ReadDone postpone(Effect.Read effect) {
+        return new Event.ReadDone(effect.read(), executed, Result.error(Result.Outcome.SERVICE_FAILED), true);
     }
 
     private Event.ReadDone askService(Effect.Read effect, Operation operation) {
@@ -512,7 +512,7 @@ public final class ServiceRunner {
             }
             return new Event.ReadDone(id, stamp, result(read.value(), operation));
         } catch (UnsupportedOperationException e) {
-            return decline(effect);
+            return new Event.ReadDone(id, executed, Result.error(Result.Outcome.SERVICE_FAILED));
         } catch (OperationRefusedException e) {
             return new Event.ReadDone(id, executed, refused(e));
         } catch (Exception e) {

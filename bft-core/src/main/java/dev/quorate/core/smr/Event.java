@@ -238,8 +238,13 @@ public sealed interface Event {
      * The service read what {@link Effect.Read} asked for.
      *
      * @param stamp see {@link dev.quorate.core.message.ReadReply}
+     * @param isPostponed whether the read may succeed later: reads have had their share of the service, or its map is damaged
      */
-    record ReadDone(RequestId read, SequenceNumber stamp, Result result) implements Event {}
+    record ReadDone(RequestId read, SequenceNumber stamp, Result result, boolean isPostponed) implements Event {
+        public ReadDone(RequestId read, SequenceNumber stamp, Result result) {
+            this(read, stamp, result, false);
+        }
+    }
 
     /**
      * The answers to the first watches of an {@link Effect.ReadChanges}, in their order.

@@ -42,7 +42,7 @@ public enum Mode {
         VOTE(BEHIND),
         /** Takes a lack of new batches for silence of the primary. */
         BLAME(STALE),
-        /** Answers reads that are not ordered. */
+        /** Answers fast reads. */
         READ(NORMAL);
 
         /** The first mode that permits it; all that follow do, too. */

@@ -27,6 +27,7 @@ import dev.quorate.core.message.Inspection;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.MinStarts;
+import dev.quorate.core.message.Obstacle;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Prepare;
 import dev.quorate.core.message.ProposedValues;
@@ -223,7 +224,8 @@ final class MessageCodec {
     private static Read read(int sender, Wire.Read wire) {
         return new Read(
                 new RequestId(new ClientId(sender), number(wire.getSession()), number(wire.getNumber())),
-                part(wire.getOperation()));
+                part(wire.getOperation()),
+                number(wire.getAfter()));
     }
 
     private static ReadReply readReply(int sender, Wire.ReadReply wire) {
@@ -231,7 +233,8 @@ final class MessageCodec {
                 new ReplicaId(sender),
                 new RequestId(new ClientId(wire.getClient()), number(wire.getSession()), number(wire.getNumber())),
                 new SequenceNumber(number(wire.getStamp())),
-                answer(wire.getOutcome(), wire.getValue(), wire.getDigest()));
+                answer(wire.getOutcome(), wire.getValue(), wire.getDigest()),
+                Obstacle.ofCode(wire.getObstacle()));
     }
 
     /** A result or its digest, never both: one answer has one encoding. */

@@ -37,6 +37,7 @@ import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.MinStatus;
 import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.NewView;
+import dev.quorate.core.message.Obstacle;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Prepare;
 import dev.quorate.core.message.ProofReply;
@@ -245,6 +246,7 @@ final class PayloadWriter {
                 .setSession(read.id().session())
                 .setNumber(read.id().number())
                 .setOperation(MessageCodec.share(read.operation()))
+                .setAfter(read.after())
                 .build();
     }
 
@@ -254,6 +256,7 @@ final class PayloadWriter {
                 .setSession(reply.read().session())
                 .setNumber(reply.read().number())
                 .setStamp(reply.stamp().value())
+                .setObstacle(reply.obstacle().map(Obstacle::code).orElse(0))
                 .setOutcome(outcome(reply.answer()))
                 .setValue(MessageCodec.share(reply.answer().value()))
                 .setDigest(digest(reply.answer()))

@@ -21,6 +21,7 @@ import dev.quorate.usig.UsigProvider;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
 
@@ -38,7 +39,8 @@ record SimPlatform(World world, SimReplica replica) implements Platform, Replica
                 Optional.of(store),
                 bootstrap,
                 this,
-                replica.health().takeAcceptance());
+                replica.health().takeAcceptance(),
+                given.clients().stream().map(ClusterConfig.ClientInfo::id).collect(Collectors.toSet()));
     }
 
     private Identity firstKey() {

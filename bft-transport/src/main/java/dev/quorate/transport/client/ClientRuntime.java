@@ -43,6 +43,7 @@ import dev.quorate.transport.channel.TransportLimits;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -195,6 +196,56 @@ public final class ClientRuntime implements BftClient {
     @Override
     public CompletableFuture<byte[]> read(byte[] operation) {
         return start(operation, !cluster().fastReads(), session::read);
+    }
+
+    @Override
+    public BftClient readingFrom(int replica) {
+        return new LocalView(cluster()
+                .replicaNumbered(replica)
+                .orElseThrow(() -> new IllegalArgumentException("the cluster has no replica " + replica)));
+    }
+
+    private final class LocalView extends ClientView {
+        private final ReplicaInfo replica;
+
+        private LocalView(ReplicaInfo replica) {
+            super(ClientRuntime.this);
+            this.replica = replica;
+        }
+
+        @Override
+        public BftClient readingFrom(int other) {
+            return ClientRuntime.this.readingFrom(other);
+        }
+
+        @Override
+        public CompletableFuture<byte[]> invoke(byte[] operation) {
+            return ClientRuntime.this.invoke(operation);
+        }
+
+        @Override
+        public CompletableFuture<Receipt> invokeWithReceipt(byte[] operation) {
+            return ClientRuntime.this.invokeWithReceipt(operation);
+        }
+
+        @Override
+        public CompletableFuture<byte[]> read(byte[] operation) {
+            return ask(operation, Optional.empty());
+        }
+
+        @Override
+        public CompletableFuture<MapChanges> watch(KeyRange range) {
+            return then(
+                    ask(new byte[0], Optional.of(range)),
+                    position -> new MapChanges(
+                            List.of(),
+                            new SequenceNumber(ByteBuffer.wrap(position).getLong()),
+                            false));
+        }
+
+        private CompletableFuture<byte[]> ask(byte[] operation, Optional<KeyRange> range) {
+            return start(operation, false, (bytes, result) -> session.readLocally(replica, bytes, range, result));
+        }
     }
 
     private CompletableFuture<byte[]> start(

@@ -197,6 +197,14 @@ final class NettySession {
         });
     }
 
+    void readLocally(
+            ClusterConfig.ReplicaInfo replica,
+            Bytes operation,
+            Optional<KeyRange> range,
+            CompletableFuture<byte[]> result) {
+        startCancellable(result, ticket -> handleNext(new ClientEvent.ReadLocally(ticket, replica, operation, range)));
+    }
+
     void prove(ProofQuery query, Optional<ClusterConfig> checker, CompletableFuture<byte[]> encoded) {
         start(encoded, ticket -> handleNext(new ClientEvent.Prove(ticket, query, checker)));
     }
@@ -491,6 +499,10 @@ final class NettySession {
                 complete(signed.ticket(), Result.ok(signed.receipt().encode()));
             } else if (outcome instanceof ClientEffect.Watched watched) {
                 watches.take(watched.ticket()).ifPresent(watch -> watch.complete(watched.changes()));
+            } else if (outcome instanceof ClientEffect.Fail fail && fail.why().isPresent()) {
+                Optional.ofNullable(invocations.remove(fail.ticket()))
+                        .ifPresent(read -> read.completeExceptionally(
+                                Failures.ofLocalRead(fail.reason(), fail.why().get())));
             } else if (outcome instanceof ClientEffect.Fail fail) {
                 fail(fail.ticket(), fail.reason());
             } else if (outcome instanceof ClientEffect.Contradicted lie) {

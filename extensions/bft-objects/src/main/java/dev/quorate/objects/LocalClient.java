@@ -283,6 +283,12 @@ public final class LocalClient implements BftClient {
         }
     }
 
+    /** Returns this client, since there is only one copy of the state. */
+    @Override
+    public BftClient readingFrom(int replica) {
+        return this;
+    }
+
     @Override
     public CompletableFuture<MapChanges> watch(KeyRange range) {
         synchronized (host) {

@@ -25,7 +25,7 @@ public final class Call {
     public enum State {
         /** It waits in the {@link CallQueue}. */
         QUEUED,
-        /** It runs as a fast read. */
+        /** It runs as a fast or local read. */
         READING,
         /** Its request has a number, and no result yet. */
         ORDERED,

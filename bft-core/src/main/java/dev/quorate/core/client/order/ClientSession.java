@@ -97,6 +97,8 @@ public final class ClientSession {
     private long openedAt;
     private boolean isClosing;
     private long lastNumber;
+    private Optional<RequestId> lastExecuted;
+
     private PresumedView view;
     private long askedForViewAt;
 
@@ -119,6 +121,7 @@ public final class ClientSession {
         maxOutstanding = links.config().limits().get(Limit.REQUESTS_PER_SESSION);
         releasesResults = links.config().versions().has(Versions.Feature.DEEP_SESSIONS);
         view = new PresumedView(links.config());
+        lastExecuted = Optional.empty();
         askedForViewAt = times.now() - times.configuredRetry();
         receipts = new PendingReceipts(links.config(), links.sealer());
         deadline.configure();
@@ -143,6 +146,11 @@ public final class ClientSession {
 
     public long id() {
         return session;
+    }
+
+    /** The last request that is known to be executed in this epoch, which a local read must see. */
+    public Optional<RequestId> lastExecuted() {
+        return lastExecuted;
     }
 
     public View view() {
@@ -386,6 +394,11 @@ public final class ClientSession {
             deadline.onTime(result.value(), request.firstSentAt);
         } else if (request.call != Call.NONE && request.call.kind().isForService()) {
             budget.onAnswer(result.value().length());
+        }
+        if (result.outcome() != Result.Outcome.SESSION_EVICTED
+                && !request.id().isQuestion()
+                && lastExecuted.stream().noneMatch(last -> last.session() == session && last.number() > number)) {
+            lastExecuted = Optional.of(request.id());
         }
         awaitsTime &= request.call != Call.NONE;
         outstanding.remove(request, effects);

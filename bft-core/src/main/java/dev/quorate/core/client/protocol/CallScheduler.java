@@ -11,6 +11,7 @@ import dev.quorate.core.client.link.CallTimes;
 import dev.quorate.core.client.link.Links;
 import dev.quorate.core.client.order.ClientSession;
 import dev.quorate.core.client.order.Outstanding;
+import dev.quorate.core.client.read.LocalReads;
 import dev.quorate.core.client.read.PendingProofs;
 import dev.quorate.core.client.read.PendingReads;
 import dev.quorate.core.message.Request;
@@ -52,6 +53,7 @@ final class CallScheduler implements ClientSession.Caller {
     final ClientSession session;
     final PendingReads reads;
     final PendingProofs proofs;
+    final LocalReads local;
 
     private final Links links;
     private final CallTimes times;
@@ -70,12 +72,14 @@ final class CallScheduler implements ClientSession.Caller {
         session = new ClientSession(links, budget, this);
         reads = new PendingReads(links, calls, budget);
         proofs = new PendingProofs(links, calls, budget);
+        local = new LocalReads(links, calls, session::lastExecuted);
     }
 
     void configure() {
         budget.configure(links.config());
         session.configure();
         reads.configure(session.id());
+        local.configure();
     }
 
     // --- new calls
@@ -226,6 +230,7 @@ final class CallScheduler implements ClientSession.Caller {
             startFirstRead(effects);
         }
         session.sendStarted(effects);
+        local.afterEvent(effects);
     }
 
     /** If turns are scarce, this one is not spent on calls that would time out before they are executed. */

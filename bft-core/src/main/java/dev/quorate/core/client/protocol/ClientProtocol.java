@@ -12,6 +12,7 @@ import dev.quorate.core.client.call.Call;
 import dev.quorate.core.client.link.Downloads;
 import dev.quorate.core.client.link.Links;
 import dev.quorate.core.client.order.ClientSession;
+import dev.quorate.core.client.read.LocalReads;
 import dev.quorate.core.client.read.PendingProofs;
 import dev.quorate.core.client.read.PendingReads;
 import dev.quorate.core.client.watch.SharedWatches;
@@ -37,6 +38,7 @@ public final class ClientProtocol {
     private final ClientSession session;
     private final PendingReads reads;
     private final PendingProofs proofs;
+    private final LocalReads local;
     private final SharedWatches watches;
 
     /** Creates a session. Its id must be unique among this client's sessions; a clock reading will do, even from a wrong clock. */
@@ -51,6 +53,7 @@ public final class ClientProtocol {
         this.session = scheduler.session;
         reads = scheduler.reads;
         proofs = scheduler.proofs;
+        local = scheduler.local;
         watches = new SharedWatches(links);
         configure(config, sealer);
     }
@@ -117,6 +120,8 @@ public final class ClientProtocol {
             several.invocations().forEach(invoke -> scheduler.invoke(invoke, effects));
         } else if (event instanceof ClientEvent.Read read) {
             scheduler.read(read, effects);
+        } else if (event instanceof ClientEvent.ReadLocally read) {
+            local.start(read, effects);
         } else if (event instanceof ClientEvent.Cancel cancel) {
             scheduler.cancel(cancel.ticket(), effects);
         } else if (event instanceof ClientEvent.Close close) {
@@ -135,6 +140,7 @@ public final class ClientProtocol {
             links.downloads.onAnswer(
                     received.reply(), received.reply().message().watch(), effects);
             watches.receive(received.reply().message(), effects);
+            local.receive(received.reply().message(), effects);
         } else if (event instanceof ClientEvent.ReplyReceived received) {
             links.downloads.onAnswer(
                     received.reply(), received.reply().message().request(), effects);
@@ -142,6 +148,7 @@ public final class ClientProtocol {
         } else if (event instanceof ClientEvent.ReadReplyReceived received) {
             links.downloads.onAnswer(
                     received.reply(), received.reply().message().read(), effects);
+            local.receive(received.reply().message(), effects);
             reads.receive(received.reply().message(), effects).ifPresent(failed -> scheduler.order(failed, effects));
         } else if (event instanceof ClientEvent.Connected connected) {
             onConnected(connected.replica(), effects);
@@ -159,6 +166,7 @@ public final class ClientProtocol {
             case RETRY -> session.onRetryTimer(effects);
             case DEADLINE -> scheduler.onTimeout(timer.number(), effects);
             case READ -> reads.onTimer(timer.number(), effects).ifPresent(failed -> scheduler.order(failed, effects));
+            case LOCAL -> local.onTimer(timer.number(), effects);
             case PROOF -> proofs.onTimer(timer.number(), effects);
             case WATCH -> watches.onRetry(timer.number(), effects);
             case WATCH_END -> watches.onWaitOver(timer.number(), effects);
@@ -175,6 +183,7 @@ public final class ClientProtocol {
         links.onConnected(replica);
         proofs.onChannelChanged(replica, effects);
         watches.onConnected(replica, effects);
+        local.onConnected(replica, effects);
         session.onConnected(replica, effects);
     }
 
@@ -220,7 +229,9 @@ public final class ClientProtocol {
     }
 
     private Optional<ClientEffect> receive(AnswerPart part, List<ClientEffect> effects) {
-        if (part.isOffer() && part.answer().type() == MessageType.WATCH_REPLY) {
+        if (local.isForeign(part)) {
+            return Optional.empty();
+        } else if (part.isOffer() && part.answer().type() == MessageType.WATCH_REPLY) {
             watches.onOffer(part.replica(), part.answer().call());
         }
         return links.downloads.receive(part, effects).map(frame -> new ClientEffect.Downloaded(part.replica(), frame));
@@ -232,7 +243,7 @@ public final class ClientProtocol {
 
     private Optional<Downloads.Awaited> awaiting(MessageType answer, RequestId call) {
         return switch (answer) {
-            case READ_REPLY -> reads.awaiting(call);
+            case READ_REPLY -> reads.awaiting(call).or(() -> local.awaiting(call));
             case WATCH_REPLY -> watches.awaiting(call);
             case PROOF_REPLY -> proofs.awaiting(call);
             default -> session.awaiting(call);

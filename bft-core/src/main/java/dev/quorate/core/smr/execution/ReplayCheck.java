@@ -11,6 +11,7 @@ import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Digest;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -43,6 +44,9 @@ public final class ReplayCheck {
     /** The highest position with a record that is not void; 0 if there is none. */
     private SequenceNumber lastRecorded = SequenceNumber.ZERO;
 
+    /** The latest record, unless it is known to survive a loss of power. */
+    private Optional<Results> unsynced = Optional.empty();
+
     public ReplayCheck(ReplicaId self, Sealer sealer, Window window, Effects effects) {
         this.self = self;
         this.sealer = sealer;
@@ -63,6 +67,7 @@ public final class ReplayCheck {
 
     /** A record of an earlier run, in the order of the log. */
     public void recall(Results record) {
+        unsynced = Optional.of(record).filter(its -> !its.digest().equals(NONE));
         if (record.digest().equals(NONE)) {
             lastRecorded = SequenceNumber.ZERO;
             expected.clear();
@@ -129,7 +134,21 @@ public final class ReplayCheck {
 
     /** A loss of power may cost the last digests, which weakens only this check. It must not bring back voided ones. */
     private void persist(SequenceNumber at, Digest results) {
-        effects.add(new Effect.Persist(
-                at, sealer.seal(new Results(self, at, results)).frame(), results.equals(NONE)));
+        Results record = new Results(self, at, results);
+        boolean binds = results.equals(NONE);
+        unsynced = binds ? Optional.empty() : Optional.of(record);
+        persist(record, binds);
+    }
+
+    /** Makes what follows wait until {@link #hasResultsAfter} would know of all results so far, even after a loss of power. */
+    public void syncResults() {
+        unsynced.filter(record -> record.sequenceNumber().isAfter(window.low()))
+                .ifPresent(record -> persist(record, true));
+        unsynced = Optional.empty();
+    }
+
+    private void persist(Results record, boolean binds) {
+        effects.add(
+                new Effect.Persist(record.sequenceNumber(), sealer.seal(record).frame(), binds));
     }
 }

@@ -6,6 +6,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.Versions;
+import dev.quorate.core.message.Obstacle;
 import dev.quorate.core.message.Read;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.Effect;
@@ -27,6 +28,7 @@ import java.util.function.Supplier;
  * Reads that are not ordered (Castro and Liskov 1999, section 5.1; Berger, Reiser and Bessani 2021): the service reads
  * in the last state that it executed, and a stamp says which state that was. The client compares. A replica that may
  * not answer says so at once, and the client need not wait for it. From level 3 on, a read that is sent again does not run again.
+ * Local reads share the bounds, but follow {@linkplain LocalAnswers their own rules}.
  *
  * <p>Bounds: {@code W_c} reads in flight for each client, and {@link Limits#readBytes()} for all. A client may use as
  * many bytes as it leaves free, so that there is always some left for the next.
@@ -45,6 +47,7 @@ final class FastReads {
     private final boolean enabled;
     private final int readsPerClient;
     private final Replies replies;
+    private final LocalAnswers local;
     private final Execution execution;
     private final Effects effects;
     private final Supplier<Mode> mode;
@@ -59,7 +62,14 @@ final class FastReads {
 
     private long bytes;
 
-    FastReads(ClusterConfig config, Replies replies, Execution execution, Effects effects, Supplier<Mode> mode) {
+    FastReads(
+            ClusterConfig config,
+            Replies replies,
+            LocalAnswers local,
+            Execution execution,
+            Effects effects,
+            Supplier<Mode> mode) {
+        this.local = local;
         this.enabled = config.fastReads();
         this.remembers = config.versions().has(Versions.Feature.REPEATED_READS);
         this.readsPerClient = config.limits().get(Limit.REQUESTS_PER_SESSION);
@@ -72,18 +82,30 @@ final class FastReads {
 
     void onRead(Verified<Read> received) {
         Read read = received.message();
-        if (!enabled) {
+        if (!enabled && !Read.isLocal(read.id())) {
             effects.reject(RejectionReason.NOT_PERMITTED, received);
         } else if (latest.getOrDefault(read.id(), false)) {
             effects.reject(RejectionReason.DUPLICATE, received);
+        } else if (Read.isLocal(read.id())) {
+            if (local.admits(read.id(), read.after()) && !start(received)) {
+                local.refuse(read.id(), Obstacle.BUSY);
+            }
         } else if (!mayAnswer() || latest.containsKey(read.id())) {
             refuse(read.id());
-        } else if (!begin(read.client(), (long) received.frame().length() + Limits.REQUEST_OVERHEAD)) {
+        } else if (!start(received)) {
             effects.reject(RejectionReason.QUOTA_EXCEEDED, received);
-        } else {
+        }
+    }
+
+    /** Gives the service a read if it fits the bounds. Returns whether it does. */
+    private boolean start(Verified<Read> received) {
+        Read read = received.message();
+        boolean fits = begin(read.client(), (long) received.frame().length() + Limits.REQUEST_OVERHEAD);
+        if (fits) {
             effects.add(new Effect.Read(read.id(), read.operation()));
             remember(read.id());
         }
+        return fits;
     }
 
     private void remember(RequestId read) {
@@ -122,7 +144,9 @@ final class FastReads {
     void onDone(Event.ReadDone done) {
         end(done.read().client());
         latest.replace(done.read(), false);
-        if (mayAnswer()) {
+        if (Read.isLocal(done.read())) {
+            local.onDone(done);
+        } else if (mayAnswer()) {
             replies.read(done.read(), done.stamp(), done.result());
         } else {
             refuse(done.read());

@@ -18,9 +18,10 @@ import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import java.util.function.Supplier;
 
-/** What clients ask without having it ordered: fast reads, proofs, backups and watches. None of it changes the replicated state. */
+/** What clients ask without having it ordered: fast and local reads, proofs, backups and watches. None of it changes the replicated state. */
 public final class Queries {
     private final FastReads reads;
+    private final LocalAnswers local;
     private final ProofSource proofs;
     private final BackupSource backups;
     private final HeldWatches watches;
@@ -31,11 +32,13 @@ public final class Queries {
             Sealer sealer,
             Replies replies,
             Uploads uploads,
+            LocalAnswers local,
             Execution execution,
             Checkpoints checkpoints,
             Effects effects,
             Supplier<Mode> mode) {
-        reads = new FastReads(config, replies, execution, effects, mode);
+        this.local = local;
+        reads = new FastReads(config, replies, local, execution, effects, mode);
         proofs = new ProofSource(config, self, sealer, uploads, checkpoints, effects);
         backups = new BackupSource(config, self, sealer, checkpoints, execution.checkpointRequests(), effects);
         watches = new HeldWatches(self, config.limits(), uploads, execution, effects, checkpoints::hasDiverged);
@@ -47,12 +50,19 @@ public final class Queries {
             case READ -> reads.onRead(received.as(Read.class));
             case FETCH_PROOF -> proofs.onFetch(received.as(FetchProof.class));
             case FETCH_BACKUP -> backups.onFetch(received.as(FetchBackup.class));
-            case WATCH -> watches.onWatch(received.as(Watch.class));
+            case WATCH -> onWatch(received.as(Watch.class));
             default -> {
                 return false;
             }
         }
         return true;
+    }
+
+    private void onWatch(Verified<Watch> received) {
+        Watch watch = received.message();
+        if (!Read.isLocal(watch.id()) || local.admits(watch.id(), watch.after().value())) {
+            watches.onWatch(received);
+        }
     }
 
     /** The service or its map has answered. Other events are ignored. */

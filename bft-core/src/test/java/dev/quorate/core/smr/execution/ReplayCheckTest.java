@@ -168,4 +168,17 @@ class ReplayCheckTest {
 
         assertThat(halted).isTrue();
     }
+
+    @Test
+    void resultsAreSyncedOnceForLocalReadsAlsoIfAnEarlierRunWroteThem() {
+        results(true, "a");
+        for (int run = 0; run < 2; run++) {
+            check.syncResults();
+            check.syncResults();
+            assertThat(effects.take())
+                    .singleElement()
+                    .matches(effect -> effect instanceof Effect.Persist record && record.binds());
+            restart();
+        }
+    }
 }

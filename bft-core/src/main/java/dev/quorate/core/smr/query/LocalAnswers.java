@@ -1,0 +1,95 @@
+package dev.quorate.core.smr.query;
+
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.Answer;
+import dev.quorate.core.message.Obstacle;
+import dev.quorate.core.message.ReadReply;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Mode;
+import dev.quorate.core.smr.execution.Execution;
+import dev.quorate.core.smr.execution.ReplayCheck;
+import dev.quorate.core.smr.request.Uploads;
+import dev.quorate.core.smr.state.SessionTable;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The replica's rules for local reads (docs/internals/replication.md, "Local reads"). Its state may be old, but must include the
+ * client's writes, and must never be older than one that it has served, even before a crash. The driver checks who is allowed.
+ */
+public final class LocalAnswers {
+    private final ReplicaId self;
+    private final Execution execution;
+    private final SessionTable sessions;
+    private final ReplayCheck replay;
+    private final Uploads uploads;
+    private final Supplier<Mode> mode;
+
+    /** The position of the last answer. A repair goes back to a checkpoint. */
+    private SequenceNumber served = SequenceNumber.ZERO;
+
+    public LocalAnswers(
+            ReplicaId self,
+            Execution execution,
+            SessionTable sessions,
+            ReplayCheck replay,
+            Uploads uploads,
+            Supplier<Mode> mode) {
+        this.self = self;
+        this.execution = execution;
+        this.sessions = sessions;
+        this.replay = replay;
+        this.uploads = uploads;
+        this.mode = mode;
+    }
+
+    /**
+     * Returns whether the service may be given a read now, and otherwise tells the client why not. The service works in order, so the
+     * read follows all scheduled batches.
+     *
+     * @param after the number of the session's request that the read must see
+     */
+    boolean admits(RequestId read, long after) {
+        Optional<Obstacle> obstacle = obstacleOfMode().or(() -> obstacleAtScheduled(read, after));
+        obstacle.ifPresent(found -> refuse(read, found));
+        return obstacle.isEmpty();
+    }
+
+    private Optional<Obstacle> obstacleAtScheduled(RequestId read, long after) {
+        if (replay.hasResultsAfter(execution.scheduled()) || served.isAfter(execution.scheduled())) {
+            return Optional.of(Obstacle.REPLAYING);
+        }
+        // An evicted session has no requests to come.
+        boolean lags = sessions.scheduled(read) < after && !sessions.isEvicted(read);
+        return lags ? Optional.of(Obstacle.LAGGING) : Optional.empty();
+    }
+
+    /** An epoch's last state is not served, because no record would recall its migration after a crash. */
+    private Optional<Obstacle> obstacleOfMode() {
+        return switch (mode.get()) {
+            case REJOINING, DIVERGED -> Optional.of(Obstacle.REPAIRING);
+            case BEHIND ->
+                Optional.of(
+                        execution.hasScheduledStable() && !execution.isInstalling() ? Obstacle.BUSY : Obstacle.LAGGING);
+            case STALE, NORMAL -> execution.hasEnded() ? Optional.of(Obstacle.BETWEEN_EPOCHS) : Optional.empty();
+        };
+    }
+
+    /** The service has read. No other replica answers, so the result is always whole. */
+    void onDone(Event.ReadDone done) {
+        Optional<Obstacle> obstacle = done.isPostponed() ? Optional.of(Obstacle.BUSY) : obstacleOfMode();
+        if (obstacle.isPresent()) {
+            refuse(done.read(), obstacle.get());
+        } else {
+            served = execution.executed();
+            replay.syncResults();
+            uploads.send(done.read(), new ReadReply(self, done.read(), served, Answer.whole(done.result())));
+        }
+    }
+
+    void refuse(RequestId read, Obstacle obstacle) {
+        uploads.send(read, ReadReply.refusing(self, read, obstacle));
+    }
+}

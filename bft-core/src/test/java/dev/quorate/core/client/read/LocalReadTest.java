@@ -1,0 +1,118 @@
+package dev.quorate.core.client.read;
+
+import static dev.quorate.core.client.ClientSteps.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.client.ClientEffect;
+import dev.quorate.core.client.ClientEvent;
+import dev.quorate.core.client.ClientSteps;
+import dev.quorate.core.client.ClientTimer;
+import dev.quorate.core.message.Answer;
+import dev.quorate.core.message.Obstacle;
+import dev.quorate.core.message.Read;
+import dev.quorate.core.message.ReadReply;
+import dev.quorate.core.message.Result;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** A client's local reads, at replica 3 unless a test says otherwise. */
+class LocalReadTest {
+    private final ClientSteps client = ClientSteps.ofFourReplicas();
+
+    private Read start(long ticket, int replica) {
+        client.on(new ClientEvent.ReadLocally(
+                ticket, client.cluster().config().replicas().get(replica), bytes("get"), Optional.empty()));
+        return sentTo(replica);
+    }
+
+    private Read sentTo(int replica) {
+        List<ClientEffect> effects = client.take();
+        assertThat(effects).noneMatch(ClientEffect.SendToAll.class::isInstance);
+        assertThat(effects)
+                .filteredOn(ClientEffect.Send.class::isInstance)
+                .singleElement()
+                .matches(send -> ((ClientEffect.Send) send).to().value() == replica);
+        return ClientSteps.messagesIn(effects, Read.class).get(0);
+    }
+
+    private List<ClientEffect> answer(int replica, Read read, long position) {
+        return client.repliesToRead(replica, read.id(), position, Answer.whole(Result.ok(bytes("v"))))
+                .take();
+    }
+
+    private List<ClientEffect> refuse(Read read, Obstacle obstacle) {
+        ReadReply reply = ReadReply.refusing(new ReplicaId(3), read.id(), obstacle);
+        return client.on(new ClientEvent.ReadReplyReceived(
+                        client.cluster().replicaSealer(3).seal(reply)))
+                .take();
+    }
+
+    private ClientSteps timerOf(Read read) {
+        return client.fires(ClientTimer.Kind.LOCAL, read.id().number() - Read.FIRST_LOCAL);
+    }
+
+    private static ClientEffect completed(long ticket) {
+        return new ClientEffect.Complete(ticket, Result.ok(bytes("v")));
+    }
+
+    @Test
+    void onlyTheChosenReplicasAnswerCounts() {
+        Read read = start(1, 3);
+        for (int other = 0; other < 3; other++) {
+            assertThat(answer(other, read, 5)).isEmpty();
+        }
+        assertThat(answer(3, read, 5)).contains(completed(1));
+    }
+
+    @Test
+    void aReadNamesTheLastCompletedRequest() {
+        assertThat(start(1, 3).after()).isZero();
+        client.invokesAll(2, "a", "b").whatever();
+        client.replies(1, 2, "B").whatever().replies(2, 2, "B").whatever();
+        client.replies(1, 1, "A").whatever().replies(2, 1, "A").whatever();
+        assertThat(start(4, 3).after()).isEqualTo(2);
+    }
+
+    @Test
+    void anAnswerFromBeforeAnEarlierOneIsAskedForAgainAlsoAtAnotherReplica() {
+        answer(3, start(1, 3), 9);
+        Read read = start(2, 1);
+        assertThat(answer(1, read, 8)).doesNotContain(completed(2));
+
+        timerOf(read);
+        assertThat(sentTo(1)).isEqualTo(read);
+        assertThat(answer(1, read, 9)).contains(completed(2));
+    }
+
+    @Test
+    void aTimeoutSaysWhatTheReplicaLastSaid() {
+        Read read = start(1, 3);
+        refuse(read, Obstacle.REPLAYING);
+        client.waits(10_000).whatever();
+        assertThat(timerOf(read).take())
+                .contains(new ClientEffect.Fail(
+                        1, Reason.TIMEOUT, Optional.of("replica 3 " + Obstacle.REPLAYING.words())));
+    }
+
+    @Test
+    void aClientThatIsNotAllowedFailsAtOnce() {
+        assertThat(refuse(start(1, 3), Obstacle.NOT_ALLOWED))
+                .contains(new ClientEffect.Fail(
+                        1, Reason.REFUSED, Optional.of("replica 3 " + Obstacle.NOT_ALLOWED.words())));
+    }
+
+    @Test
+    void aNewEpochOrConnectionGetsTheReadAgainButACancelledOneIsOver() {
+        Read read = start(1, 3);
+        assertThat(ClientSteps.messagesIn(client.regains(3).take(), Read.class)).containsExactly(read);
+        assertThat(ClientSteps.messagesIn(client.epochBegins().take(), Read.class))
+                .containsExactly(read);
+
+        client.on(new ClientEvent.Cancel(1)).whatever();
+        assertThat(timerOf(read).take()).isEmpty();
+        assertThat(answer(3, read, 1)).isEmpty();
+    }
+}
