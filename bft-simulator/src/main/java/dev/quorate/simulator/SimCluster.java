@@ -382,6 +382,9 @@ final class SimCluster implements Operator.Machines {
                     .filter(MapPlan::watches)
                     .flatMap(MapPlan::shape)
                     .ifPresent(client::watch);
+            if (plan.has(Feature.LOCAL_READS)) {
+                client.readLocally(SimService::isRead);
+            }
             if (plan.service().hasTimersAndReceipts()) {
                 client.askForReceipts();
             }

@@ -15,6 +15,7 @@ import dev.quorate.simulator.check.CallOrderChecker;
 import dev.quorate.simulator.check.Checker;
 import dev.quorate.simulator.check.Invariants;
 import dev.quorate.simulator.check.LinearizabilityChecker;
+import dev.quorate.simulator.check.LocalReadsChecker;
 import dev.quorate.simulator.check.ProofsChecker;
 import dev.quorate.simulator.check.ReceiptsChecker;
 import dev.quorate.simulator.check.ReplayChecker;
@@ -467,6 +468,9 @@ public final class Simulation {
         checkers.add(new ReceiptsChecker());
         wrapped.proven().ifPresent(proven -> checkers.add(new ProofsChecker(proven, plan.limits(), isFastRead)));
         wrapped.watched().ifPresent(watched -> checkers.add(new WatchesChecker(watched, plan.limits())));
+        if (plan.has(Feature.LOCAL_READS)) {
+            checkers.add(new LocalReadsChecker(faultless, plan.limits()));
+        }
         checkers.add(new ReplayChecker(faultless, plan.limits(), words));
         // No history has migrations, or the ballast that spends a budget. Only the replay can explain their effects.
         boolean seesAllWrites = !plan.raisesVersions()

@@ -28,6 +28,7 @@ public enum Invariant {
     TRUE_PROOFS,
     TRUE_RECEIPTS,
     TRUE_WATCHES,
+    TRUE_LOCAL_READS,
     TRUE_BACKUPS,
     TRUE_HEALTH,
     CROSS_CHECKS,

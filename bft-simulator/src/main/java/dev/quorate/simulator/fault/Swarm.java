@@ -96,6 +96,7 @@ public final class Swarm {
             case OLD_LEVEL,
                     MAP,
                     FAST_READS,
+                    LOCAL_READS,
                     ATTACKERS,
                     UNDISTURBED,
                     PLAYING_FOR_TIME,

@@ -45,6 +45,9 @@ final class ClientInvariants {
     /** The calls that ask for a proof. A single answer may end them: see {@link dev.quorate.simulator.check.ProofsChecker}. */
     private final Set<Call> proofs = new HashSet<>();
 
+    /** The open local reads, which need no quorum. Looked up only. */
+    private final Set<Call> local = new HashSet<>();
+
     /** The operations of fast reads, which need not expire. Looked up only. */
     private final Set<Bytes> fastReads = new HashSet<>();
 
@@ -68,6 +71,8 @@ final class ClientInvariants {
             answered = Optional.of(new Outcome(
                     reply.request(), Optional.empty(), reply.answer().digest()));
             count(step, answered.get(), received.reply());
+        } else if (step.event() instanceof ClientEvent.ReadLocally read) {
+            local.add(new Call(session, read.ticket()));
         } else if (step.event() instanceof ClientEvent.ReadReplyReceived received) {
             ReadReply reply = received.reply().message();
             answered = Optional.of(new Outcome(
@@ -80,6 +85,7 @@ final class ClientInvariants {
             } else if (effect instanceof ClientEffect.SendToAll send) {
                 sends(step.config(), send.message().message());
             } else if (effect instanceof ClientEffect.Complete complete
+                    && !local.remove(new Call(session, complete.ticket()))
                     && (answered.isPresent() || !proofs.contains(new Call(session, complete.ticket())))) {
                 completes(step, answered, complete.result());
             } else if (effect instanceof ClientEffect.Receipted done) {

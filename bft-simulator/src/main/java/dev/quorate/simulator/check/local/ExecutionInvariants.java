@@ -5,6 +5,7 @@ import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.Message;
+import dev.quorate.core.message.Read;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
@@ -176,6 +177,7 @@ final class ExecutionInvariants extends LocalInvariant {
     static boolean answersRead(Effect effect) {
         return effect instanceof Effect.SendToClient send
                 && send.reply().message() instanceof ReadReply reply
+                && !Read.isLocal(reply.read())
                 && reply.answer()
                         .whole()
                         .filter(result -> result.outcome() != Result.Outcome.OK)

@@ -223,6 +223,12 @@ public final class SessionRun {
         handle(watch);
     }
 
+    /** Only {@code true-local-reads} judges it. */
+    public void readLocally(ClientEvent.ReadLocally read) {
+        notForService.add(read.ticket());
+        handle(read);
+    }
+
     public void cancelWatch(long ticket) {
         handle(new ClientEvent.CancelWatch(ticket));
     }

@@ -5,6 +5,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.wire.Peer;
@@ -25,10 +26,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** A correct client of a run: opens one session after the other, and has each of them execute operations. */
 public final class SimClient implements SimNetwork.Node {
     private static final int MANY_EPOCHS = 10;
+    private static final int DRAWS_FOR_A_READ = 10;
 
     private static final double SHARE_OF_PROOFS = 0.15;
     private static final double SHARE_OF_BACKUPS = 0.03;
@@ -59,6 +62,9 @@ public final class SimClient implements SimNetwork.Node {
     private Optional<ServiceOnMap.Shape> proven = Optional.empty();
 
     private Optional<ClusterConfig> lastKnown = Optional.empty();
+    /** Which operations it may read locally; empty if it reads none. */
+    private Optional<Predicate<Bytes>> localReads = Optional.empty();
+
     private boolean asksForReceipts;
     private boolean asksForBackups;
 
@@ -223,6 +229,23 @@ public final class SimClient implements SimNetwork.Node {
 
     long nextTicket() {
         return ++lastTicket;
+    }
+
+    /** From now on, it also reads such operations from one replica. */
+    public void readLocally(Predicate<Bytes> isRead) {
+        localReads = Optional.of(isRead);
+    }
+
+    /** Empty unless it wants a local read now. */
+    Optional<ClientEvent.ReadLocally> nextLocalRead(ClusterConfig config) {
+        return localReads
+                .filter(isRead -> random.chance(0.5))
+                .flatMap(isRead -> Stream.generate(this::nextOperation)
+                        .limit(DRAWS_FOR_A_READ)
+                        .filter(isRead)
+                        .findFirst())
+                .map(read -> new ClientEvent.ReadLocally(
+                        nextTicket(), random.pick(config.replicas()), read, Optional.empty()));
     }
 
     /** From now on, most of its ordered calls ask for a receipt. */

@@ -3,6 +3,7 @@ package dev.quorate.simulator.node.client;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
+import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
@@ -25,6 +26,9 @@ final class SimSession implements SessionRun.Listener {
     private final SessionRun driver;
     private final SortedSet<Long> outstanding = new TreeSet<>();
     private final Set<Long> backupTickets = new TreeSet<>();
+    /** Local reads come on top of its operations, and it does not wait for them. */
+    private final Set<Long> localTickets = new TreeSet<>();
+
     private final int abandonedAfter;
     private int remaining;
     private int completed;
@@ -117,7 +121,9 @@ final class SimSession implements SessionRun.Listener {
 
     @Override
     public void ended(long ticket, Optional<Result> result) {
-        if (backupTickets.remove(ticket)
+        if (localTickets.remove(ticket)) {
+            return;
+        } else if (backupTickets.remove(ticket)
                 && result.filter(answer -> answer.outcome() == Result.Outcome.OK)
                         .isPresent()) {
             world.violated(Invariant.TRUE_BACKUPS.violated(
@@ -129,9 +135,16 @@ final class SimSession implements SessionRun.Listener {
             abandon();
         } else if (remaining > 0) {
             world.scheduler().after(client.thinkNanos(), this::invokeNext);
+            client.nextLocalRead(driver.config())
+                    .ifPresent(read -> world.scheduler().after(0, () -> readLocally(read)));
         } else if (outstanding.isEmpty()) {
             end();
         }
+    }
+
+    private void readLocally(ClientEvent.ReadLocally read) {
+        localTickets.add(read.ticket());
+        driver.readLocally(read);
     }
 
     private void abandon() {

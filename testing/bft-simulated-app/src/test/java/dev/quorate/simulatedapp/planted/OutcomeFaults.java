@@ -10,6 +10,7 @@ import static dev.quorate.simulator.fault.Feature.BULK_CALLS;
 import static dev.quorate.simulator.fault.Feature.CHANGES;
 import static dev.quorate.simulator.fault.Feature.FAULTY_REPLICAS;
 import static dev.quorate.simulator.fault.Feature.FULL_RESTARTS;
+import static dev.quorate.simulator.fault.Feature.LOCAL_READS;
 import static dev.quorate.simulator.fault.Feature.MAP;
 import static dev.quorate.simulator.fault.Feature.MISMATCHES;
 import static dev.quorate.simulator.fault.Feature.OPERATORS;
@@ -124,6 +125,16 @@ final class OutcomeFaults {
                             "[[received.message().type()]]",
                             "received.message() instanceof Watch ? dev.quorate.core.message.MessageType.REPLY : received.message().type()"),
                     pbft(MAP, WATCHES)),
+            new PlantedFault(
+                    Invariant.TRUE_LOCAL_READS,
+                    "a local read misses its client's write",
+                    new Edit("smr/query/LocalAnswers", "[[sessions.scheduled(read) < after]]", "false"),
+                    pbft(LOCAL_READS)),
+            new PlantedFault(
+                    Invariant.TRUE_LOCAL_READS,
+                    "a restarted replica answers before its replay",
+                    new Edit("smr/query/LocalAnswers", "[[replay.hasResultsAfter(execution.scheduled())]]", "false"),
+                    pbft(LOCAL_READS, FULL_RESTARTS)),
             new PlantedFault(
                     Invariant.TRUE_BACKUPS,
                     "a fetch needs no right",
