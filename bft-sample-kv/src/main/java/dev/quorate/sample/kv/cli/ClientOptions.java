@@ -5,6 +5,7 @@ import dev.quorate.core.InvocationException;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClientKey;
+import dev.quorate.operator.cli.ReadSource;
 import dev.quorate.operator.cli.Seconds;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.cli.WrongAnswers;
@@ -52,6 +53,18 @@ final class ClientOptions {
     /** Connects if need be, and has one thing done. */
     <T> T call(Function<KvClient, CompletableFuture<T>> operation) throws IOException, InterruptedException {
         return use(kv -> await(operation.apply(kv)));
+    }
+
+    /** Like {@link #call}, for a local read. Its timeout is not that of a missing quorum. */
+    <T> T readFrom(ReadSource source, Function<KvClient, CompletableFuture<T>> read)
+            throws IOException, InterruptedException {
+        return use(kv -> {
+            try {
+                return await(read.apply(new KvClient(source.open(kv.bft(), key.path()))));
+            } catch (InvocationException e) {
+                throw e.reason() == InvocationException.Reason.TIMEOUT ? CliException.failure(e.getMessage()) : e;
+            }
+        });
     }
 
     /** The client gives up by itself after the timeout, and then knows more about why. */

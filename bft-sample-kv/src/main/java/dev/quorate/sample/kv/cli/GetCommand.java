@@ -2,6 +2,7 @@ package dev.quorate.sample.kv.cli;
 
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.ReadSource;
 import dev.quorate.sample.kv.KvResult;
 import dev.quorate.sample.kv.ProvenRange;
 import java.util.Optional;
@@ -28,6 +29,9 @@ final class GetCommand implements Callable<Integer> {
     @Mixin
     private ProofOptions proof;
 
+    @Mixin
+    private ReadSource source;
+
     @Option(names = "--raw", description = "Omit the newline.")
     private boolean raw;
 
@@ -38,13 +42,17 @@ final class GetCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         if (proof.isWanted() && receipt.isWanted()) {
             throw CliException.mistake("choose either --proof or --receipt");
+        } else if (source.isChosen() && (proof.isWanted() || receipt.isWanted())) {
+            throw CliException.mistake("one replica cannot give a proof or a receipt: omit --read-from");
         }
         Bytes keyBytes = client.parse(key);
         Optional<Bytes> value = proof.isWanted()
                 ? proof.fetch(client, () -> ProvenRange.queryOfKey(keyBytes)).entries().stream()
                         .map(KvResult.Entry::value)
                         .findFirst()
-                : receipt.call(client, kv -> kv.get(keyBytes));
+                : source.isChosen()
+                        ? client.readFrom(source, kv -> kv.get(keyBytes))
+                        : receipt.call(client, kv -> kv.get(keyBytes));
         if (value.isEmpty()) {
             throw CliException.notThere("there is no key " + key);
         }

@@ -27,6 +27,7 @@ import java.util.function.Supplier;
 final class Exchange {
     private static final String LIVE = "/live";
     private static final String READY = "/ready";
+    private static final String READABLE = "/readable";
     private static final String METRICS = "/metrics";
     private static final String TEXT = "text/plain; charset=utf-8";
 
@@ -94,7 +95,7 @@ final class Exchange {
 
     private void admit() {
         target = Target.of(head);
-        if (!target.path().equals(LIVE) && !target.path().equals(READY)) {
+        if (!List.of(LIVE, READY, READABLE).contains(target.path())) {
             shared.guard().requireOwn(target.host(), head.headers(), connection.isTls());
             if (!target.path().equals(METRICS)) {
                 shared.guard().requireToken(head.headers(), false);
@@ -151,14 +152,17 @@ final class Exchange {
     }
 
     private void report() {
-        if (target.path().equals(METRICS)) {
-            sendWhole(200, Meters.MEDIA_TYPE, Body.of(shared.meters().scrape()));
-        } else {
-            boolean isLive = target.path().equals(LIVE);
-            Optional<String> why =
-                    isLive ? shared.health().failure() : shared.health().whyNotReady();
-            sendWhole(why.isEmpty() ? 200 : 503, TEXT, Body.of(why.orElse(isLive ? "running" : "ready") + "\n"));
+        switch (target.path()) {
+            case METRICS ->
+                sendWhole(200, Meters.MEDIA_TYPE, Body.of(shared.meters().scrape()));
+            case LIVE -> answerProbe(shared.health().failure(), "running");
+            case READY -> answerProbe(shared.health().whyNotReady(), "ready");
+            default -> answerProbe(shared.health().whyNotReadable(), "readable");
         }
+    }
+
+    private void answerProbe(Optional<String> whyNot, String yes) {
+        sendWhole(whyNot.isEmpty() ? 200 : 503, TEXT, Body.of(whyNot.orElse(yes) + "\n"));
     }
 
     /** The request has its turn. */

@@ -12,6 +12,7 @@ import dev.quorate.gateway.api.Routes;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClientKey;
 import dev.quorate.operator.cli.HttpAddress;
+import dev.quorate.operator.cli.ReadSource;
 import dev.quorate.operator.cli.Seconds;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -44,6 +45,9 @@ public final class GatewayOptions {
 
     @Mixin
     private ClientKey key;
+
+    @Mixin
+    private ReadSource source;
 
     @Option(
             names = "--http",
@@ -129,12 +133,20 @@ public final class GatewayOptions {
                         .toList());
         try (BftClient client = key.connect(config)) {
             requireAdmitted(config);
+            Optional<BftClient> local =
+                    source.isChosen() ? Optional.of(source.open(client, key.path())) : Optional.empty();
             try (Server server = new Server(
-                    address, tls.map(files -> files::context), client, apis, guard, Capacity.of(config.limits()))) {
+                    address,
+                    tls.map(files -> files::context),
+                    client,
+                    local,
+                    apis,
+                    guard,
+                    Capacity.of(config.limits()))) {
                 Thread hook = new Thread(() -> stop(server, client));
                 Runtime.getRuntime().addShutdownHook(hook);
                 try {
-                    supervise(server, guard, tls);
+                    supervise(server, guard, tls, local);
                 } finally {
                     Runtime.getRuntime().removeShutdownHook(hook);
                 }
@@ -166,7 +178,8 @@ public final class GatewayOptions {
         }
     }
 
-    private void supervise(Server server, Guard guard, Optional<Tls> tls) throws InterruptedException {
+    private void supervise(Server server, Guard guard, Optional<Tls> tls, Optional<BftClient> local)
+            throws InterruptedException {
         Optional<String> failure = server.check();
         String url = HttpAddress.url(server.address()).replaceFirst("^http", tls.isPresent() ? "https" : "http");
         // Scripts wait for the beginning of this line.
@@ -176,6 +189,7 @@ public final class GatewayOptions {
             TimeUnit.SECONDS.sleep(1);
             reload("tokens only if their lines are unchanged", () -> guard.reload(tokenFile()));
             tls.ifPresent(files -> reload("certificate", files::load));
+            local.ifPresent(source::follow);
             failure = server.check();
         }
         throw CliException.failure("the gateway can no longer serve: " + failure.get());

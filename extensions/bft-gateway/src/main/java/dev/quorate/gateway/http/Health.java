@@ -9,6 +9,7 @@ import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.client.Failures;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.gateway.api.Futures;
+import dev.quorate.operator.cli.ReadSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,15 +27,19 @@ final class Health {
     static final int PATIENCE_CHECKS = 20;
 
     private final BftClient client;
+    private final Optional<BftClient> local;
     private final LongSupplier largeResults;
     private final AtomicReference<String> failure = new AtomicReference<>();
     private volatile Optional<String> notReady = Optional.of("the gateway is starting");
+    private volatile Optional<String> noLocalReads = notReady;
     private volatile boolean isDraining;
     private CompletableFuture<?> inspection = CompletableFuture.completedFuture(null);
     private CompletableFuture<?> keyCheck = CompletableFuture.completedFuture(null);
+    private CompletableFuture<?> readCheck = CompletableFuture.completedFuture(null);
     private int checksInInspection;
 
-    Health(BftClient client, LongSupplier largeResults) {
+    Health(BftClient client, Optional<BftClient> local, LongSupplier largeResults) {
+        this.local = local;
         this.largeResults = largeResults;
         this.client = client;
     }
@@ -59,11 +64,22 @@ final class Health {
     }
 
     Optional<String> whyNotReady() {
-        return failure().or(() -> isDraining ? Optional.of("the gateway is stopping") : notReady);
+        return whyNotServing().or(() -> notReady);
+    }
+
+    Optional<String> whyNotReadable() {
+        return whyNotServing().or(() -> local.isPresent() ? noLocalReads : notReady);
+    }
+
+    private Optional<String> whyNotServing() {
+        return failure().or(() -> isDraining ? Optional.of("the gateway is stopping") : Optional.empty());
     }
 
     /** Asks the replicas for their status, unless the last question is still open. Returns at once. */
     void check() {
+        if (local.isPresent() && readCheck.isDone()) {
+            readCheck = ReadSource.probe(local.get()).thenAccept(why -> noLocalReads = why);
+        }
         if (!inspection.isDone()) {
             if (++checksInInspection > PATIENCE_CHECKS) {
                 fail("its client thread is blocked");

@@ -38,12 +38,14 @@ public final class Server implements AutoCloseable {
     /**
      * Begins to listen. The server owns the capacity from now on.
      *
+     * @param local the client's view for local reads, if it has one
      * @throws ConfigException if the address needs TLS, or is not available
      */
     public Server(
             InetSocketAddress address,
             Optional<Supplier<SslContext>> tls,
             BftClient client,
+            Optional<BftClient> local,
             List<Api> apis,
             Guard guard,
             Capacity capacity) {
@@ -54,7 +56,7 @@ public final class Server implements AutoCloseable {
         }
         this.workers = new WorkerThreads();
         try {
-            this.shared = Shared.of(client, apis, guard, capacity, workers);
+            this.shared = Shared.of(client, local, apis, guard, capacity, workers);
         } catch (RuntimeException e) {
             workers.close();
             throw e;

@@ -4,15 +4,22 @@ import dev.quorate.core.BftClient;
 import dev.quorate.gateway.api.Api;
 import dev.quorate.gateway.api.Routes;
 import java.util.List;
+import java.util.Optional;
 
 /** What all connections of a gateway share. */
 record Shared(
         Routes routes, Guard guard, Capacity capacity, Workers workers, Health health, Meters meters, RequestLog log) {
-    static Shared of(BftClient client, List<Api> apis, Guard guard, Capacity capacity, Workers workers) {
-        WorkerClient served =
-                new WorkerClient(client, workers, capacity.memory().maxBytes() / 2);
+    static Shared of(
+            BftClient client,
+            Optional<BftClient> local,
+            List<Api> apis,
+            Guard guard,
+            Capacity capacity,
+            Workers workers) {
+        WorkerClient served = new WorkerClient(
+                local.orElse(client), workers, capacity.memory().maxBytes() / 2);
         Routes routes = new Routes(served, apis);
-        Health health = new Health(client, served::largeResults);
+        Health health = new Health(client, local, served::largeResults);
         return new Shared(routes, guard, capacity, workers, health, new Meters(capacity, health), new RequestLog());
     }
 }

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -43,10 +44,16 @@ class ConnectionTest {
     private Shared shared = withPlaces(3);
 
     private Shared withPlaces(int connections) {
-        return Shared.of(client, APIS, guard, new Capacity(connections, 1, 2 * LARGE, 128, memory), (bytes, task) -> {
-            task.run();
-            return () -> {};
-        });
+        return Shared.of(
+                client,
+                Optional.empty(),
+                APIS,
+                guard,
+                new Capacity(connections, 1, 2 * LARGE, 128, memory),
+                (bytes, task) -> {
+                    task.run();
+                    return () -> {};
+                });
     }
 
     private void tick(int times) {

@@ -30,6 +30,7 @@ final class Loopback implements AutoCloseable {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.next()),
                 Optional.empty(),
                 client,
+                Optional.empty(),
                 List.of(Api.of(type)),
                 new Guard(List.of("secret", "reader read-only"), List.of()),
                 capacity);

@@ -35,6 +35,7 @@ class ServerTest {
                 address,
                 Optional.empty(),
                 client,
+                Optional.empty(),
                 List.of(Api.of(Bank.class)),
                 new Guard(List.of("secret"), List.of()),
                 Capacity.of(Limits.defaults()));

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
@@ -68,13 +69,29 @@ class UnattendedTest {
     @Test
     void aClosedClientEndsTheGatewayButALateStatusDoesNot() {
         ScriptedClient scripted = new ScriptedClient();
-        Health health = new Health(scripted, new AtomicLong()::incrementAndGet);
+        Health health = new Health(scripted, Optional.empty(), new AtomicLong()::incrementAndGet);
         scripted.outage = new InvocationException(InvocationException.Reason.TIMEOUT, "silent");
         health.check();
         assertThat(health.whyNotReady()).as("while large results arrive").isEmpty();
         scripted.outage = new InvocationException(InvocationException.Reason.CLOSED, "revoked");
         health.check();
         assertThat(health.failure()).contains("revoked");
+    }
+
+    @Test
+    void aGatewayThatReadsLocallyIsReadableWithoutAWorkingCluster() {
+        ScriptedClient cluster = new ScriptedClient();
+        cluster.outage = new InvocationException(InvocationException.Reason.TIMEOUT, "silent");
+        Health plain = new Health(cluster, Optional.empty(), () -> 0);
+        Health local = new Health(cluster, Optional.of(client), () -> 0);
+        plain.check();
+        local.check();
+        assertThat(plain.whyNotReadable()).isPresent();
+        assertThat(local.whyNotReady()).isPresent();
+        assertThat(local.whyNotReadable()).isEmpty();
+
+        local.drain();
+        assertThat(local.whyNotReadable()).contains("the gateway is stopping");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.quorate.operator.replica;
 
 import dev.quorate.core.Address;
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ConfigException;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -100,6 +102,12 @@ public class ReplicaCommand implements Callable<Integer>, Program.RunsReplica {
             description = "Serve /metrics (for Prometheus) and the probes /live, /ready and"
                     + " /may-stop at this address. Without HOST, only this machine can connect.")
     private InetSocketAddress http;
+
+    @Option(
+            names = "--local-reader",
+            paramLabel = "CLIENT",
+            description = "Let this client read from this replica alone. List only your own. Repeatable.")
+    private List<Integer> localReaders = List.of();
 
     /** Takes the service from the {@link Program}. */
     protected ReplicaCommand() {
@@ -173,6 +181,7 @@ public class ReplicaCommand implements Callable<Integer>, Program.RunsReplica {
         try {
             return new ClusterFolder(choice.path()).start(choice.id(), code, builder -> {
                 builder.acceptChangedResults(acceptChangedResults).storage(store);
+                builder.localReaders(localReaders.stream().map(ClientId::new).collect(Collectors.toSet()));
                 if (bootstrap) {
                     builder.bootstrap(true);
                 }

@@ -1,0 +1,113 @@
+package dev.quorate.operator.cli;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigException;
+import dev.quorate.core.InvocationException;
+import dev.quorate.core.KeyRange;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.DurableWrite;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Option;
+
+/**
+ * The option {@code --read-from}. A removed replica's number may be reused, so a file in the directory pins the keys that the chosen
+ * replica has had, as {@code known_hosts} does.
+ */
+public final class ReadSource {
+    private static final int MAX_FILE_BYTES = 1 << 20;
+
+    @Option(
+            names = "--read-from",
+            paramLabel = "REPLICA",
+            description =
+                    "Send reads to this replica alone, and trust it. They need no quorum, but may see an old state.")
+    private Integer number;
+
+    private final List<String> pinned = new ArrayList<>();
+    private Path file;
+
+    public boolean isChosen() {
+        return number != null;
+    }
+
+    /** Returns the view that reads from the chosen replica, unless its key is not the pinned one. */
+    public BftClient open(BftClient client, Path directory) {
+        ClusterConfig config = client.cluster();
+        String key = keyIn(config).orElseThrow(() -> CliException.mistake("the cluster has no replica " + number));
+        file = directory.resolve("trusted-replica-" + number + ".txt");
+        load();
+        if (pinned.isEmpty()) {
+            pin(key);
+        } else if (!pinned.contains(key)) {
+            throw CliException.mistake(
+                    "replica " + number + " has another key than when you first read from it, and may"
+                            + " belong to another party. If you still trust it, as after your own key rotation, delete "
+                            + file);
+        }
+        return client.readingFrom(number);
+    }
+
+    /** Pins the replica's new key after a rotation, once the view has shown that it is still the same replica. May block. */
+    public void follow(BftClient view) {
+        Optional<String> key = keyIn(view.cluster()).filter(current -> !pinned.contains(current));
+        if (key.isPresent() && probe(view).join().isEmpty()) {
+            pin(key.get());
+        }
+    }
+
+    /** Completes with the reason why a view cannot read, or empty if it can. A service's refusal shows that its replica answers. */
+    public static CompletableFuture<Optional<String>> probe(BftClient view) {
+        return view.watch(KeyRange.withPrefix(Bytes.EMPTY)).handle((position, thrown) -> {
+            Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+            boolean isOfService = failure instanceof InvocationException e
+                    && e.reason() == InvocationException.Reason.REFUSED
+                    && !(e.getCause() instanceof ConfigException);
+            return failure == null || isOfService
+                    ? Optional.empty()
+                    : Optional.of(String.valueOf(failure.getMessage()));
+        });
+    }
+
+    private Optional<String> keyIn(ClusterConfig config) {
+        return config.replicaNumbered(number)
+                .map(replica -> replica.key().encoded().toHex());
+    }
+
+    private void load() {
+        pinned.clear();
+        try (InputStream in = Files.newInputStream(file)) {
+            String text = new String(in.readNBytes(MAX_FILE_BYTES), StandardCharsets.UTF_8).replace("\uFEFF", "");
+            text.lines().map(String::strip).filter(line -> !line.isEmpty()).forEach(pinned::add);
+        } catch (NoSuchFileException e) {
+            // This is the first use.
+        } catch (IOException e) {
+            throw CliException.failure("cannot read " + file + ": " + e.getMessage());
+        }
+    }
+
+    private void pin(String key) {
+        pinned.add(key);
+        try {
+            DurableWrite.FOLDER_FILE.replace(file, String.join("\n", pinned) + "\n");
+        } catch (IOException e) {
+            LoggerFactory.getLogger(ReadSource.class)
+                    .warn(
+                            "Cannot write {}, so a later start would trust any replica {}. Provide that file with this line: {}",
+                            file,
+                            number,
+                            key);
+        }
+    }
+}
