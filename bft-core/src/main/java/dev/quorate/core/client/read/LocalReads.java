@@ -1,5 +1,6 @@
 package dev.quorate.core.client.read;
 
+import dev.quorate.core.Address;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.Limit;
@@ -83,6 +84,8 @@ public final class LocalReads {
     /** The replicas' numbers, also by their earlier keys. A number that has been vacant may belong to another party. */
     private final Map<PublicKey, Integer> numbers = new LinkedHashMap<>();
 
+    private List<ReplicaInfo> members = List.of();
+
     /** The latest position of a local answer, or of a change or gap that a watch has reported. */
     private SequenceNumber seen;
 
@@ -98,14 +101,26 @@ public final class LocalReads {
     /** Begins an epoch, whose first state includes everything that was seen before. All reads are sent again. */
     public void configure() {
         budget.configure(links.config());
-        numbers.values()
-                .removeIf(number -> links.config().replicaNumbered(number).isEmpty());
-        links.config().replicas().forEach(replica -> numbers.put(replica.key(), replica.number()));
+        for (ReplicaInfo member : members) {
+            if (!stays(member)) {
+                numbers.values().removeIf(number -> number == member.number());
+            }
+        }
+        members = links.config().replicas();
+        members.forEach(replica -> numbers.put(replica.key(), replica.number()));
         seen = SequenceNumber.ZERO;
         bytesInFlight = 0;
         unsent.clear();
         unsent.addAll(pending.values());
         unsent.forEach(read -> read.id = null);
+    }
+
+    /** A replacement may take over the number at once. Only its other key and address tell it from a rotation or a move. */
+    private boolean stays(ReplicaInfo before) {
+        return links.config()
+                .replicaNumbered(before.number())
+                .filter(now -> now.key().equals(before.key()) || Address.of(now).isSameAs(Address.of(before)))
+                .isPresent();
     }
 
     private int inFlight() {

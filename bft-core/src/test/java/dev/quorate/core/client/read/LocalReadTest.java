@@ -3,8 +3,12 @@ package dev.quorate.core.client.read;
 import static dev.quorate.core.client.ClientSteps.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClusterChange;
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.TestCluster;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.client.ClientSteps;
@@ -14,12 +18,19 @@ import dev.quorate.core.message.Obstacle;
 import dev.quorate.core.message.Read;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Result;
+import dev.quorate.crypto.Digest;
+import dev.quorate.crypto.PublicKey;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** A client's local reads, at replica 3 unless a test says otherwise. */
 class LocalReadTest {
+    private static final ReplicaId CHOSEN = new ReplicaId(3);
+    private static final PublicKey NEW_KEY =
+            TestCluster.pbft(7).config().replicas().get(6).key();
+
     private final ClientSteps client = ClientSteps.ofFourReplicas();
 
     private Read start(long ticket, int replica) {
@@ -114,5 +125,37 @@ class LocalReadTest {
         client.on(new ClientEvent.Cancel(1)).whatever();
         assertThat(timerOf(read).take()).isEmpty();
         assertThat(answer(3, read, 1)).isEmpty();
+    }
+
+    @Test
+    void theChoiceFollowsAKeyRotationAndAMove() {
+        Read read = start(1, 3);
+        assertThat(ClientSteps.messagesIn(after(change -> change.replicaKey(CHOSEN, NEW_KEY)), Read.class))
+                .containsExactly(read);
+        assertThat(ClientSteps.messagesIn(after(change -> change.moveReplica(CHOSEN, "localhost", 7100)), Read.class))
+                .containsExactly(read);
+    }
+
+    @Test
+    void theChoiceDoesNotPassToAReplacementWithTheSameNumber() {
+        start(1, 3);
+        assertHasLeft(after(change -> change.replaceReplica(CHOSEN, 3, "localhost", 7100, NEW_KEY)));
+    }
+
+    private static void assertHasLeft(List<ClientEffect> effects) {
+        assertThat(ClientSteps.messagesIn(effects, Read.class)).isEmpty();
+        assertThat(effects)
+                .anyMatch(effect -> effect instanceof ClientEffect.Fail fail && fail.reason() == Reason.REFUSED);
+    }
+
+    private List<ClientEffect> after(UnaryOperator<ClusterChange> change) {
+        ClusterConfig inForce = client.client().config();
+        ClusterConfig next = inForce.followedBy(
+                bytes(change.apply(ClusterChange.of(inForce)).next().toYaml()),
+                new SequenceNumber(64L * (inForce.epoch().number() + 1)),
+                Digest.sha256());
+        return client.on(new ClientEvent.EpochBegan(
+                        next, client.cluster().in(next).clientSealer(2)))
+                .take();
     }
 }
