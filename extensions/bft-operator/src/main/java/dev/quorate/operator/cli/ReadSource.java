@@ -56,7 +56,9 @@ public final class ReadSource {
                             + " belong to another party. If you still trust it, as after your own key rotation, delete "
                             + file);
         }
-        return client.readingFrom(number);
+        BftClient view = client.readingFrom(number);
+        // The client may have entered a later epoch since the key was checked.
+        return keyIn(client.cluster()).equals(Optional.of(key)) ? view : open(client, directory);
     }
 
     /** Pins the replica's new key after a rotation, once the view has shown that it is still the same replica. May block. */
