@@ -229,6 +229,11 @@ public final class ClientRuntime implements BftClient {
         }
 
         @Override
+        public CompletableFuture<Receipt> readWithReceipt(byte[] operation) {
+            return ClientRuntime.this.readWithReceipt(operation);
+        }
+
+        @Override
         public CompletableFuture<byte[]> read(byte[] operation) {
             return ask(operation, Optional.empty());
         }
