@@ -100,7 +100,8 @@ final class RealUsigs {
                         usual.storage(),
                         usual.bootstrap(),
                         usual.files(),
-                        changedResults),
+                        changedResults,
+                        usual.localReaders()),
                 Platform.PRODUCTION);
     }
 
