@@ -31,6 +31,7 @@ import static dev.quorate.simulator.steady.Part.USES_UP_TRIALS;
 import static dev.quorate.simulator.steady.Part.WITHHOLDS_VOTES;
 
 import dev.quorate.core.Limits;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -169,7 +170,7 @@ final class Crossing {
                 new Crossed(attack.harmless(), scene, attack.bulk(Limits.defaults())),
                 (setting, control) -> attack.equals(Attack.NONE)
                         ? healthyGoals(scene, setting)
-                        : List.of(goal(named, setting, control), Figure.ACTS.atLeast(1)),
+                        : attackGoals(named, setting, control),
                 attack::fits);
     }
 
@@ -187,6 +188,15 @@ final class Crossing {
             case LARGEST, MIXED -> List.of(Figure.SHARE.atLeast(0.8));
             default -> List.of(Figure.ROTATION.atMost(3), Figure.FAILED.atMost(0));
         };
+    }
+
+    /** A slow service can collapse without any attack, and then every attack would seem harmless. */
+    private static List<Goal> attackGoals(Named named, Setting setting, Measurement control) {
+        List<Goal> goals = new ArrayList<>(List.of(goal(named, setting, control), Figure.ACTS.atLeast(1)));
+        if (named.scene() == Scene.SLOW_SERVICE) {
+            goals.add(new Goal("control's share >= 0.50", run -> control.get(Figure.SHARE) >= 0.5));
+        }
+        return goals;
     }
 
     private static Goal goal(Named named, Setting setting, Measurement control) {
