@@ -8,7 +8,7 @@ public enum Obstacle {
             1, "does not allow this client local reads: start it with --local-reader, or Replica.Builder.localReaders"),
     BUSY(2, "has too many reads, or its service is busy"),
     LAGGING(3, "has not yet executed everything that this client has seen"),
-    REPLAYING(4, "has restarted, and needs the other replicas to replay what it had executed"),
+    REPLAYING(4, "has restarted or been repaired, and needs the other replicas to replay what it had executed"),
     REPAIRING(5, "has lost its state, and needs the other replicas to restore it"),
     BETWEEN_EPOCHS(6, "has ended its epoch, and has not begun the next one");
 

@@ -44,6 +44,9 @@ public final class ReplayCheck {
     /** The highest position with a record that is not void; 0 if there is none. */
     private SequenceNumber lastRecorded = SequenceNumber.ZERO;
 
+    /** The same, including void records: their results may have been served. */
+    private SequenceNumber everRecorded = SequenceNumber.ZERO;
+
     /** The latest record, unless it is known to survive a loss of power. */
     private Optional<Results> unsynced = Optional.empty();
 
@@ -80,6 +83,12 @@ public final class ReplayCheck {
 
     private void noteRecorded(SequenceNumber at) {
         lastRecorded = at.isAfter(lastRecorded) ? at : lastRecorded;
+        everRecorded = at.isAfter(everRecorded) ? at : everRecorded;
+    }
+
+    /** Whether this replica has had a later state than that at {@code position}, before a restart or a repair. */
+    public boolean hasBeenBeyond(SequenceNumber position) {
+        return everRecorded.isAfter(position);
     }
 
     /** Whether a restart would have to repeat results after the state at {@code stored}. A stable checkpoint discards them, too. */
@@ -140,7 +149,7 @@ public final class ReplayCheck {
         persist(record, binds);
     }
 
-    /** Makes what follows wait until {@link #hasResultsAfter} would know of all results so far, even after a loss of power. */
+    /** Makes what follows wait until {@link #hasBeenBeyond} would know of all results so far, even after a loss of power. */
     public void syncResults() {
         unsynced.filter(record -> record.sequenceNumber().isAfter(window.low()))
                 .ifPresent(record -> persist(record, true));

@@ -1,7 +1,6 @@
 package dev.quorate.core.smr.query;
 
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Obstacle;
 import dev.quorate.core.message.ReadReply;
@@ -26,9 +25,6 @@ public final class LocalAnswers {
     private final ReplayCheck replay;
     private final Uploads uploads;
     private final Supplier<Mode> mode;
-
-    /** The position of the last answer. A repair goes back to a checkpoint. */
-    private SequenceNumber served = SequenceNumber.ZERO;
 
     public LocalAnswers(
             ReplicaId self,
@@ -58,7 +54,7 @@ public final class LocalAnswers {
     }
 
     private Optional<Obstacle> obstacleAtScheduled(RequestId read, long after) {
-        if (replay.hasResultsAfter(execution.scheduled()) || served.isAfter(execution.scheduled())) {
+        if (replay.hasBeenBeyond(execution.scheduled())) {
             return Optional.of(Obstacle.REPLAYING);
         }
         // An evicted session has no requests to come.
@@ -83,9 +79,10 @@ public final class LocalAnswers {
         if (obstacle.isPresent()) {
             refuse(done.read(), obstacle.get());
         } else {
-            served = execution.executed();
+
             replay.syncResults();
-            uploads.send(done.read(), new ReadReply(self, done.read(), served, Answer.whole(done.result())));
+            uploads.send(
+                    done.read(), new ReadReply(self, done.read(), execution.executed(), Answer.whole(done.result())));
         }
     }
 

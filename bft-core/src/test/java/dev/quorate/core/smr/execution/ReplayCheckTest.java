@@ -181,4 +181,16 @@ class ReplayCheckTest {
             restart();
         }
     }
+
+    @Test
+    void aRepairAndARestartDoNotHideHowFarTheReplicaHasBeen() {
+        results(true, "a");
+        check.onDiverged();
+        apply();
+        restart();
+
+        assertThat(check.hasResultsAfter(SequenceNumber.ZERO)).isFalse();
+        assertThat(check.hasBeenBeyond(AT.plus(-1))).isTrue();
+        assertThat(check.hasBeenBeyond(AT)).isFalse();
+    }
 }

@@ -133,7 +133,7 @@ final class OutcomeFaults {
             new PlantedFault(
                     Invariant.TRUE_LOCAL_READS,
                     "a restarted replica answers before its replay",
-                    new Edit("smr/query/LocalAnswers", "[[replay.hasResultsAfter(execution.scheduled())]]", "false"),
+                    new Edit("smr/query/LocalAnswers", "[[replay.hasBeenBeyond(execution.scheduled())]]", "false"),
                     pbft(LOCAL_READS, FULL_RESTARTS)),
             new PlantedFault(
                     Invariant.TRUE_BACKUPS,
