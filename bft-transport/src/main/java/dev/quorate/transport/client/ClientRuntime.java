@@ -54,6 +54,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -262,17 +263,26 @@ public final class ClientRuntime implements BftClient {
                             + maxOperationBytes + ": split it, or raise the limit");
         }
         Optional<Refusal> refusal = session.refusal();
-        if (refusal.isPresent() && isOrdered && !calls.hasEnded() && mayRefuseOnThisThread()) {
-            return new RefusedFuture<>(isInCallback, refusal.get());
+        if (refusal.isPresent() && isOrdered && !calls.hasEnded()) {
+            return refuse(refusal.get());
         }
         Bytes copy = Bytes.copyOf(operation);
         CompletableFuture<byte[]> result = new ClientFuture<>(isInCallback);
         return calls.start(result, () -> invocation.accept(copy, result));
     }
 
-    /** Leaves a few calls to the event loop. Otherwise a handler that repeats its refused call would recurse without end. */
-    private static boolean mayRefuseOnThisThread() {
-        return REFUSALS.get().incrementAndGet() % REFUSALS_IN_A_ROW != 0;
+    /**
+     * Refuses a few calls only after a pause. Otherwise a handler that repeats its refused call would recurse without end. The
+     * event loop alone would often fail the call before the handler is attached.
+     */
+    private CompletableFuture<byte[]> refuse(Refusal refusal) {
+        if (REFUSALS.get().incrementAndGet() % REFUSALS_IN_A_ROW != 0) {
+            return new RefusedFuture<>(isInCallback, refusal);
+        }
+        CompletableFuture<byte[]> result = new ClientFuture<>(isInCallback);
+        return calls.start(result, () -> {
+            var unused = loop.schedule(() -> result.completeExceptionally(refusal.direct()), 1, TimeUnit.MILLISECONDS);
+        });
     }
 
     @Override
