@@ -96,6 +96,7 @@ class GatewayGuideTest {
                 address,
                 Optional.empty(),
                 client,
+                Optional.empty(),
                 List.of(Api.of(Echo.class)),
                 new Guard(List.of(token), List.of()),
                 Capacity.of(Limits.defaults()))) {
