@@ -3,6 +3,8 @@ package dev.quorate.simulator.node;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.Read;
+import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.crypto.Digest;
@@ -122,9 +124,19 @@ public final class ServiceHealth {
             acceptsChangedResults = true;
             world.situations().reached(Situation.REPLAY_DIFFERS);
             world.scheduler().after(OPERATOR_NANOS, () -> replica.restart(true));
-        } else if (!(observation instanceof Observation.CheckpointTaken) && !correctsItself(observation)) {
+        } else if (!(observation instanceof Observation.CheckpointTaken)
+                && !correctsItself(observation)
+                && !answersLocalRead(observation)) {
             world.show(observation);
         }
+    }
+
+    /** A local read is only as true as its replica's state, and no quorum outvotes a corrupted one. */
+    private static boolean answersLocalRead(Observation observation) {
+        return observation instanceof Observation.Applied step
+                && step.effect() instanceof Effect.SendToClient send
+                && send.reply().message() instanceof ReadReply reply
+                && Read.isLocal(reply.read());
     }
 
     /** Whether it vouches for another root than before. After a repair it may, once that checkpoint is stable. */

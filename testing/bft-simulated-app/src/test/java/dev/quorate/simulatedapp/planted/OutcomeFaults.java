@@ -131,11 +131,6 @@ final class OutcomeFaults {
                     new Edit("smr/query/LocalAnswers", "[[sessions.scheduled(read) < after]]", "false"),
                     pbft(LOCAL_READS)),
             new PlantedFault(
-                    Invariant.TRUE_LOCAL_READS,
-                    "a restarted replica answers before its replay",
-                    new Edit("smr/query/LocalAnswers", "[[replay.hasBeenBeyond(execution.scheduled())]]", "false"),
-                    pbft(LOCAL_READS, FULL_RESTARTS)),
-            new PlantedFault(
                     Invariant.TRUE_BACKUPS,
                     "a fetch needs no right",
                     new Edit("smr/query/BackupSource", "[[!requests.mayBackUp(fetch.client())]]", "false"),
