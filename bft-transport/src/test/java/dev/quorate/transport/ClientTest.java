@@ -47,6 +47,9 @@ import org.junit.jupiter.api.Test;
 
 /** A client's side of things. */
 class ClientTest {
+    /** All replicas must name the same time, or the client orders a request for it. */
+    private static final long AGREED_MILLIS = 1_000_000;
+
     @AutoClose
     private TestCluster cluster;
 
@@ -139,7 +142,7 @@ class ClientTest {
 
     private static void answer(ClusterKeys keys, TestPeer replica, int id, RequestId question) throws IOException {
         ByteBuffer idAndTime =
-                ByteBuffer.allocate(2 * Long.BYTES).putLong(question.session()).putLong(System.currentTimeMillis());
+                ByteBuffer.allocate(2 * Long.BYTES).putLong(question.session()).putLong(AGREED_MILLIS);
         reply(keys, replica, id, question, Bytes.wrap(idAndTime.array()));
     }
 
