@@ -1,12 +1,22 @@
 package dev.quorate.simulator.check;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.Operation;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Makes a {@link History} from observations. A session may have several invocations in flight. */
 final class HistoryRecorder {
@@ -14,6 +24,8 @@ final class HistoryRecorder {
 
     private final List<History.Call> calls = new ArrayList<>();
     private final Map<Ticket, Integer> open = new HashMap<>();
+    private final Map<RequestId, Integer> answered = new HashMap<>();
+    private final SortedMap<SequenceNumber, Observation.Executed> batches = new TreeMap<>();
     private int events;
 
     /** Notes an observation; says what is wrong if a client ends an invocation that is not in flight. */
@@ -23,9 +35,15 @@ final class HistoryRecorder {
             calls.add(History.Call.pending(new Invocation(i.client(), i.operation()), events++, i.atNanos()));
             return other == null ? Optional.empty() : Optional.of("has two invocations in flight with one ticket");
         } else if (observation instanceof Observation.Completed c) {
-            return end(new Ticket(c.client(), c.session(), c.ticket()), c.atNanos(), Optional.of(c.result()));
+            Ticket ticket = new Ticket(c.client(), c.session(), c.ticket());
+            c.request()
+                    .filter(request -> isKnown(c.result()))
+                    .ifPresent(request -> answered.put(request, open.get(ticket)));
+            return end(ticket, c.atNanos(), Optional.of(c.result()));
         } else if (observation instanceof Observation.GaveUp g) {
             return end(new Ticket(g.client(), g.session(), g.ticket()), g.atNanos(), Optional.empty());
+        } else if (observation instanceof Observation.Executed e) {
+            batches.put(e.sequenceNumber(), e);
         }
         return Optional.empty();
     }
@@ -48,5 +66,28 @@ final class HistoryRecorder {
 
     History history() {
         return new History(calls, events);
+    }
+
+    /**
+     * The calls that replicas have executed, in their order. A call without a result names no request, so the first such
+     * call with the same client and operation stands for it.
+     */
+    List<History.Call> executedCalls() {
+        Map<Invocation, Deque<History.Call>> unanswered = calls.stream()
+                .filter(call -> !call.isKnown())
+                .collect(Collectors.groupingBy(History.Call::invocation, Collectors.toCollection(ArrayDeque::new)));
+        Set<History.Call> executed = new LinkedHashSet<>();
+        for (Observation.Executed batch : batches.values()) {
+            for (int i = 0; i < batch.given().size(); i++) {
+                Operation operation = batch.given().get(i);
+                Optional.ofNullable(answered.get(batch.requests().get(i)))
+                        .map(calls::get)
+                        .or(() -> Optional.ofNullable(
+                                        unanswered.get(new Invocation(operation.client(), operation.bytes())))
+                                .map(Deque::poll))
+                        .ifPresent(executed::add);
+            }
+        }
+        return List.copyOf(executed);
     }
 }

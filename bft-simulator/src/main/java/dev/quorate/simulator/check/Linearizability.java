@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -37,8 +38,20 @@ public final class Linearizability<S> {
 
     /** The verdict on a history, or on any {@link History#prefix} of one. */
     public LinearizabilityVerdict verdict(History history) {
+        return verdict(history, List.of());
+    }
+
+    /**
+     * Tries a guess first, since no search gets through all orders of a deep pipeline. A wrong guess only costs time.
+     *
+     * @param guess some of the history's calls, in the order in which they probably took effect
+     */
+    LinearizabilityVerdict verdict(History history, List<History.Call> guess) {
         int undecided = 0;
         for (List<History.Call> part : parts(history)) {
+            if (isExplainedBy(guess, part)) {
+                continue;
+            }
             switch (search(part)) {
                 case FOUND -> {}
                 case NONE -> {
@@ -56,8 +69,15 @@ public final class Linearizability<S> {
                                 + " result");
     }
 
+    private boolean isExplainedBy(List<History.Call> guess, List<History.Call> part) {
+        List<History.Call> ofPart =
+                guess.stream().filter(Set.copyOf(part)::contains).toList();
+        return !ofPart.isEmpty()
+                && new LinearizationSearch<>(model, part, ofPart, maxSteps).run() == LinearizationSearch.Outcome.FOUND;
+    }
+
     private LinearizationSearch.Outcome search(List<History.Call> calls) {
-        return new LinearizationSearch<>(model, calls, maxSteps).run();
+        return new LinearizationSearch<>(model, calls, List.of(), maxSteps).run();
     }
 
     private Collection<List<History.Call>> parts(History history) {

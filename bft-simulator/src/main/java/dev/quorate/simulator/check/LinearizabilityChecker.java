@@ -40,7 +40,7 @@ public final class LinearizabilityChecker<S> implements Checker {
 
     /** The verdict on what the clients have seen so far. */
     public LinearizabilityVerdict verdict() {
-        return linearizability.verdict(history());
+        return linearizability.verdict(history(), recorder.executedCalls());
     }
 
     @Override

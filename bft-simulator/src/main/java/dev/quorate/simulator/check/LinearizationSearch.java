@@ -2,6 +2,7 @@ package dev.quorate.simulator.check;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Deque;
@@ -20,6 +21,9 @@ import java.util.stream.IntStream;
  * <p>Calls without a result may be put anywhere after their invocation or left out. They are tried last, only where they
  * change the state, and of several with the same effect the one invoked first goes first: exchanging two such calls in
  * an order gives another one that is as good.
+ *
+ * <p>A search may be confined to a guessed order of some calls. What it finds then is as valid as ever, but finding
+ * nothing only shows that the guess was wrong.
  *
  * <p>For one search; not thread-safe.
  */
@@ -53,10 +57,14 @@ final class LinearizationSearch<S> {
 
     private final Model<S> model;
     private final long maxSteps;
+    /** The calls that the order must contain: those with a result, and those of the guess. */
     private final List<History.Call> completed = new ArrayList<>();
+
     private final List<History.Call> unknown = new ArrayList<>();
     /** Indices of completed calls, by the time of their return. */
     private final int[] byReturn;
+    /** For each completed call the one before it in the guess, or -1. */
+    private final int[] guessedBefore;
     /** For each call without result the one before it that has the same effect, or -1. */
     private final int[] sameBefore;
 
@@ -68,13 +76,22 @@ final class LinearizationSearch<S> {
 
     /**
      * @param calls in the order of their invocations
+     * @param guess some of these calls, in the only order in which to try them
      * @param maxSteps how many steps of the model to try at most; memory grows with it
      */
-    LinearizationSearch(Model<S> model, List<History.Call> calls, long maxSteps) {
+    LinearizationSearch(Model<S> model, List<History.Call> calls, List<History.Call> guess, long maxSteps) {
         this.model = model;
         this.maxSteps = maxSteps;
+        Set<History.Call> guessed = new HashSet<>(guess);
+        Map<History.Call, Integer> indices = new HashMap<>();
         for (History.Call call : calls) {
-            (call.isKnown() ? completed : unknown).add(call);
+            indices.put(call, completed.size());
+            (call.isKnown() || guessed.contains(call) ? completed : unknown).add(call);
+        }
+        this.guessedBefore = new int[completed.size()];
+        Arrays.fill(guessedBefore, -1);
+        for (int i = 1; i < guess.size(); i++) {
+            guessedBefore[indices.get(guess.get(i))] = indices.get(guess.get(i - 1));
         }
         this.byReturn = IntStream.range(0, completed.size())
                 .boxed()
@@ -118,10 +135,14 @@ final class LinearizationSearch<S> {
             return false;
         }
         frame.nextCompleted = i + 1;
-        steps++;
-        History.Call call = completed.get(i);
-        Optional<S> next = call.result().flatMap(result -> model.step(frame.state, call.invocation(), result));
-        next.ifPresent(state -> explore(frame, completedDone, i, state));
+        if (guessedBefore[i] < 0 || completedDone.get(guessedBefore[i])) {
+            steps++;
+            History.Call call = completed.get(i);
+            Optional<S> next = call.result().isPresent()
+                    ? model.step(frame.state, call.invocation(), call.result().get())
+                    : Optional.of(model.apply(frame.state, call.invocation()));
+            next.ifPresent(state -> explore(frame, completedDone, i, state));
+        }
         return true;
     }
 

@@ -6,6 +6,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.message.Result;
 import dev.quorate.simulator.check.DeterministicModel.Step;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,12 @@ class LinearizabilityPropertiesTest {
             boolean expected = BruteForce.isLinearizable(model, history.prefix(events));
             Statistics.label("linearizable").collect(expected);
             assertThat(isLinearizable(history.prefix(events))).isEqualTo(expected);
+            List<History.Call> guess = new ArrayList<>(history.prefix(events).calls());
+            Collections.shuffle(guess, random);
+            guess.removeIf(call -> random.nextInt(4) == 0);
+            assertThat(new Linearizability<>(model, AMPLE).verdict(history.prefix(events), guess))
+                    .as("no guess changes a verdict")
+                    .isEqualTo(verdict(history.prefix(events)));
         }
         Statistics.label("linearizable").coverage(coverage -> {
             coverage.check(true).percentage(p -> p > 20);
