@@ -3,6 +3,7 @@ package dev.quorate.core.map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
@@ -94,5 +95,25 @@ class NodeCacheTest {
     @Test
     void theCacheGrowsWithTheHeap() {
         assertThat(MapStore.Memory.of(16L << 30)).isEqualTo(new MapStore.Memory(2L << 30, 32 << 20));
+    }
+
+    @Test
+    void leavesUseTheRoomThatInnerNodesLeaveAndGiveItBack() throws StoreException {
+        NodeTable table = new NodeTable(new OpenEngine(), CAPACITY * 1000L);
+        IntStream.range(0, CAPACITY).forEach(number -> table.remember(id(number), LEAF));
+        assertThat(cachedLeaves(table)).isEqualTo(CAPACITY);
+
+        for (int number = 0; number < CAPACITY; number++) {
+            table.remember(NodeId.of(new SequenceNumber(number), Bytes.EMPTY, true), LEAF);
+        }
+        assertThat(cachedLeaves(table)).as("and a few recent ones").isBetween(CAPACITY / 8, CAPACITY / 5);
+    }
+
+    private static int cachedLeaves(NodeTable table) throws StoreException {
+        int cached = 0;
+        for (int number = 0; number < CAPACITY; number++) {
+            cached += table.peek(id(number)).isPresent() ? 1 : 0;
+        }
+        return cached;
     }
 }
