@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 
 /**
  * The outcomes of keyed calls, in a service's map. All keys begin with a prefix that the service leaves alone.
@@ -70,14 +71,14 @@ record KeptOutcomes(StateMap map, Bytes prefix) {
         });
     }
 
-    /** Removes the oldest outcomes from before this time, of any client, but no more than {@code most}. */
-    void removeBefore(Instant time, int most) {
+    /** Removes the oldest outcomes from before this time, of any client, as long as {@code goesOn} accepts the number removed. */
+    void removeBefore(Instant time, IntPredicate goesOn) {
         Iterator<StateMap.Entry> oldest = map.range(
                         key(AGE, longs(0)), Optional.of(key(AGE, longs(Math.max(0, onClock(time))))))
                 .iterator();
         if (oldest.hasNext()) {
             counted(() -> {
-                for (int left = most; left > 0 && oldest.hasNext(); left--) {
+                for (int removed = 0; goesOn.test(removed) && oldest.hasNext(); removed++) {
                     remove(oldest.next());
                 }
             });

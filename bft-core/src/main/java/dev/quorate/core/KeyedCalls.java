@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
@@ -168,7 +169,7 @@ public final class KeyedCalls {
         }
         Bytes id = KeptOutcomes.id(operation.client(), request.get().key());
         long room = roomOf.applyAsLong(id);
-        expire(operation, isFull(id, room) ? EXPIRED_WHEN_FULL : EXPIRED_FOR_EACH_CALL);
+        expire(operation, id, room);
         Optional<Bytes> kept = outcomes(service.state()).find(id);
         if (request.get().call().isEmpty()) {
             return kept.map(KeyedCalls::outcomeIn).orElse(new byte[0]);
@@ -202,12 +203,20 @@ public final class KeyedCalls {
         }
     }
 
-    private void expire(Operation operation, int most) throws Exception {
+    private void expire(Operation operation, Bytes id, long room) throws Exception {
+        boolean wasFull = isFull(id, room);
+        boolean stopsWithRoom = operation.rules().has(Versions.Feature.SMALL_PURGES);
         Instant oldest =
                 operation.time().minusSeconds(operation.rules().limits().get(Limit.KEYED_CALL_SECONDS));
 
-        service.serviceMap()
-                .keepBooks(operation.sequenceNumber(), map -> outcomes(map).removeBefore(oldest, most));
+        service.serviceMap().keepBooks(operation.sequenceNumber(), map -> {
+            KeptOutcomes kept = outcomes(map);
+            BooleanSupplier needsRoom = () -> stopsWithRoom ? kept.usedBytes(id) >= room : wasFull;
+            kept.removeBefore(
+                    oldest,
+                    removed -> removed < EXPIRED_FOR_EACH_CALL
+                            || (removed < EXPIRED_WHEN_FULL && needsRoom.getAsBoolean()));
+        });
     }
 
     /** How many bytes of outcomes the client may have. Its rights are checked only when they matter. */

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -393,6 +394,23 @@ class KeyedCallsTest {
         now = now.plusMillis(1);
         assertThat(outcome("a")).isEmpty();
         assertThat(service.keyed.withoutOutcomes(service.state()).size()).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6, false", "7, true"})
+    void aFullClientPurgesOnlyUntilItHasRoomFromLevelSevenOn(int level, boolean keepsTheRest) throws Exception {
+        useLevel(level);
+        for (int key = 0; key < 100; key++) {
+            now = now.plusMillis(1);
+            call(key / 2 == 10 ? 0 : 1, "key " + key, key / 2 == 10 ? "3000000" : "1");
+        }
+        for (int hour = 0; hour < 25; hour++) {
+            now = now.plus(Duration.ofHours(1));
+            execute(1, new byte[] {'1'});
+        }
+
+        call(0, "c", "1");
+        assertThat(service.state().size() > 100).isEqualTo(keepsTheRest);
     }
 
     @Test

@@ -344,6 +344,31 @@ class JournalTest {
         assertThat(runs(client.as(8), large)).as("past two shares").isFalse();
     }
 
+    @ParameterizedTest
+    @CsvSource({"6, 200", "7, 4"})
+    void aCallWithRoomPurgesOnlyAFewEntriesFromLevelSevenOn(int level, long purged) {
+        LocalClient client = LocalClient.of(service(RULES), new CallRules(level, Limits.defaults()));
+        IntStream.range(0, 200).forEach(i -> runs(client, file("a")));
+        client.advance(Duration.ofDays(2));
+
+        runs(client, file("a"));
+        assertThat(Journal.read(client, 0).join().missed()).isEqualTo(purged);
+    }
+
+    @Test
+    void anOverdraftPurgesMoreThanItAddsAndACallThatWouldBeRefusedPurgesMost() {
+        LocalClient client = LocalClient.of(service(RULES.bytesPerClient(100_000)));
+        IntStream.range(0, 1000).forEach(i -> runs(client.as(1), file("a")));
+        runs(client.as(2), file("a".repeat(40_000)));
+        runs(client.as(3), file("a".repeat(70_000)));
+        client.advance(Duration.ofDays(2));
+
+        assertThat(runs(client.as(2), file("a"))).isTrue();
+        assertThat(Journal.read(client, 0).join().missed()).isBetween(15L, 30L);
+        assertThat(runs(client.as(3), file("a"))).isFalse();
+        assertThat(Journal.read(client, 0).join().missed()).isGreaterThan(400);
+    }
+
     @Test
     void replicasCompareTheReaders() {
         ObjectService other =

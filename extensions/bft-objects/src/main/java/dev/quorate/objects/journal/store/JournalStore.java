@@ -11,6 +11,8 @@ import dev.quorate.objects.journal.JournalRules;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -37,7 +39,13 @@ public final class JournalStore {
     /** About what the map takes for an entry, beside the entry's own part. */
     private static final int OVERHEAD_BYTES = 32;
 
-    /** Expired entries go in steps of this weight, so that no call takes long. */
+    /** More than a call adds, so that a backlog of expired entries shrinks. */
+    private static final int EXPIRED_FOR_EACH_ENTRY = 4;
+
+    /** The weight that an operation purges beyond its own size, if it has no space but {@linkplain #mayOverdraw goes on}. */
+    private static final int EXPIRED_BYTES_IN_OVERDRAFT = 1 << 10;
+
+    /** The same for a call that would be refused and, below level 7, for every operation. */
     private static final int EXPIRED_BYTES = 32 << 10;
 
     /**
@@ -113,7 +121,8 @@ public final class JournalStore {
         if (chain == null && operation.rules().has(Versions.Feature.CHAINED_JOURNAL)) {
             chain = new Chain(next, oldestMillis);
         }
-        removeExpired(operation, rules);
+        removeExpired(
+                operation, rules, EXPIRED_BYTES, purgesLittle(operation) ? EXPIRED_FOR_EACH_ENTRY : Integer.MAX_VALUE);
         Digest ofShared = Digest.sha256(plain.shared());
         EntryBytes entry = plain;
         if (chain != null) {
@@ -148,19 +157,25 @@ public final class JournalStore {
 
     /** Removes some of the expired entries, the oldest first, for a call that finds no space. */
     public void expire(Operation now, JournalRules rules) {
-        removeExpired(now, rules);
+        boolean isLittle = purgesLittle(now) && mayOverdraw(now, rules);
+        removeExpired(now, rules, isLittle ? EXPIRED_BYTES_IN_OVERDRAFT : EXPIRED_BYTES, Integer.MAX_VALUE);
         putTotals();
     }
 
-    private void removeExpired(Operation now, JournalRules rules) {
-        long bytesLeft = (long) EXPIRED_BYTES + now.bytes().length();
-        while (mayHaveExpired(now, rules) && bytesLeft > 0) {
-            EntryBytes bytes = get(first);
+    private static boolean purgesLittle(Operation operation) {
+        return operation.rules().has(Versions.Feature.SMALL_PURGES);
+    }
+
+    private void removeExpired(Operation now, JournalRules rules, int extraBytes, int mostEntries) {
+        long bytesLeft = (long) extraBytes + now.bytes().length();
+        for (int left = mostEntries; left > 0 && bytesLeft > 0 && mayHaveExpired(now, rules); left--) {
+            List<StateMap.Entry> pieces = pieces(first);
+            EntryBytes bytes = join(pieces);
             JournalEntry oldest = bytes.decode(first).content();
             oldestMillis = oldest.time().toEpochMilli();
             if (mayHaveExpired(now, rules)) {
-                long weight = weight(first, bytes);
-                pieces(first++).forEach(piece -> map.delete(piece.key()));
+                long weight = weight(first++, bytes);
+                pieces.forEach(piece -> map.delete(piece.key()));
                 charge(oldest.client(), -weight);
                 bytesLeft -= weight;
                 if (chain != null) {
@@ -190,14 +205,20 @@ public final class JournalStore {
     }
 
     EntryBytes get(long number) {
+        return join(pieces(number));
+    }
+
+    private EntryBytes join(List<StateMap.Entry> pieces) {
         ByteArrayOutputStream whole = new ByteArrayOutputStream();
-        pieces(number).forEach(piece -> whole.writeBytes(piece.value().unsafeArray()));
+        pieces.forEach(piece -> whole.writeBytes(piece.value().unsafeArray()));
         ByteBuffer in = ByteBuffer.wrap(whole.toByteArray());
         return new EntryBytes(map.get(key(SHARED, in.getLong())).orElseThrow(), Bytes.read(in, in.remaining()));
     }
 
-    private Iterable<StateMap.Entry> pieces(long number) {
-        return map.withPrefix(key(ENTRY, number));
+    private List<StateMap.Entry> pieces(long number) {
+        List<StateMap.Entry> pieces = new ArrayList<>();
+        map.withPrefix(key(ENTRY, number)).forEach(pieces::add);
+        return pieces;
     }
 
     private void putTotals() {
