@@ -8,7 +8,8 @@ import dev.quorate.core.SequenceNumber;
  * WATCH: a client asks a replica for the changes in a range. It replaces an earlier WATCH with the same id.
  *
  * @param id the watch's id; watches are numbered separately from requests
- * @param after the position up to which the client knows the changes. In a {@linkplain Read#isLocal local read}, as in {@link Read}
+ * @param after the position up to which the client knows the changes. A {@linkplain Read#isLocal local read} puts the
+ *     number of its session's last executed request here instead
  */
 public record Watch(RequestId id, Kind kind, KeyRange range, SequenceNumber after) implements ClientMessage {
 
@@ -17,6 +18,9 @@ public record Watch(RequestId id, Kind kind, KeyRange range, SequenceNumber afte
 
     /** The most watches that one session has open. */
     public static final int MAX_PER_SESSION = MAX_PER_CLIENT / 2;
+
+    /** How many watches of the kind {@link Kind#POSITION} a session may have in flight, and a replica holds, beyond those limits. */
+    public static final int MAX_POSITION_QUERIES = 128;
 
     /**
      * How long a replica holds a watch that is not renewed. It is not a configurable limit, because a client may choose

@@ -92,8 +92,9 @@ public record TransportLimits(
         // Twice what one session may have outstanding: a request, and its retransmission.
         int frames = 2 * limits.get(Limit.REQUESTS_PER_SESSION);
         // The same for watches, which are repeated or answered all at once.
-        int outgoing = frames + 2 * Watch.MAX_PER_SESSION;
-        long watches = Watch.MAX_PER_SESSION * (2L * ProofQuery.MAX_BOUND_BYTES + SMALL_FRAME_BYTES);
+        int open = Watch.MAX_PER_SESSION + Watch.MAX_POSITION_QUERIES;
+        int outgoing = frames + 2 * open;
+        long watches = open * (2L * ProofQuery.MAX_BOUND_BYTES + SMALL_FRAME_BYTES);
         // Fit all outstanding requests of any size: the client holds them anyway, and a dropped one must wait for its
         // retransmission.
         long underWay = (long) limits.get(Limit.REQUESTS_PER_SESSION) * (Integer.BYTES + request);

@@ -1,6 +1,7 @@
 package dev.quorate.objects;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.CodedInputStream;
 import dev.quorate.core.BftClient;
@@ -143,14 +144,22 @@ record PageRead(KeyRange range, Bytes cursor, int limit) {
 
     // --- at a client
 
-    /** An empty page counts only if the client may watch the range both before and after it. */
     CompletableFuture<Reply> send(BftClient client) {
+        return read(client)
+                .thenCompose(reply -> reply.entries().isEmpty() ? confirmEmpty(client) : completedFuture(reply));
+    }
+
+    private CompletableFuture<Reply> read(BftClient client) {
+        return client.read(encode()).exceptionallyCompose(PageRead::explained).thenApply(Reply::decode);
+    }
+
+    /** An empty page counts only if the client may watch the range both before and after it. */
+    private CompletableFuture<Reply> confirmEmpty(BftClient client) {
         return client.watch(range)
-                .thenCompose(allowed -> client.read(encode()).exceptionallyCompose(PageRead::explained))
-                .thenApply(Reply::decode)
+                .thenCompose(allowed -> read(client))
                 .thenCompose(reply -> reply.entries().isEmpty()
                         ? client.watch(range).thenApply(allowed -> reply)
-                        : CompletableFuture.completedFuture(reply));
+                        : completedFuture(reply));
     }
 
     private static CompletableFuture<byte[]> explained(Throwable failure) {

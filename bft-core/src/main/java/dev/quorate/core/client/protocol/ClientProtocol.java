@@ -107,6 +107,7 @@ public final class ClientProtocol {
         } else {
             dispatch(event, effects);
         }
+        watches.afterEvent(effects);
         scheduler.afterEvent(effects);
         links.probes.send(session.id(), effects);
         downloaded.ifPresent(effects::add);

@@ -49,7 +49,7 @@ import java.util.TreeSet;
  *       can be large.
  * </ol>
  *
- * <p>Bounds: {@value Watch#MAX_PER_SESSION} watches, with {@value #MAX_BYTES_PER_REPLICA} bytes of changes from each
+ * <p>Bounds: a watch for each call of {@link SharedWatches}, with {@value #MAX_BYTES_PER_REPLICA} bytes of changes from each
  * replica.
  */
 final class PendingWatches {
@@ -144,10 +144,6 @@ final class PendingWatches {
     }
 
     void start(ClientEvent.Watch wish, List<ClientEffect> effects) {
-        if (open.size() >= Watch.MAX_PER_SESSION) {
-            effects.add(new ClientEffect.Fail(wish.ticket(), Reason.OVERLOADED));
-            return;
-        }
         Open watch = new Open(wish);
         watch.isPatient = late.take(wish, links.available());
         watch.openedAt = times.now();

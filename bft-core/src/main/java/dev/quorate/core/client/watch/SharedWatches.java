@@ -8,6 +8,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.client.ClientTimer;
+import dev.quorate.core.client.link.CallTimes;
 import dev.quorate.core.client.link.Downloads;
 import dev.quorate.core.client.link.Links;
 import dev.quorate.core.message.RequestId;
@@ -35,7 +36,7 @@ import java.util.stream.Stream;
  *   <li>A gap or failure ends only the calls that opened the watch. One that joined may have a later position, or a newer permission.
  * </ol>
  *
- * <p>Bound: {@value Watch#MAX_PER_SESSION} calls.
+ * <p>Bound: {@value Watch#MAX_PER_SESSION} calls, apart from the {@link PositionQueries}.
  */
 public final class SharedWatches {
     /**
@@ -88,6 +89,8 @@ public final class SharedWatches {
 
     private final PendingWatches pending;
     private final RecentChanges recent;
+    private final PositionQueries queries;
+    private final CallTimes times;
     private final Map<Long, Call> calls = new TreeMap<>();
     private final Map<Long, Group> groups = new TreeMap<>();
 
@@ -97,15 +100,32 @@ public final class SharedWatches {
     public SharedWatches(Links links) {
         pending = new PendingWatches(links);
         recent = new RecentChanges(links.times);
+        queries = new PositionQueries(links);
+        times = links.times;
     }
 
     // --- calls
 
     public void start(ClientEvent.Watch wish, List<ClientEffect> effects) {
-        if (calls.size() >= Watch.MAX_PER_SESSION) {
+        boolean isQuery = wish.after().isEmpty();
+        if (isQuery ? !queries.add(wish) : calls.size() - queries.inFlight() >= Watch.MAX_PER_SESSION) {
             effects.add(new ClientEffect.Fail(wish.ticket(), Reason.OVERLOADED));
-            return;
+        } else if (!isQuery) {
+            begin(wish, effects);
+        } else if (!queries.hasRoom()) {
+            // Its time in the queue counts towards the timeout.
+            effects.add(new ClientEffect.StartTimer(endOfWait(wish.ticket()), Duration.ofNanos(times.timeout())));
         }
+    }
+
+    /** Starts the queries that have room now. */
+    public void afterEvent(List<ClientEffect> effects) {
+        for (Optional<ClientEvent.Watch> query = queries.next(); query.isPresent(); query = queries.next()) {
+            begin(query.get(), effects);
+        }
+    }
+
+    private void begin(ClientEvent.Watch wish, List<ClientEffect> effects) {
         Call call = new Call(wish);
         calls.put(wish.ticket(), call);
         if (!call.waits) {
@@ -150,6 +170,10 @@ public final class SharedWatches {
 
     public void onWaitOver(long ticket, List<ClientEffect> effects) {
         recent.expire();
+        if (queries.contains(ticket)) {
+            cancel(ticket, effects);
+            effects.add(new ClientEffect.Fail(ticket, Reason.TIMEOUT));
+        }
         Call call = calls.get(ticket);
         if (call == null) {
             return;
@@ -164,9 +188,12 @@ public final class SharedWatches {
     public void cancel(long ticket, List<ClientEffect> effects) {
         Call call = calls.get(ticket);
         if (call == null) {
+            if (queries.contains(ticket)) {
+                close(ticket, effects);
+            }
             return;
         }
-        close(call, effects);
+        close(ticket, effects);
         call.group.calls.remove(call);
         if (call.group.calls.isEmpty()) {
             groups.remove(call.group.number);
@@ -175,13 +202,14 @@ public final class SharedWatches {
     }
 
     private void tell(Call call, MapChanges changes, List<ClientEffect> effects) {
-        close(call, effects);
+        close(call.wish.ticket(), effects);
         effects.add(new ClientEffect.Watched(call.wish.ticket(), changes));
     }
 
-    private void close(Call call, List<ClientEffect> effects) {
-        calls.remove(call.wish.ticket());
-        effects.add(new ClientEffect.StopTimer(endOfWait(call.wish.ticket())));
+    private void close(long ticket, List<ClientEffect> effects) {
+        calls.remove(ticket);
+        queries.remove(ticket);
+        effects.add(new ClientEffect.StopTimer(endOfWait(ticket)));
     }
 
     private static ClientTimer endOfWait(long ticket) {
@@ -246,7 +274,7 @@ public final class SharedWatches {
         recent.forget(group.range);
         for (Call call : group.calls) {
             if (!call.hasJoined) {
-                close(call, effects);
+                close(call.wish.ticket(), effects);
                 effects.add(outcome.apply(call.wish.ticket()));
             }
         }

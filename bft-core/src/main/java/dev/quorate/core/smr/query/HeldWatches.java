@@ -120,7 +120,7 @@ final class HeldWatches {
         Held earlier = watcher.held.get(watch.id());
         if (watch.kind() == Watch.Kind.CANCEL) {
             forget(watcher, watch.id());
-        } else if (earlier == null && watcher.held.size() >= Math.min(Watch.MAX_PER_CLIENT, MAX_HELD - size)) {
+        } else if (earlier == null && watcher.held.size() >= Math.min(quotaFor(watch), MAX_HELD - size)) {
             effects.reject(RejectionReason.QUOTA_EXCEEDED, received);
             send(watch.id(), new WatchReply.Overloaded());
         } else {
@@ -134,6 +134,11 @@ final class HeldWatches {
             watcher.due.add(watch.id());
             serve(watch.client(), watcher);
         }
+    }
+
+    /** A client that holds all its watches can still read pages. */
+    private static int quotaFor(Watch watch) {
+        return Watch.MAX_PER_CLIENT + (watch.kind() == Watch.Kind.POSITION ? Watch.MAX_POSITION_QUERIES : 0);
     }
 
     private void forget(Watcher watcher, RequestId id) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.KeyRange;
+import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.MapChanges.Change;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Several calls that watch one range. All replicas answer alike, to the last WATCH. */
@@ -277,5 +279,40 @@ class SharedWatchesTest {
         watch(2, 10);
         on(retry);
         hasEnded(new ClientEffect.Fail(1, Reason.TIMEOUT));
+    }
+
+    @Test
+    void positionQueriesQueueBesideAllTheWatchesThatAClientMayHave() {
+        int inFlight = cluster.config().limits().get(Limit.REQUESTS_PER_SESSION);
+        LongStream.rangeClosed(1, inFlight + 2).forEach(this::query);
+        assertThat(sent).hasSize(inFlight);
+        LongStream.rangeClosed(1, Watch.MAX_PER_SESSION).forEach(i -> watch(10_000 + i, 10));
+        hasEnded();
+        sent.clear();
+
+        on(new ClientEvent.CancelWatch(inFlight + 1));
+        on(new ClientEvent.CancelWatch(1));
+        hasSent("CANCEL 0", "POSITION 0");
+        report(40);
+        hasEnded(told(inFlight + 2, 40));
+        query(20_000);
+        hasSent("POSITION 0");
+    }
+
+    @Test
+    void theQueueOfPositionQueriesIsBoundedInLengthAndTime() {
+        int inFlight = cluster.config().limits().get(Limit.REQUESTS_PER_SESSION);
+        int most = inFlight + PositionQueries.MAX_WAITING;
+        LongStream.rangeClosed(1, most + 1).forEach(this::query);
+        hasEnded(new ClientEffect.Fail(most + 1, Reason.OVERLOADED));
+
+        on(new ClientEvent.CancelWatch(1));
+        waitEnds(inFlight + 1);
+        waitEnds(most);
+        hasEnded(new ClientEffect.Fail(inFlight + 1, Reason.TIMEOUT), new ClientEffect.Fail(most, Reason.TIMEOUT));
+    }
+
+    private void query(long ticket) {
+        on(new ClientEvent.Watch(ticket, RANGE, Optional.empty(), Duration.ZERO));
     }
 }

@@ -33,8 +33,11 @@ class HeldWatchesTest extends TestParts {
             () -> hasDiverged);
 
     private Step hold(long number) {
-        Watch watch = new Watch(
-                new RequestId(CLIENT, 1, number), Watch.Kind.HOLD, KeyRange.key(Bytes.wrap(new byte[1])), seq(0));
+        return ask(number, Watch.Kind.HOLD);
+    }
+
+    private Step ask(long number, Watch.Kind kind) {
+        Watch watch = new Watch(new RequestId(CLIENT, 1, number), kind, KeyRange.key(Bytes.wrap(new byte[1])), seq(0));
         return step(() -> watches.onWatch(keys.clientSealer(0).seal(watch)));
     }
 
@@ -89,6 +92,17 @@ class HeldWatchesTest extends TestParts {
 
         assertThat(hold(Watch.MAX_PER_CLIENT + 1L).rejections()).containsExactly(RejectionReason.QUOTA_EXCEEDED);
         assertThat(readIn(answer())).hasSize(HeldWatches.MAX_IN_A_TASK);
+    }
+
+    @Test
+    void aClientThatHoldsAllItsWatchesCanStillAskForSomePositions() {
+        LongStream.rangeClosed(1, Watch.MAX_PER_CLIENT).forEach(this::hold);
+
+        for (int query = 1; query <= Watch.MAX_POSITION_QUERIES; query++) {
+            assertThat(ask(Watch.MAX_PER_CLIENT + query, Watch.Kind.POSITION).rejections())
+                    .isEmpty();
+        }
+        assertThat(ask(10_000, Watch.Kind.POSITION).rejections()).containsExactly(RejectionReason.QUOTA_EXCEEDED);
     }
 
     @Test
