@@ -86,6 +86,7 @@ public interface BftClient extends AutoCloseable {
      *
      * @param replica the replica's {@linkplain ClusterConfig.ReplicaInfo#number number} in {@link #cluster()}
      * @throws IllegalArgumentException if there is no such replica
+     * @throws UnsupportedOperationException on another view, such as that of a {@link CallKey}: make that view from this one
      */
     default BftClient readingFrom(int replica) {
         throw new UnsupportedOperationException("this client cannot read from one replica");

@@ -16,7 +16,7 @@ public final class Failures {
         return new InvocationException(reason, message(reason));
     }
 
-    /** A local read has failed. A refusal is not the service's, and its cause tells so. */
+    /** A local read has failed. The cause of a refusal tells it from a refusal by the service. */
     public static InvocationException ofLocalRead(Reason reason, String why) {
         if (reason != Reason.REFUSED) {
             return new InvocationException(reason, why);

@@ -52,7 +52,7 @@ public abstract class ClientView implements BftClient {
         return client.read(operation);
     }
 
-    /** A view cannot pass its own behaviour on, so this has to come first. */
+    /** The result would bypass this view's behaviour, so the replica must be chosen first. */
     @Override
     public BftClient readingFrom(int replica) {
         throw new UnsupportedOperationException(

@@ -499,12 +499,8 @@ final class NettySession {
                 complete(signed.ticket(), Result.ok(signed.receipt().encode()));
             } else if (outcome instanceof ClientEffect.Watched watched) {
                 watches.take(watched.ticket()).ifPresent(watch -> watch.complete(watched.changes()));
-            } else if (outcome instanceof ClientEffect.Fail fail && fail.why().isPresent()) {
-                Optional.ofNullable(invocations.remove(fail.ticket()))
-                        .ifPresent(read -> read.completeExceptionally(
-                                Failures.ofLocalRead(fail.reason(), fail.why().get())));
             } else if (outcome instanceof ClientEffect.Fail fail) {
-                fail(fail.ticket(), fail.reason());
+                fail(fail.ticket(), fail.reason(), fail.why());
             } else if (outcome instanceof ClientEffect.Contradicted lie) {
                 onContradicted(lie.replica());
             }
@@ -584,19 +580,21 @@ final class NettySession {
         }
     }
 
-    private void fail(long ticket, InvocationException.Reason reason) {
+    /** @param ofLocalRead what the chosen replica has done or said, if the call is a local read */
+    private void fail(long ticket, InvocationException.Reason reason, Optional<String> ofLocalRead) {
         Optional<String> refused = reason == Reason.TIMEOUT ? dialers.refusals() : Optional.empty();
-        Optional<InvocationException> notConnected = signerFailure()
+        Optional<InvocationException> explained = signerFailure()
                 .filter(any -> reason == Reason.TIMEOUT)
                 .map(Failures::unsigned)
+                .or(() -> ofLocalRead.map(why -> Failures.ofLocalRead(
+                        reason, why + refused.map(". Not connected: "::concat).orElse(""))))
                 .or(() -> refused.map(why -> Failures.notConnected(why, dialers.keyRefusals())));
         watches.take(ticket)
-                .ifPresent(
-                        watch -> watch.completeExceptionally(notConnected.orElseGet(() -> Failures.ofWatch(reason))));
+                .ifPresent(watch -> watch.completeExceptionally(explained.orElseGet(() -> Failures.ofWatch(reason))));
         CompletableFuture<byte[]> invocation = invocations.remove(ticket);
         if (invocation != null) {
             invocation.completeExceptionally(
-                    reason == Reason.OVERLOADED ? refusal.direct() : notConnected.orElseGet(() -> Failures.of(reason)));
+                    reason == Reason.OVERLOADED ? refusal.direct() : explained.orElseGet(() -> Failures.of(reason)));
         }
     }
 }

@@ -283,10 +283,10 @@ public final class LocalClient implements BftClient {
         }
     }
 
-    /** Returns this client, since there is only one copy of the state. */
+    /** Returns a view that reads the same state, since there is only one copy. */
     @Override
     public BftClient readingFrom(int replica) {
-        return this;
+        return as(self.value());
     }
 
     @Override

@@ -43,7 +43,7 @@ import java.util.function.Supplier;
  * repeated, but never sent elsewhere. All times are in nanoseconds.
  *
  * <p>Bounds: {@code W_c} reads and {@value #MAX_BYTES} bytes in flight, or fewer if their answers are large, and {@value #OPEN_PER_SENT}
- * times as many reads in all. One key for each that a present replica has had in this client's lifetime.
+ * times as many reads in all. It remembers every key that a current replica has had while this client was open.
  */
 public final class LocalReads {
     private static final int OPEN_PER_SENT = 64;

@@ -38,6 +38,9 @@ public final class ReadSource {
     private final List<String> pinned = new ArrayList<>();
     private Path file;
 
+    /** The key that the last probe has confirmed, if it is new. */
+    private CompletableFuture<Optional<String>> confirmed = CompletableFuture.completedFuture(Optional.empty());
+
     public boolean isChosen() {
         return number != null;
     }
@@ -61,11 +64,14 @@ public final class ReadSource {
         return keyIn(client.cluster()).equals(Optional.of(key)) ? view : open(client, directory);
     }
 
-    /** Pins the replica's new key after a rotation, once the view has shown that it is still the same replica. May block. */
+    /** Pins the replica's new key after a rotation, once the view has shown that it is still the same replica. Call it periodically. */
     public void follow(BftClient view) {
-        Optional<String> key = keyIn(view.cluster()).filter(current -> !pinned.contains(current));
-        if (key.isPresent() && probe(view).join().isEmpty()) {
-            pin(key.get());
+        if (confirmed.isDone()) {
+            confirmed.join().ifPresent(this::pin);
+            Optional<String> key = keyIn(view.cluster()).filter(current -> !pinned.contains(current));
+            confirmed = key.isEmpty()
+                    ? CompletableFuture.completedFuture(key)
+                    : probe(view).thenApply(failure -> key.filter(any -> failure.isEmpty()));
         }
     }
 
