@@ -355,18 +355,20 @@ class JournalTest {
         assertThat(Journal.read(client, 0).join().missed()).isEqualTo(purged);
     }
 
-    @Test
-    void anOverdraftPurgesMoreThanItAddsAndACallThatWouldBeRefusedPurgesMost() {
-        LocalClient client = LocalClient.of(service(RULES.bytesPerClient(100_000)));
-        IntStream.range(0, 1000).forEach(i -> runs(client.as(1), file("a")));
-        runs(client.as(2), file("a".repeat(40_000)));
-        runs(client.as(3), file("a".repeat(70_000)));
+    @ParameterizedTest
+    @CsvSource({"6", "7"})
+    void aClientWhoseEntriesHaveExpiredBehindABacklogIsNotRefused(int level) {
+        LocalClient client =
+                LocalClient.of(service(RULES.bytesPerClient(100_000)), new CallRules(level, Limits.defaults()));
+        byte[] call = file("a".repeat(1000));
+        IntStream.range(0, 4000).forEach(i -> runs(client.as(10 + i % 4), file("a")));
+        IntStream.range(0, 4000).forEach(i -> runs(client.as(20 + i % 4), file("a")));
+        runs(client.as(2), file("a".repeat(50_000)));
         client.advance(Duration.ofDays(2));
 
-        assertThat(runs(client.as(2), file("a"))).isTrue();
-        assertThat(Journal.read(client, 0).join().missed()).isBetween(15L, 30L);
-        assertThat(runs(client.as(3), file("a"))).isFalse();
-        assertThat(Journal.read(client, 0).join().missed()).isGreaterThan(400);
+        assertThat(IntStream.range(0, 31).filter(i -> !runs(client.as(2), call)))
+                .as("refused calls")
+                .isEmpty();
     }
 
     @Test

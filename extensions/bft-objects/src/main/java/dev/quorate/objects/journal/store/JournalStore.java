@@ -42,10 +42,7 @@ public final class JournalStore {
     /** More than a call adds, so that a backlog of expired entries shrinks. */
     private static final int EXPIRED_FOR_EACH_ENTRY = 4;
 
-    /** The weight that an operation purges beyond its own size, if it has no space but {@linkplain #mayOverdraw goes on}. */
-    private static final int EXPIRED_BYTES_IN_OVERDRAFT = 1 << 10;
-
-    /** The same for a call that would be refused and, below level 7, for every operation. */
+    /** The weight that an operation without space purges beyond its own size. Below level 7, every operation does. */
     private static final int EXPIRED_BYTES = 32 << 10;
 
     /**
@@ -121,8 +118,8 @@ public final class JournalStore {
         if (chain == null && operation.rules().has(Versions.Feature.CHAINED_JOURNAL)) {
             chain = new Chain(next, oldestMillis);
         }
-        removeExpired(
-                operation, rules, EXPIRED_BYTES, purgesLittle(operation) ? EXPIRED_FOR_EACH_ENTRY : Integer.MAX_VALUE);
+        boolean purgesFew = operation.rules().has(Versions.Feature.SMALL_PURGES);
+        removeExpired(operation, rules, purgesFew ? EXPIRED_FOR_EACH_ENTRY : Integer.MAX_VALUE);
         Digest ofShared = Digest.sha256(plain.shared());
         EntryBytes entry = plain;
         if (chain != null) {
@@ -157,17 +154,12 @@ public final class JournalStore {
 
     /** Removes some of the expired entries, the oldest first, for a call that finds no space. */
     public void expire(Operation now, JournalRules rules) {
-        boolean isLittle = purgesLittle(now) && mayOverdraw(now, rules);
-        removeExpired(now, rules, isLittle ? EXPIRED_BYTES_IN_OVERDRAFT : EXPIRED_BYTES, Integer.MAX_VALUE);
+        removeExpired(now, rules, Integer.MAX_VALUE);
         putTotals();
     }
 
-    private static boolean purgesLittle(Operation operation) {
-        return operation.rules().has(Versions.Feature.SMALL_PURGES);
-    }
-
-    private void removeExpired(Operation now, JournalRules rules, int extraBytes, int mostEntries) {
-        long bytesLeft = (long) extraBytes + now.bytes().length();
+    private void removeExpired(Operation now, JournalRules rules, int mostEntries) {
+        long bytesLeft = (long) EXPIRED_BYTES + now.bytes().length();
         for (int left = mostEntries; left > 0 && bytesLeft > 0 && mayHaveExpired(now, rules); left--) {
             List<StateMap.Entry> pieces = pieces(first);
             EntryBytes bytes = join(pieces);
