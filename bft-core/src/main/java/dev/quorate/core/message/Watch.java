@@ -19,7 +19,7 @@ public record Watch(RequestId id, Kind kind, KeyRange range, SequenceNumber afte
     /** The most watches that one session has open. */
     public static final int MAX_PER_SESSION = MAX_PER_CLIENT / 2;
 
-    /** How many watches of the kind {@link Kind#POSITION} a session may have in flight, and a replica holds, beyond those limits. */
+    /** How many watches of the kind {@link Kind#POSITION} a session may have in flight, in addition. */
     public static final int MAX_POSITION_QUERIES = 128;
 
     /**

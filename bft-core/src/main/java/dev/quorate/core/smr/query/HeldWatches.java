@@ -18,6 +18,7 @@ import dev.quorate.core.smr.execution.Execution;
 import dev.quorate.core.smr.request.Uploads;
 import dev.quorate.core.wire.Verified;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -35,8 +36,8 @@ import java.util.function.Predicate;
  * <p>A report names its positions, so it is true even if the replica is behind or learning. A diverged replica does not answer.
  *
  * <p>Bounds: {@value #MAX_HELD} watches, each for {@value Watch#HELD_MILLIS} ms after its last WATCH. A client may have {@value
- * Watch#MAX_PER_CLIENT} of them, and no more than it leaves free. The service has one task for each client at a time. A client's
- * answers may cost {@value #COST_IN_AN_INTERVAL} bytes in a status interval, and further ones wait.
+ * Watch#MAX_PER_CLIENT} of them and as many position queries, but no more than it leaves free. The service has one task for each
+ * client at a time. A client's answers may cost {@value #COST_IN_AN_INTERVAL} bytes in a status interval, and further ones wait.
  */
 final class HeldWatches {
     static final int MAX_HELD = 4096;
@@ -120,7 +121,7 @@ final class HeldWatches {
         Held earlier = watcher.held.get(watch.id());
         if (watch.kind() == Watch.Kind.CANCEL) {
             forget(watcher, watch.id());
-        } else if (earlier == null && watcher.held.size() >= Math.min(quotaFor(watch), MAX_HELD - size)) {
+        } else if ((earlier == null || isQuery(earlier.watch) != isQuery(watch)) && !hasRoom(watcher, watch)) {
             effects.reject(RejectionReason.QUOTA_EXCEEDED, received);
             send(watch.id(), new WatchReply.Overloaded());
         } else {
@@ -136,9 +137,19 @@ final class HeldWatches {
         }
     }
 
-    /** A client that holds all its watches can still read pages. */
-    private static int quotaFor(Watch watch) {
-        return Watch.MAX_PER_CLIENT + (watch.kind() == Watch.Kind.POSITION ? Watch.MAX_POSITION_QUERIES : 0);
+    /** Position queries count separately, so that page reads and watches do not refuse each other. */
+    private boolean hasRoom(Watcher watcher, Watch watch) {
+        Collection<Held> all = watcher.held.values();
+        return all.size() < MAX_HELD - size
+                && (all.size() < Watch.MAX_PER_CLIENT
+                        || all.stream()
+                                        .filter(held -> isQuery(held.watch) == isQuery(watch))
+                                        .count()
+                                < Watch.MAX_PER_CLIENT);
+    }
+
+    private static boolean isQuery(Watch watch) {
+        return watch.kind() == Watch.Kind.POSITION;
     }
 
     private void forget(Watcher watcher, RequestId id) {

@@ -79,7 +79,6 @@ public final class LocalAnswers {
         if (obstacle.isPresent()) {
             refuse(done.read(), obstacle.get());
         } else {
-
             replay.syncResults();
             uploads.send(
                     done.read(), new ReadReply(self, done.read(), execution.executed(), Answer.whole(done.result())));

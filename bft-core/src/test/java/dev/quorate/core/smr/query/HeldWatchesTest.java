@@ -98,11 +98,22 @@ class HeldWatchesTest extends TestParts {
     void aClientThatHoldsAllItsWatchesCanStillAskForSomePositions() {
         LongStream.rangeClosed(1, Watch.MAX_PER_CLIENT).forEach(this::hold);
 
-        for (int query = 1; query <= Watch.MAX_POSITION_QUERIES; query++) {
+        for (int query = 1; query <= Watch.MAX_PER_CLIENT; query++) {
             assertThat(ask(Watch.MAX_PER_CLIENT + query, Watch.Kind.POSITION).rejections())
                     .isEmpty();
         }
         assertThat(ask(10_000, Watch.Kind.POSITION).rejections()).containsExactly(RejectionReason.QUOTA_EXCEEDED);
+        assertThat(hold(Watch.MAX_PER_CLIENT + 1L).rejections())
+                .as("in place of a query")
+                .containsExactly(RejectionReason.QUOTA_EXCEEDED);
+    }
+
+    @Test
+    void positionQueriesTakeNoRoomFromWatches() {
+        LongStream.range(1, Watch.MAX_PER_CLIENT).forEach(this::hold);
+        ask(10_000, Watch.Kind.POSITION);
+
+        assertThat(hold(Watch.MAX_PER_CLIENT).rejections()).isEmpty();
     }
 
     @Test
