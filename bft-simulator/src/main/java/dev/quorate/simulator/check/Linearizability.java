@@ -4,10 +4,10 @@ import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -47,9 +47,11 @@ public final class Linearizability<S> {
      * @param guess some of the history's calls, in the order in which they probably took effect
      */
     LinearizabilityVerdict verdict(History history, List<History.Call> guess) {
+        Map<History.Call, Integer> ranks = new HashMap<>();
+        guess.forEach(call -> ranks.put(call, ranks.size()));
         int undecided = 0;
         for (List<History.Call> part : parts(history)) {
-            if (isExplainedBy(guess, part)) {
+            if (isExplainedBy(ranks, part)) {
                 continue;
             }
             switch (search(part)) {
@@ -69,9 +71,11 @@ public final class Linearizability<S> {
                                 + " result");
     }
 
-    private boolean isExplainedBy(List<History.Call> guess, List<History.Call> part) {
-        List<History.Call> ofPart =
-                guess.stream().filter(Set.copyOf(part)::contains).toList();
+    private boolean isExplainedBy(Map<History.Call, Integer> ranks, List<History.Call> part) {
+        List<History.Call> ofPart = part.stream()
+                .filter(ranks::containsKey)
+                .sorted(Comparator.comparing(ranks::get))
+                .toList();
         return !ofPart.isEmpty()
                 && new LinearizationSearch<>(model, part, ofPart, maxSteps).run() == LinearizationSearch.Outcome.FOUND;
     }
