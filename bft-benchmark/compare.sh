@@ -1,11 +1,11 @@
 # shellcheck shell=bash
-# The common half of compare-etcd and compare-cost, which set the variables module, program and main.
+# The common half of compare-etcd, compare-cost and tpcc, which set the variables module, program and main.
 # Builds the benchmarks when they are missing or older than their sources, and runs the main class.
 jar="$module/target/benchmarks.jar"
 libraries=()
 mapfile -t modules < <(cd "$module/.." && printf '%s\n' {,extensions/}bft-*)
 source "$module/../.mvn/launcher.sh"
-# Both programs share one build.
+# All programs share one build.
 stamp="$target/compare.stamp"
 lock="$target/compare.lock"
 
@@ -19,4 +19,4 @@ build_if_needed
 exec "$java" "@$option_files/java.options" \
   -XX:+UseSerialGC -Xmn64m -XX:+UseTransparentHugePages -Xlog:disable -Xlog:all=error:stderr \
   -Djava.io.tmpdir="${TMPDIR:-/tmp}" -Dquorate.checkout="$root" \
-  -Dslf4j.internal.verbosity=ERROR -cp "$jar" "dev.quorate.benchmark.compare.$main" "$@"
+  -Dslf4j.internal.verbosity=ERROR -cp "$jar" "dev.quorate.benchmark.$main" "$@"

@@ -39,6 +39,10 @@
     </dependency>
     <dependency>
       <groupId>dev.quorate</groupId>
+      <artifactId>bft-state-rocksdb</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
       <artifactId>bft-sample-kv</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Measures what receipts, the journal and timers cost, in turns with a cluster that has none: {@code FirmFigures DIRECTORY [SECONDS
- * [ROUNDS]]}. The load is that of {@link PutFigures}. {@code -Dtimers} says how many timers wait. A tenth as many become due at once.
+ * [ROUNDS]]}. One client has 64 puts of 100 bytes in flight. {@code -Dtimers} says how many timers wait. A tenth as many become due at once.
  */
 public final class FirmFigures {
     private static final int TIMERS = Integer.getInteger("timers", 1_000_000);
@@ -37,7 +37,7 @@ public final class FirmFigures {
     private static final class Stored implements Values {
         private final StoredMap<Long, byte[]> values = new StoredMap<>();
         private final StoredTimers<Long> timers =
-                new StoredTimers<>(key -> put(key % PutFigures.KEYS, new byte[PutFigures.VALUE_BYTES]));
+                new StoredTimers<>(key -> put(key % Turns.KEYS, new byte[Turns.VALUE_BYTES]));
 
         @Override
         public long put(long key, byte[] value) {
@@ -82,18 +82,18 @@ public final class FirmFigures {
         return client;
     }
 
-    static ObjectService service(boolean hasJournal) {
+    private static ObjectService service(boolean hasJournal) {
         ObjectService service = ObjectService.of(Values.class, Stored::new);
         return hasJournal ? service.withJournal(JournalRules.since(0)) : service;
     }
 
-    static Turns.Caller puts(BftClient client) {
+    private static Turns.Caller puts(BftClient client) {
         Values values = ObjectClient.of(Values.class, client);
         return Turns.repeating(caller -> put(values));
     }
 
     private static long put(Values values) {
-        return values.put(PutFigures.anyKey(), new byte[PutFigures.VALUE_BYTES]);
+        return values.put(Turns.anyKey(), new byte[Turns.VALUE_BYTES]);
     }
 
     private static void setTimers(Values values, long firstKey, int count, Instant deadline) {

@@ -2,6 +2,7 @@ package dev.quorate.benchmark;
 
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Versions;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.ExternalKey;
 import dev.quorate.crypto.InvalidKeyException;
@@ -11,6 +12,7 @@ import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.KvLimits;
+import dev.quorate.sample.kv.KvOperation;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -21,7 +23,7 @@ import java.util.List;
 import java.util.stream.StreamSupport;
 
 /**
- * Compares external keys with key files, for the sample store's writes in {@link PutFigures}: {@code SignerFigures DIRECTORY [SECONDS
+ * Compares external keys with key files, for the sample store's writes : {@code SignerFigures DIRECTORY [SECONDS
  * [ROUNDS]]}. Each replica and the client have their own signer: first an {@code ssh-agent} from the path, then a {@link DelayedCustodian}.
  */
 public final class SignerFigures {
@@ -63,7 +65,9 @@ public final class SignerFigures {
                 open);
         KvClient store = new KvClient(cluster.connect(0));
         open.push(store);
-        return PutFigures.puts(store);
+        return Turns.repeating(
+                caller -> store.put(KvOperation.Fill.key(Turns.anyKey()), Bytes.wrap(new byte[Turns.VALUE_BYTES]))
+                        .join());
     }
 
     private static void replaceKeys(ClusterFolder folder, KeySource source) throws IOException {

@@ -24,36 +24,20 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Compares two ways to call a service: 64 threads call in one way, then in the other, again and again. */
-record Turns(Path directory, int seconds, int rounds, int callers, Clock clock) {
+record Turns(Path directory, int seconds, int rounds, int callers) {
     static final int CALLERS = 64;
 
-    /** The time to which a rate refers. */
-    enum Clock {
-        WALL("calls/s"),
-        CPU("calls/CPU-s");
+    /** The programs write values of this size to so many keys. */
+    static final int VALUE_BYTES = 100;
 
-        private final String unit;
-
-        Clock(String unit) {
-            this.unit = unit;
-        }
-
-        long nanos() {
-            return this == WALL
-                    ? System.nanoTime()
-                    : ProcessHandle.current()
-                            .info()
-                            .totalCpuDuration()
-                            .orElseThrow()
-                            .toNanos();
-        }
-    }
+    static final int KEYS = 8192;
 
     /** One thread's work. */
     interface Caller {
@@ -76,17 +60,16 @@ record Turns(Path directory, int seconds, int rounds, int callers, Clock clock) 
                 Path.of(args[0]),
                 args.length > 1 ? Integer.parseInt(args[1]) : 20,
                 args.length > 2 ? Integer.parseInt(args[2]) : 5,
-                CALLERS,
-                Clock.WALL);
+                CALLERS);
     }
 
     /** With one thread, a ratio of rates is the inverse ratio of the calls' durations. */
     Turns alone() {
-        return new Turns(directory, seconds, rounds, 1, clock);
+        return new Turns(directory, seconds, rounds, 1);
     }
 
-    Turns byCpuTime() {
-        return new Turns(directory, seconds, rounds, callers, Clock.CPU);
+    static long anyKey() {
+        return ThreadLocalRandom.current().nextLong(KEYS);
     }
 
     /** A caller that makes one call after the other. */
@@ -141,13 +124,12 @@ record Turns(Path directory, int seconds, int rounds, int callers, Clock clock) 
             double ofOther = isBaseFirst ? second : first;
             System.out.printf(
                     Locale.ROOT,
-                    "%-8s %s %6.0f, %s %6.0f %s, ratio %.2f%n",
+                    "%-8s %s %6.0f, %s %6.0f calls/s, ratio %.2f%n",
                     round == 0 ? "warm-up" : "round " + round,
                     baseName,
                     ofBase,
                     otherName,
                     ofOther,
-                    clock.unit,
                     ofOther / ofBase);
             if (round > 0) {
                 ratios.add(ofOther / ofBase);
@@ -167,8 +149,8 @@ record Turns(Path directory, int seconds, int rounds, int callers, Clock clock) 
     private double rate(Caller caller) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(callers);
         try {
-            long start = clock.nanos();
-            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+            long start = System.nanoTime();
+            long end = start + TimeUnit.SECONDS.toNanos(seconds);
             List<Callable<Long>> work = IntStream.range(0, callers)
                     .<Callable<Long>>mapToObj(number -> () -> caller.callsUntil(number, end))
                     .toList();
@@ -176,7 +158,7 @@ record Turns(Path directory, int seconds, int rounds, int callers, Clock clock) 
             for (Future<Long> done : threads.invokeAll(work)) {
                 calls += done.get();
             }
-            return calls * 1e9 / (clock.nanos() - start);
+            return calls * 1e9 / (System.nanoTime() - start);
         } finally {
             threads.shutdown();
         }

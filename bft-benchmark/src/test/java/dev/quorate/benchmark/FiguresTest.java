@@ -18,14 +18,7 @@ class FiguresTest {
     private Path directory;
 
     @ParameterizedTest
-    @ValueSource(
-            classes = {
-                GatewayFigures.class,
-                PutFigures.class,
-                FirmFigures.class,
-                ChainFigures.class,
-                SignerFigures.class
-            })
+    @ValueSource(classes = {GatewayFigures.class, FirmFigures.class, SignerFigures.class})
     void aComparisonEndsWithItsMedian(Class<?> program) throws Exception {
         Process run = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

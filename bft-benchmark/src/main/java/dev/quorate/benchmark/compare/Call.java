@@ -5,11 +5,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** The kinds of call, in the order in which they are measured. Fast reads go last, because allowing them makes the others costlier. */
+/** The kinds of call, in the order in which they are measured. Fast reads go after the ordered calls, because allowing them makes the others costlier. */
 enum Call {
     WRITES,
     ORDERED_READS,
-    FAST_READS;
+    FAST_READS,
+    LOCAL_READS;
 
     static Call named(String name) {
         return Stream.of(values())

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -68,14 +69,18 @@ final class ClosedLoop {
         List<Member.Usage> after = usage();
 
         double calls = (double) latencyNanos.getTotalCount();
-        long busiestNanos = 0;
+        LongSummaryStatistics nanos = Member.nanosBetween(before, after).summaryStatistics();
         List<Double> syncs = new ArrayList<>();
         for (int member = 0; member < after.size(); member++) {
-            busiestNanos = Math.max(busiestNanos, after.get(member).nanosSince(before.get(member)));
+
             syncs.add((after.get(member).syncs() - before.get(member).syncs()) / calls);
         }
         return new Turn(
-                calls / seconds, latencyNanos.getValueAtPercentile(50) / 1e6, busiestNanos / 1e3 / calls, syncs);
+                calls / seconds,
+                latencyNanos.getValueAtPercentile(50) / 1e6,
+                Math.max(0, nanos.getMax()) / 1e3 / calls,
+                nanos.getSum() / 1e3 / calls,
+                syncs);
     }
 
     /** Makes exactly {@code count} calls, which must be at least one per caller. Throws if any fails. */
@@ -116,7 +121,10 @@ final class ClosedLoop {
         if (call == Call.WRITES) {
             return contender.put(connection, keyBeside(entry), value);
         }
-        return contender.get(connection, key(entry)).thenAccept(found -> {
+        CompletableFuture<Optional<Bytes>> read = call == Call.LOCAL_READS
+                ? contender.getLocally(connection, key(entry))
+                : contender.get(connection, key(entry));
+        return read.thenAccept(found -> {
             if (!found.equals(Optional.of(VALUES.get(entry)))) {
                 throw new IllegalStateException("the value of entry " + entry + " is missing or wrong");
             }
@@ -124,16 +132,12 @@ final class ClosedLoop {
     }
 
     private List<Member.Usage> usage() throws IOException, InterruptedException {
-        List<Member.Usage> usage = new ArrayList<>();
         try {
-            for (Member member : contender.members()) {
-                usage.add(member.usage());
-            }
+            return Member.usageOf(contender.members());
         } catch (IOException e) {
             contender.awaitReady(); // If a member has ended, this says why.
             throw e;
         }
-        return usage;
     }
 
     private void await(List<CompletableFuture<Void>> calls, Duration limit) throws InterruptedException {

@@ -16,8 +16,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -30,9 +32,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "compare-etcd",
         sortOptions = false,
-        subcommands = LinksCommand.class,
+        subcommands = {LinksCommand.class, ReadsCommand.class},
         description = {
-            "Compare durable writes or linearizable reads in the sample store and in etcd, with and without TLS. Takes about three minutes for each protocol, and a minute and a half for each further kind of call.",
+            "Compare durable writes or reads in the sample store and in etcd, with and without TLS. Takes about three minutes for each protocol, and a minute and a half for each further kind of call.",
             "Starts three clusters on 127.0.0.1 that each tolerate one fault, and loads them in random turns. Their stores are in TMPDIR, and are removed at the end.",
             "Needs Linux, and etcd on the PATH."
         })
@@ -67,7 +69,7 @@ public final class CompareCommand implements Callable<Integer> {
             defaultValue = "writes",
             split = ",",
             description =
-                    "The calls to measure: any of writes,ordered-reads,fast-reads (default: ${DEFAULT-VALUE}). Both kinds of read are compared with etcd's linearizable reads, and every value is checked.")
+                    "The calls to measure: any of writes,ordered-reads,fast-reads,local-reads (default: ${DEFAULT-VALUE}). Local reads are compared with fast reads and with etcd's serializable reads, and the others with its linearizable reads. Every value is checked.")
     private List<String> callNames;
 
     @Option(
@@ -119,7 +121,7 @@ public final class CompareCommand implements Callable<Integer> {
         runAndExit(new CompareCommand(), args);
     }
 
-    static void runAndExit(Callable<Integer> program, String[] args) {
+    public static void runAndExit(Callable<Integer> program, String[] args) {
         CommandLine command = OneLineErrors.in(new CommandLine(program));
         // An interrupt ends the clusters. The calls that fail then are not worth a message.
         Runtime.getRuntime().addShutdownHook(new Thread(() -> command.setErr(new PrintWriter(Writer.nullWriter()))));
@@ -208,10 +210,13 @@ public final class CompareCommand implements Callable<Integer> {
     private void prepare(
             List<QuorateCluster> ours, List<EtcdCluster> etcds, Call call, Duration length, Progress progress)
             throws IOException, InterruptedException {
-        if (call == Call.FAST_READS) {
+        if (call == Call.FAST_READS || call == Call.LOCAL_READS) {
             for (QuorateCluster cluster : ours) {
                 cluster.allowFastReads();
             }
+        }
+        if (call == Call.LOCAL_READS && !callNames.contains(Call.FAST_READS.toString())) {
+            warmUp(ours, Call.FAST_READS, length, progress);
         }
         warmUp(ours, call, length, progress);
         if (warmInEtcd.add(call)) {
@@ -240,7 +245,7 @@ public final class CompareCommand implements Callable<Integer> {
     }
 
     /** Throws unless the stores' directory is writable. */
-    static String fileSystemOfStores() throws IOException {
+    public static String fileSystemOfStores() throws IOException {
         Path stores = Path.of(System.getProperty("java.io.tmpdir"));
         if (!Files.isDirectory(stores) || !Files.isWritable(stores)) {
             throw CliException.mistake("cannot write in " + stores + ": set TMPDIR to a directory on a disk");
@@ -281,15 +286,19 @@ public final class CompareCommand implements Callable<Integer> {
 
     private Results measure(List<Contender> contenders, Call call, Progress progress)
             throws IOException, InterruptedException {
-        Results results =
-                new Results(call, contenders.stream().map(Contender::name).toList());
-        List<Contender> order = new ArrayList<>(contenders);
+        Map<String, ClosedLoop> loops = new LinkedHashMap<>();
+        contenders.forEach(contender -> loops.put(contender.name(), new ClosedLoop(contender, call)));
+        if (call == Call.LOCAL_READS) {
+            loops.put("fast reads", new ClosedLoop(contenders.get(0), Call.FAST_READS));
+        }
+        Results results = new Results(call, List.copyOf(loops.keySet()));
+        List<String> order = new ArrayList<>(loops.keySet());
         for (int round = 1; round <= rounds; round++) {
             progress.say(call + ": round " + round + " of " + rounds);
             for (Load load : Load.ALL) {
                 Collections.shuffle(order);
-                for (Contender contender : order) {
-                    results.add(load, contender.name(), new ClosedLoop(contender, call).run(load, turn));
+                for (String name : order) {
+                    results.add(load, name, loops.get(name).run(load, turn));
                 }
             }
         }

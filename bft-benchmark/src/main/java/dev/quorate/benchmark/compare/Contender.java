@@ -34,4 +34,7 @@ interface Contender {
 
     /** A linearizable read. */
     CompletableFuture<Optional<Bytes>> get(int connection, byte[] key);
+
+    /** A read that one member answers alone. */
+    CompletableFuture<Optional<Bytes>> getLocally(int connection, byte[] key);
 }

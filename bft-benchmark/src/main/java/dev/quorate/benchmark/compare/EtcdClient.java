@@ -38,6 +38,7 @@ final class EtcdClient implements AutoCloseable {
     private static final int PUT_KEY = 1;
     private static final int PUT_VALUE = 2;
     private static final int RANGE_KEY = 1;
+    private static final int RANGE_SERIALIZABLE = 7;
     private static final int RANGE_ENTRIES = 2;
     private static final int ENTRY_VALUE = 5;
     private static final int STATUS_HEADER = 1;
@@ -81,11 +82,15 @@ final class EtcdClient implements AutoCloseable {
         return call(PUT, CallOptions.DEFAULT, request).thenApply(response -> null);
     }
 
-    /** Linearizable, which is etcd's default. */
-    CompletableFuture<Optional<Bytes>> get(byte[] key) {
-        byte[] request = new byte[CodedOutputStream.computeByteArraySize(RANGE_KEY, key)];
+    /** @param isSerializable whether the member answers alone. etcd's default is a linearizable read */
+    CompletableFuture<Optional<Bytes>> get(byte[] key, boolean isSerializable) {
+        byte[] request = new byte
+                [CodedOutputStream.computeByteArraySize(RANGE_KEY, key)
+                        + CodedOutputStream.computeBoolSize(RANGE_SERIALIZABLE, isSerializable)];
         try {
-            CodedOutputStream.newInstance(request).writeByteArray(RANGE_KEY, key);
+            CodedOutputStream out = CodedOutputStream.newInstance(request);
+            out.writeByteArray(RANGE_KEY, key);
+            out.writeBool(RANGE_SERIALIZABLE, isSerializable);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -216,7 +216,12 @@ final class EtcdCluster implements Contender, AutoCloseable {
 
     @Override
     public CompletableFuture<Optional<Bytes>> get(int connection, byte[] key) {
-        return clients.get(connection).get(key);
+        return clients.get(connection).get(key, false);
+    }
+
+    @Override
+    public CompletableFuture<Optional<Bytes>> getLocally(int connection, byte[] key) {
+        return clients.get(connection).get(key, true);
     }
 
     @Override

@@ -11,6 +11,7 @@ import dev.quorate.core.View;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.ProtocolName;
 import dev.quorate.sample.kv.KvClient;
+import dev.quorate.sample.kv.cli.Main;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import dev.quorate.sample.kv.cli.local.Wiring;
@@ -22,16 +23,22 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
 
 /** A cluster of the sample store, with all defaults: TLS, signed, synced and monitored. */
 final class QuorateCluster implements Contender, AutoCloseable {
+    /** The replica that answers local reads. */
+    static final int OWN_REPLICA = 1;
+
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /** As often as the starter's readiness probe. Prometheus usually asks less often. */
@@ -45,6 +52,7 @@ final class QuorateCluster implements Contender, AutoCloseable {
     private final LocalCluster cluster;
     private final List<Member> members = new ArrayList<>();
     private final List<KvClient> clients = new ArrayList<>();
+    private final Map<Integer, KvClient> localViews = new ConcurrentHashMap<>();
     private final LongAdder reads = new LongAdder();
     private volatile long lastCallNanos = System.nanoTime();
     private volatile Optional<IOException> scrapeFailure = Optional.empty();
@@ -63,6 +71,22 @@ final class QuorateCluster implements Contender, AutoCloseable {
                 protocol, ProtocolName.smallestCluster(protocol), CONNECTIONS, ReplicaProcess.FULL_SPEED);
         cluster = LocalCluster.create("compare-quorate-", hasProbes ? plan : plan.withoutProbes());
         cluster.folder().files().addAdministrators(1, 1);
+        allowLocalReads();
+    }
+
+    /** Call it before the start. */
+    void allowLocalReads() {
+        cluster.setProgram(
+                Main.class.getName(),
+                IntStream.range(0, cluster.plan().clients())
+                        .mapToObj(id -> "--local-reader=" + id)
+                        .toList());
+    }
+
+    /** Connects client 0 once more, over the links of {@link #OWN_REPLICA}. The caller closes it. */
+    KvClient connectAtOwnSite() throws IOException {
+        KvFolder site = folders.get(OWN_REPLICA);
+        return cluster.folder().connect(Connections.withTimeout(site.config(), TIMEOUT), 0);
     }
 
     void start(SyncTracer tracer) throws IOException, InterruptedException {
@@ -145,6 +169,9 @@ final class QuorateCluster implements Contender, AutoCloseable {
     /** Reconfigures the running cluster, whose JVMs thus stay warm. Each client follows by its next call. */
     void allowFastReads() throws IOException, InterruptedException {
         BftClient client = clients.get(0).bft();
+        if (client.cluster().fastReads()) {
+            return;
+        }
         ClusterConfig inForce = cluster.folder().config();
         ClusterConfig next = ClusterChange.of(inForce).fastReads(true).next();
         KvClient.await(
@@ -238,6 +265,16 @@ final class QuorateCluster implements Contender, AutoCloseable {
         lastCallNanos = System.nanoTime();
         reads.increment();
         return clients.get(connection).get(Bytes.wrap(key));
+    }
+
+    @Override
+    public CompletableFuture<Optional<Bytes>> getLocally(int connection, byte[] key) {
+        lastCallNanos = System.nanoTime();
+        return localViews
+                .computeIfAbsent(
+                        connection,
+                        number -> new KvClient(clients.get(number).bft().readingFrom(OWN_REPLICA)))
+                .get(Bytes.wrap(key));
     }
 
     @Override

@@ -48,7 +48,7 @@ final class Results {
                     name,
                     median(own, Turn::callsPerSecond),
                     median(own, Turn::p50Millis),
-                    median(own, Turn::cpuMicros),
+                    median(own, this::cpuMicros),
                     withSyncs ? syncs(own) : "");
         }));
         printRatios(out, "ratio to", Results::medianRatio);
@@ -59,12 +59,18 @@ final class Results {
         out.println();
     }
 
+    /** A local read spares all members but one, which the busiest member's time would not show. */
+    private double cpuMicros(Turn turn) {
+        return call == Call.LOCAL_READS ? turn.totalCpuMicros() : turn.cpuMicros();
+    }
+
     static void printLegend(PrintWriter out) {
         out.println(
                 "A load is connections x calls in flight on each. A ratio is the median (lowest-highest) of the rounds.");
         out.println(
                 "A table headed 'mean to' divides the means of the rounds. +- is the 95 % confidence interval, which needs three rounds.");
-        out.println("CPU is the time for a call at the busiest member, without Java's compilers.");
+        out.println(
+                "CPU is the time for a call at the busiest member, without Java's compilers. For local-reads, it is that of all members.");
     }
 
     private void printRatios(PrintWriter out, String heading, Cell cell) {
@@ -80,7 +86,7 @@ final class Results {
                     rival,
                     cell.show(ours, theirs, Turn::callsPerSecond),
                     cell.show(ours, theirs, Turn::p50Millis),
-                    cell.show(ours, theirs, Turn::cpuMicros));
+                    cell.show(ours, theirs, this::cpuMicros));
         }));
     }
 

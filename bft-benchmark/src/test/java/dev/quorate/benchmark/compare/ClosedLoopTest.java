@@ -45,6 +45,11 @@ class ClosedLoopTest {
         public CompletableFuture<Optional<Bytes>> get(int connection, byte[] key) {
             return CompletableFuture.completedFuture(Optional.ofNullable(entries.get(Bytes.wrap(key))));
         }
+
+        @Override
+        public CompletableFuture<Optional<Bytes>> getLocally(int connection, byte[] key) {
+            return get(connection, key);
+        }
     };
 
     @BeforeEach

@@ -81,7 +81,23 @@ class CompareCommandTest {
 
     @Test
     void unknownCallsAreRefused() throws Exception {
-        assertThat(run(command("--calls=reads"), 2)).contains("choose from [writes, ordered-reads, fast-reads]");
+        assertThat(run(command("--calls=reads"), 2))
+                .contains("choose from [writes, ordered-reads, fast-reads, local-reads]");
+    }
+
+    @Test
+    void localReadsAreComparedWithFastReadsAndWithEtcd() throws Exception {
+        assumeInstalled("etcd");
+        assertThat(run(command("--calls=local-reads"), 0).lines())
+                .filteredOn(line -> line.matches("\\d+x\\d+ +(etcd|fast reads)( +[0-9.]+ \\+- \\?){3}"))
+                .hasSize(6);
+    }
+
+    @Test
+    void aFastReadAtASiteWaitsForTheOthers() throws Exception {
+        ProcessBuilder reads = command("reads", "--delay=50", "--rounds=2");
+        reads.command().removeAll(List.of("--warmup=0", "--rounds=1", "--seconds=0.5"));
+        assertThat(run(reads, 0)).containsPattern("fast +\\d{3,}\\.").containsPattern("local +\\d+\\.");
     }
 
     @Test

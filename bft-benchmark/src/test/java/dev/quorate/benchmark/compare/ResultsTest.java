@@ -12,8 +12,8 @@ class ResultsTest {
     void ratiosAreTakenWithinEachRound() {
         Results results = new Results(Call.WRITES, List.of("ours", "theirs"));
         for (int[] rates : new int[][] {{100, 50}, {200, 400}, {900, 300}}) {
-            results.add(new Load(1, 64), "theirs", new Turn(rates[1], 1, 80, List.of(1.0)));
-            results.add(new Load(1, 64), "ours", new Turn(rates[0], 3, 40, List.of(1.0, 0.5)));
+            results.add(new Load(1, 64), "theirs", new Turn(rates[1], 1, 80, 240, List.of(1.0)));
+            results.add(new Load(1, 64), "ours", new Turn(rates[0], 3, 40, 160, List.of(1.0, 0.5)));
         }
         StringWriter text = new StringWriter();
 

@@ -93,6 +93,7 @@ public final class LocalCluster implements AutoCloseable {
     private final SoftwareTpms tpms = new SoftwareTpms();
 
     private volatile ClusterConfig config;
+    private volatile ReplicaProcess.Program program = ReplicaProcess.Program.KV;
     private volatile boolean ending;
 
     private boolean closed;
@@ -153,6 +154,16 @@ public final class LocalCluster implements AutoCloseable {
         return config;
     }
 
+    /**
+     * Changes how replicas start from now on.
+     *
+     * @param mainClass takes the arguments of {@code kv replica}
+     * @param options follow the usual ones
+     */
+    public void setProgram(String mainClass, List<String> options) {
+        program = new ReplicaProcess.Program(mainClass, List.copyOf(options));
+    }
+
     /** Starts all replicas; returns without waiting for them. */
     public void start() throws IOException {
         for (ReplicaInfo replica : config.replicas()) {
@@ -172,7 +183,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Starts a replica through a command such as a tracer. The {@code wrapper} has to leave its process id to Java. */
     public void start(ReplicaId id, KvFolder own, List<String> wrapper) throws IOException {
-        ReplicaProcess replica = ReplicaProcess.start(wrapper, plan, own, id, log(id));
+        ReplicaProcess replica = ReplicaProcess.start(wrapper, program, plan, own, id, log(id));
         synchronized (replicas) {
             replicas.put(id, replica);
         }

@@ -27,8 +27,10 @@ import java.util.stream.Stream;
 
 /** A replica in a process of its own, which ends when this process ends, however that may be. */
 public final class ReplicaProcess {
-    /** Named, not referenced: the commands depend on this package, not the reverse. */
-    private static final String MAIN = "dev.quorate.sample.kv.cli.Main";
+    record Program(String mainClass, List<String> options) {
+        /** Named, not referenced: the commands depend on this package, not the reverse. */
+        static final Program KV = new Program("dev.quorate.sample.kv.cli.Main", List.of());
+    }
 
     private static final long KILL_SECONDS = 10;
     private static final int ANSWER_MILLIS = 5_000;
@@ -89,20 +91,22 @@ public final class ReplicaProcess {
     }
 
     /** Starts {@code kv replica} with the Java and the class path of this process; its output goes to {@code log}. */
-    static ReplicaProcess start(List<String> wrapper, LocalCluster.Plan plan, KvFolder folder, ReplicaId id, Path log)
+    static ReplicaProcess start(
+            List<String> wrapper, Program program, LocalCluster.Plan plan, KvFolder folder, ReplicaId id, Path log)
             throws IOException {
         List<String> command = new ArrayList<>(wrapper);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(COMMON);
         command.addAll(plan.javaOptions());
         command.addAll(LOGGING);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), program.mainClass()));
         command.addAll(
                 List.of("replica", folder.path().toString(), String.valueOf(id.value()), "--until-end-of-input"));
         command.addAll(List.of("--durability", DurabilityName.nameOf(plan.durability())));
         if (plan.hasProbes()) {
             command.addAll(List.of("--http", "0"));
         }
+        command.addAll(program.options());
         long logStart = log.toFile().length();
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)

@@ -1,0 +1,31 @@
+package dev.quorate.benchmark.tpcc;
+
+import dev.quorate.operator.OperatorCommand;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A replica's process for {@link ClusterCommand}, which ends when its input does. */
+public final class TpccReplica {
+    private TpccReplica() {}
+
+    public static void main(String[] args) {
+        Thread orphaned = new Thread(TpccReplica::haltAtEndOfInput, "end-of-input");
+        orphaned.setDaemon(true);
+        orphaned.start();
+        String[] others = Stream.of(args)
+                .filter(word -> !word.equals("--until-end-of-input"))
+                .toArray(String[]::new);
+        System.exit(OperatorCommand.execute("tpcc", () -> Wholesaler.service(0), List.of(), others));
+    }
+
+    private static void haltAtEndOfInput() {
+        try {
+            System.in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            // The parent is gone, too.
+        }
+        Runtime.getRuntime().halt(0);
+    }
+}

@@ -1,0 +1,61 @@
+package dev.quorate.benchmark.tpcc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("long")
+@EnabledOnOs(OS.LINUX)
+class TpccCommandTest {
+    @TempDir
+    private Path stores;
+
+    private String run(int exitCode, String... options) throws IOException, InterruptedException {
+        List<String> words = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Djava.io.tmpdir=" + stores,
+                "-cp",
+                System.getProperty("java.class.path"),
+                TpccCommand.class.getName()));
+        words.addAll(List.of(options));
+        Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isEqualTo(exitCode);
+        assertThat(stores).isEmptyDirectory();
+        return output;
+    }
+
+    @Test
+    void aloneItStatesTheCostOfEachTransaction() throws Exception {
+        assertThat(run(0, "alone", "--percent=1", "--transactions=1000"))
+                .containsPattern("delivery +[1-9]\\d* +[1-9]")
+                .containsPattern("checkpoints, in addition +[1-9]")
+                .contains(TpccCommand.VERDICT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pbft", "minbft"})
+    void aClusterStatesEachLoad(String protocol) throws Exception {
+        assertThat(run(0, "cluster", "--protocol=" + protocol, "--percent=1", "--warmup=0", "--seconds=2", "--rate=10"))
+                .containsPattern("flat out( +\\d+){6}")
+                .containsPattern("10/s( +\\d+){6}")
+                .contains(TpccCommand.VERDICT);
+    }
+
+    @Test
+    void aMistakeIsNamed() throws Exception {
+        assertThat(run(2)).contains("choose 'alone' or 'cluster'");
+        assertThat(run(2, "alone", "--warehouses=0")).contains("--warehouses");
+    }
+}
