@@ -56,7 +56,10 @@ class WatchTest {
             List<CompletableFuture<MapChanges>> watches = IntStream.range(0, Watch.MAX_PER_SESSION)
                     .mapToObj(i -> client.watch(RANGE, start, FOREVER))
                     .toList();
-            assertThatThrownBy(client.watch(RANGE)::get).hasMessageContaining("too many watches");
+            assertThatThrownBy(client.watch(RANGE, start, Duration.ZERO)::get).hasMessageContaining("too many watches");
+            List<CompletableFuture<MapChanges>> queries =
+                    IntStream.range(0, 2000).mapToObj(i -> client.watch(RANGE)).toList();
+            queries.forEach(query -> assertThat(query.join().hasGap()).isFalse());
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> client.watch(RANGE, new SequenceNumber(Long.MAX_VALUE), FOREVER));
 
