@@ -95,7 +95,7 @@ class CompareCommandTest {
 
     @Test
     void aFastReadAtASiteWaitsForTheOthers() throws Exception {
-        ProcessBuilder reads = command("reads", "--delay=50", "--rounds=2");
+        ProcessBuilder reads = command("site-reads", "--delay=50", "--rounds=2");
         reads.command().removeAll(List.of("--warmup=0", "--rounds=1", "--seconds=0.5"));
         assertThat(run(reads, 0)).containsPattern("fast +\\d{3,}\\.").containsPattern("local +\\d+\\.");
     }

@@ -17,13 +17,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code compare-etcd reads}. */
+/** {@code compare-etcd site-reads}. */
 @Command(
-        name = "reads",
+        name = "site-reads",
         sortOptions = false,
         description =
                 "Measure lone fast and local reads in turns, with four PBFT replicas at distant sites and the client at one of them. Needs no etcd.")
-final class ReadsCommand implements Callable<Integer> {
+final class SiteReadsCommand implements Callable<Integer> {
     private static final int MEGABITS = 1000;
     private static final int LOCAL_READS_IN_A_TURN = 20;
     private static final Bytes KEY = Bytes.wrap(new byte[8]);
