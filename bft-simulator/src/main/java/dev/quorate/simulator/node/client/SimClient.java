@@ -240,12 +240,17 @@ public final class SimClient implements SimNetwork.Node {
     Optional<ClientEvent.ReadLocally> nextLocalRead(ClusterConfig config) {
         return localReads
                 .filter(isRead -> random.chance(0.5))
+                .flatMap(isRead -> localReadAt(random.pick(config.replicas())));
+    }
+
+    /** Empty if it makes no local reads. */
+    Optional<ClientEvent.ReadLocally> localReadAt(ClusterConfig.ReplicaInfo replica) {
+        return localReads
                 .flatMap(isRead -> Stream.generate(this::nextOperation)
                         .limit(DRAWS_FOR_A_READ)
                         .filter(isRead)
                         .findFirst())
-                .map(read -> new ClientEvent.ReadLocally(
-                        nextTicket(), random.pick(config.replicas()), read, Optional.empty()));
+                .map(read -> new ClientEvent.ReadLocally(nextTicket(), replica, read, Optional.empty()));
     }
 
     /** From now on, most of its ordered calls ask for a receipt. */
@@ -320,6 +325,8 @@ public final class SimClient implements SimNetwork.Node {
     @Override
     public void reconnected(Peer other) {
         tell(session -> session.connected(other));
+        // A replica that has restarted may not have replayed its log yet.
+        sessions.stream().findFirst().ifPresent(SimSession::readEverywhere);
     }
 
     @Override

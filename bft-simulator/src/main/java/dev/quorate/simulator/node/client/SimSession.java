@@ -142,6 +142,13 @@ final class SimSession implements SessionRun.Listener {
         }
     }
 
+    /** Makes a local read at each replica, if its client makes any. */
+    void readEverywhere() {
+        driver.config()
+                .replicas()
+                .forEach(replica -> client.localReadAt(replica).ifPresent(this::readLocally));
+    }
+
     private void readLocally(ClientEvent.ReadLocally read) {
         localTickets.add(read.ticket());
         driver.readLocally(read);

@@ -131,6 +131,11 @@ final class OutcomeFaults {
                     new Edit("smr/query/LocalAnswers", "[[sessions.scheduled(read) < after]]", "false"),
                     pbft(LOCAL_READS)),
             new PlantedFault(
+                    Invariant.TRUE_LOCAL_READS,
+                    "a restarted replica answers before its replay",
+                    new Edit("smr/query/LocalAnswers", "[[replay.hasBeenBeyond(execution.scheduled())]]", "false"),
+                    pbft(LOCAL_READS, FULL_RESTARTS)),
+            new PlantedFault(
                     Invariant.TRUE_BACKUPS,
                     "a fetch needs no right",
                     new Edit("smr/query/BackupSource", "[[!requests.mayBackUp(fetch.client())]]", "false"),
@@ -214,7 +219,10 @@ final class OutcomeFaults {
             new PlantedFault(
                     Invariant.TRUE_JOURNAL,
                     "expired entries stay",
-                    new Edit("objects/journal/store/JournalStore", "[[removeExpired(operation, rules);]]", ""),
+                    new Edit(
+                            "objects/journal/store/JournalStore",
+                            "[[removeExpired(operation, rules, purgesFew ? EXPIRED_FOR_EACH_ENTRY : Integer.MAX_VALUE);]]",
+                            ""),
                     application()),
             new PlantedFault(
                     Invariant.TRUE_JOURNAL,
