@@ -15,6 +15,7 @@ import dev.quorate.core.client.call.Calls;
 import dev.quorate.core.client.link.CallTimes;
 import dev.quorate.core.client.link.Downloads;
 import dev.quorate.core.client.link.Links;
+import dev.quorate.core.client.link.Probes;
 import dev.quorate.core.message.AnswerPart;
 import dev.quorate.core.message.ClientMessage;
 import dev.quorate.core.message.MessageType;
@@ -61,6 +62,10 @@ public final class LocalReads {
         private ReplicaId replica;
         private long after;
         private SequenceNumber notBefore;
+
+        /** The {@linkplain Probes#mark mark} of its last copy. */
+        private long mark;
+
         private String delay = "did not answer in time";
 
         private Pending(Call call, ClientEvent.ReadLocally wish, long beganAt) {
@@ -201,6 +206,7 @@ public final class LocalReads {
                             range -> new Watch(read.id, Watch.Kind.POSITION, range, new SequenceNumber(read.after)))
                     .orElseGet(() -> new Read(read.id, read.call.operation(), read.after));
             effects.add(new ClientEffect.Send(read.replica, links.seal(message)));
+            read.mark = links.probes.mark();
         }
         startTimer(read, times.retry(read.call.size()), effects);
     }
@@ -213,6 +219,8 @@ public final class LocalReads {
             fail(read, Reason.TIMEOUT, read.delay, effects);
         } else if (read.id == null) {
             startTimer(read, times.timeout(), effects);
+        } else if (read.call.size() > Links.BULK_BYTES && links.probes.isInTransit(read.replica, read.mark)) {
+            startTimer(read, times.configuredRetry(), effects); // Another copy would only queue behind the last one.
         } else {
             send(read, effects);
         }

@@ -13,6 +13,7 @@ import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.client.ClientSteps;
 import dev.quorate.core.client.ClientTimer;
+import dev.quorate.core.client.link.Links;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Obstacle;
 import dev.quorate.core.message.Read;
@@ -96,6 +97,21 @@ class LocalReadTest {
         timerOf(read);
         assertThat(sentTo(1)).isEqualTo(read);
         assertThat(answer(1, read, 9)).contains(completed(2));
+    }
+
+    @Test
+    void aLargeReadIsNotRepeatedWhileItMayStillBeOnItsLink() {
+        client.on(new ClientEvent.ReadLocally(
+                1,
+                client.cluster().config().replicas().get(3),
+                bytes("x".repeat(Links.BULK_BYTES + 1)),
+                Optional.empty()));
+        Read read = sentTo(3);
+
+        assertThat(ClientSteps.messagesIn(timerOf(read).take(), Read.class)).isEmpty();
+        assertThat(client.probed()).containsExactly(3);
+        client.answersProbe(3).whatever();
+        assertThat(ClientSteps.messagesIn(timerOf(read).take(), Read.class)).containsExactly(read);
     }
 
     @Test
