@@ -253,8 +253,9 @@ public interface BftClient extends AutoCloseable {
      * operations continue, even if it was disconnected at the time. {@link ClusterFolder#connect} does this automatically.
      *
      * @param nextIdentities receives the latest configuration that the client knows, and returns the keys that it may have been
-     *     given. Called when a configuration or a replica does not admit its key, on a thread that all clients share, so it must
-     *     be quick. If a configuration admits none of them, the client closes
+     *     given. Called after each reconfiguration, so that it can also store that for the next start, and when a replica does
+     *     not admit the key. It runs on a thread that all clients share, so it must be quick. If a configuration admits none of the
+     *     keys, the client closes
      */
     static BftClient connect(
             ClusterConfig cluster, Identity identity, Function<ClusterConfig, List<Identity>> nextIdentities) {

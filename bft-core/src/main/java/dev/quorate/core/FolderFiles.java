@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import dev.quorate.core.Card.Role;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.runtime.EpochFile;
 import dev.quorate.crypto.Bytes;
@@ -36,17 +37,34 @@ record FolderFiles(ClusterFolder folder, int replica) implements ReplicaFiles {
         Optional<ClientInfo> client = inForce.clientNumbered(id);
         try {
             if (client.isPresent()) {
-                write(folder, inForce);
+                if (mayWrite(folder, file, inForce) && write(folder, inForce)) {
+                    LOG.info(
+                            "Stored the configuration of {} in {}. If a restart replaces that directory, update its source too",
+                            inForce.epoch(),
+                            folder.path());
+                }
                 use(file, client.get().key());
             }
         } catch (IOException e) {
             LOG.warn(
-                    "Cannot update {} ({}): client {} needs the current cluster.yaml for its next start",
+                    "Cannot store the configuration of {} in {} ({}). Put the current cluster.yaml there before client {} restarts, or it may be locked out",
+                    inForce.epoch(),
                     folder.path(),
                     e.toString(),
                     id);
         }
         return nextIdentities(file);
+    }
+
+    /**
+     * After a rejoin, a client's configuration has its private timeouts. A replica that lives in the directory updates it itself, and
+     * would skip a handover if it started from a newer file, so only a new key overrides that.
+     */
+    private static boolean mayWrite(ClusterFolder folder, Path key, ClusterConfig inForce) throws IOException {
+        return inForce.epoch().renewals() == 0
+                && (Files.exists(ClusterFolder.next(key))
+                        || folder.numbersOfKeys(Role.REPLICA).stream()
+                                .noneMatch(number -> Files.exists(folder.storeDirectory(number))));
     }
 
     private static List<Identity> nextIdentities(Path file) {
@@ -122,16 +140,16 @@ record FolderFiles(ClusterFolder folder, int replica) implements ReplicaFiles {
         }
     }
 
-    /** Replaces an older configuration, and keeps a copy of it. */
-    static void write(ClusterFolder folder, ClusterConfig inForce) throws IOException {
+    /** Replaces an older configuration, and keeps a copy of it. Returns whether it has. */
+    static boolean write(ClusterFolder folder, ClusterConfig inForce) throws IOException {
         if (inForce.versions().isOfLaterRelease()) {
-            return; // The file would lack the keys that this release does not know.
+            return false; // The file would lack the keys that this release does not know.
         }
         String yaml = inForce.toYaml();
         // Many clients may do this while they wait for the same thread, and parsing takes far longer than comparing.
         byte[] present = Files.readAllBytes(folder.configFile());
         if (Arrays.equals(present, yaml.getBytes(StandardCharsets.UTF_8))) {
-            return;
+            return false;
         }
         ClusterConfig before = folder.config();
         if (before.epoch().number() < inForce.epoch().number()) {
@@ -139,9 +157,12 @@ record FolderFiles(ClusterFolder folder, int replica) implements ReplicaFiles {
                     folder, before.epoch().number(), Bytes.wrap(before.toYaml().getBytes(StandardCharsets.UTF_8)));
         }
         // Read again, because another process may have written a later epoch while the copy was synced.
-        if (Epoch.isBefore(folder.config().epoch().code(), inForce.epoch().code())) {
+        boolean isOlder =
+                Epoch.isBefore(folder.config().epoch().code(), inForce.epoch().code());
+        if (isOlder) {
             DurableWrite.FOLDER_FILE.replace(folder.configFile(), yaml);
         }
+        return isOlder;
     }
 
     /** Activates the pending key if it is the one in the configuration. */

@@ -51,7 +51,7 @@ public final class Seeding {
     }
 
     /** More positions than a cluster uses between a backup and its loss: 35 years of a thousand batches a second. */
-    private static final long SKIPPED_POSITIONS = 1L << 40;
+    public static final long SKIPPED_POSITIONS = 1L << 40;
 
     private Seeding() {}
 
@@ -148,7 +148,10 @@ public final class Seeding {
         StoreOwner owner = new StoreOwner(config.clusterId(), new ReplicaId(number));
         SeededStore.requireNone(folder.storeDirectory(number));
         VerifiedFile file = VerifiedFile.readAll(
-                        List.of(backup), Trust.in(config).withUsigOf(folder.path()), progress)
+                        List.of(backup),
+                        Trust.in(config, head -> "Use the current cluster.yaml, and take a new backup")
+                                .withUsigOf(folder.path()),
+                        progress)
                 .get(0);
         SequenceNumber at = file.head().checkpoint();
         if (at.equals(SequenceNumber.ZERO)) {

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -81,6 +82,19 @@ public interface Trust {
      * it to the same. Otherwise it proves the state if {@code f+1} of its replicas have signed that: one of them is correct.
      */
     static Trust in(ClusterConfig trusted) {
+        return in(
+                trusted,
+                head -> "Use cluster.yaml of " + head.config().epoch()
+                        + ", or its fingerprint if your records confirm it: " + head.fingerprint()
+                        + (isOlder(head, trusted) ? ". Both also accept forgeries by retired keys" : ""));
+    }
+
+    private static boolean isOlder(BackupHead head, ClusterConfig trusted) {
+        return Epoch.isBefore(head.config().epoch().code(), trusted.epoch().code());
+    }
+
+    /** The same with other advice for a backup that it cannot prove. */
+    static Trust in(ClusterConfig trusted, Function<BackupHead, String> remedy) {
         return head -> {
             if (!head.config().clusterId().equals(trusted.clusterId())) {
                 throw new InvalidBackupException(
@@ -90,7 +104,7 @@ public interface Trust {
             Optional<ClusterConfig> reached = Evidence.OF_BACKUP.reach(
                     trusted, head.handovers(), head.config().epoch().code());
             if (reached.isEmpty()) {
-                requireKnownState(trusted, head);
+                requireKnownState(trusted, head, remedy);
                 return false;
             }
             if (!reached.get().fingerprint().equals(head.config().fingerprint())) {
@@ -102,7 +116,8 @@ public interface Trust {
         };
     }
 
-    private static void requireKnownState(ClusterConfig trusted, BackupHead head) throws InvalidBackupException {
+    private static void requireKnownState(ClusterConfig trusted, BackupHead head, Function<BackupHead, String> remedy)
+            throws InvalidBackupException {
         ClusterConfig claimed = head.config();
         StableCertificate certificate = head.certificate();
         boolean isSigned = !certificate.equals(StableCertificate.ofBegin(claimed.epoch()))
@@ -112,15 +127,11 @@ public interface Trust {
                 .filter(key -> isSigned && trusted.replicaWithKey(key).isPresent())
                 .count();
         if (known <= trusted.f()) {
-            boolean isOlder =
-                    Epoch.isBefore(claimed.epoch().code(), trusted.epoch().code());
             throw new InvalidBackupException("the backup claims to be from " + claimed.epoch()
                     + ", and the configuration of " + trusted.epoch() + " cannot prove it: "
-                    + (isOlder ? "" : "no valid handovers lead there, and ") + known
+                    + (isOlder(head, trusted) ? "" : "no valid handovers lead there, and ") + known
                     + " of its replicas have signed the state, where " + (trusted.f() + 1)
-                    + " are needed. Use cluster.yaml of " + claimed.epoch()
-                    + ", or its fingerprint if your records confirm it: " + head.fingerprint()
-                    + (isOlder ? ". Both also accept forgeries by retired keys" : ""));
+                    + " are needed. " + remedy.apply(head));
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.core.client;
 
 import dev.quorate.core.ConfigException;
+import dev.quorate.core.Epoch;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.message.Result;
@@ -45,6 +46,15 @@ public final class Failures {
                 keyRefusals > 0
                         ? new ConfigException(refusals, new KeyRefusedException(refusals, keyRefusals))
                         : new ConfigException(refusals));
+        return failure;
+    }
+
+    /** A timeout of a client that has missed too many reconfigurations to catch up. */
+    public static InvocationException outdated(Epoch own) {
+        String why = "this client's configuration, of " + own
+                + ", is too old for the replicas: restart it with the current cluster.yaml";
+        InvocationException failure = new InvocationException(Reason.TIMEOUT, why);
+        failure.initCause(new ConfigException(why));
         return failure;
     }
 

@@ -29,7 +29,7 @@ public final class Handovers {
     /** The empty instance, for when no epoch is known to have ended. */
     public static final Handovers NONE = new Handovers(new TreeMap<>(), new TreeMap<>());
 
-    static final int KEPT = 16;
+    public static final int KEPT = 16;
 
     /**
      * An epoch that is over.

@@ -30,7 +30,7 @@ public final class Connection {
         return peer;
     }
 
-    /** The session id from a client's HELLO. */
+    /** The session id from a client's HELLO, or the code of the epoch from a replica's. */
     public long session() {
         return session;
     }

@@ -222,7 +222,8 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     }
 
     private String unknownKey() {
-        String advice = ": if the cluster was restored or its replicas were replaced, get its new cluster.yaml";
+        String advice =
+                ": if the cluster was restored, or its replicas were replaced or given new keys, get its new cluster.yaml";
         return "its key is not in the cluster configuration" + (dialled.isPresent() ? advice : "");
     }
 

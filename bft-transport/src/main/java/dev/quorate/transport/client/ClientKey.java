@@ -57,8 +57,13 @@ final class ClientKey {
      * @throws ConfigException if the cluster admits none of its keys
      */
     boolean follow(ClusterConfig next) {
+        // The configuration of a rejoin's epoch derives from this client's own, whose timeouts may be private.
+        boolean isReconfigured = next.epoch().number() > cluster.epoch().number();
         cluster = next;
         if (Identities.of(client, next, List.of(identity)).isPresent()) {
+            if (isReconfigured) {
+                readOthers(); // This also lets a ClusterFolder store the configuration for the next start.
+            }
             return false;
         }
         identity = Identities.of(client, next, nextIdentities.apply(next))
@@ -91,6 +96,10 @@ final class ClientKey {
             return;
         }
         lookAgain = System.nanoTime() + LOOK_AGAIN_NANOS;
+        readOthers();
+    }
+
+    private void readOthers() {
         try {
             others = nextIdentities.apply(cluster).stream()
                     .filter(other -> Identities.isNobodys(other, cluster))

@@ -28,6 +28,7 @@ import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.runtime.ClientCore;
+import dev.quorate.core.runtime.Handovers;
 import dev.quorate.core.runtime.ReplicaNames;
 import dev.quorate.core.service.LogText;
 import dev.quorate.core.wire.Peer;
@@ -586,6 +587,9 @@ final class NettySession {
         Optional<InvocationException> explained = signerFailure()
                 .filter(any -> reason == Reason.TIMEOUT)
                 .map(Failures::unsigned)
+                .or(() -> Optional.of(cluster.epoch())
+                        .filter(own -> reason == Reason.TIMEOUT && isOutdated())
+                        .map(Failures::outdated))
                 .or(() -> ofLocalRead.map(why -> Failures.ofLocalRead(
                         reason, why + refused.map(". Not connected: "::concat).orElse(""))))
                 .or(() -> refused.map(why -> Failures.notConnected(why, dialers.keyRefusals())));
@@ -596,5 +600,14 @@ final class NettySession {
             invocation.completeExceptionally(
                     reason == Reason.OVERLOADED ? refusal.direct() : explained.orElseGet(() -> Failures.of(reason)));
         }
+    }
+
+    /** Whether a correct replica has said that it no longer keeps the HANDOVER that this client would need. */
+    private boolean isOutdated() {
+        long lastKept = cluster.epoch().number() + Handovers.KEPT;
+        return connections.values().stream()
+                        .filter(connection -> Epoch.numberOf(connection.session()) > lastKept)
+                        .count()
+                > cluster.f();
     }
 }

@@ -6,6 +6,7 @@ import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.FolderToShow;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -42,6 +43,10 @@ public final class LimitsCommand implements Callable<Integer> {
     /** {@code limits set}. */
     @Command(name = "set", description = "Change limits. Set limits that depend on each other in one command.")
     static final class Set implements Callable<Integer> {
+        /** A client keeps its own timeouts, and a gateway sizes its buffers once. */
+        private static final List<Limit> READ_AT_START = List.of(
+                Limit.CLIENT_TIMEOUT, Limit.CLIENT_RETRY, Limit.MAX_OPERATION_BYTES, Limit.REQUESTS_PER_SESSION);
+
         @Spec
         private CommandSpec spec;
 
@@ -61,6 +66,12 @@ public final class LimitsCommand implements Callable<Integer> {
                     spec,
                     options,
                     pending -> values.forEach((name, value) -> pending.change().limit(named(name), value)));
+            if (values.keySet().stream().map(Set::named).anyMatch(READ_AT_START::contains)) {
+                spec.commandLine()
+                        .getOut()
+                        .println(
+                                "once it is in force, restart clients and gateways: they read this limit only when they start");
+            }
             return 0;
         }
 

@@ -1,0 +1,72 @@
+package dev.quorate.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.Limit;
+import dev.quorate.core.runtime.Handovers;
+import dev.quorate.junit.TestCluster;
+import dev.quorate.testing.Counter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A client whose directory no replica and no command keeps current. */
+class ClientDirectoryTest {
+    @TempDir
+    private Path directory;
+
+    private ClusterFolder copyForClient(TestCluster cluster) throws IOException {
+        ClusterFolder own = new ClusterFolder(directory);
+        Files.copy(cluster.folder().configFile(), own.configFile());
+        Files.copy(cluster.folder().clientKey(1), own.clientKey(1), StandardCopyOption.COPY_ATTRIBUTES);
+        return own;
+    }
+
+    private static ClusterConfig withTimeout(ClusterConfig config, int millis) {
+        return config.withLimits(config.limits().with(Limit.CLIENT_TIMEOUT, millis));
+    }
+
+    @Test
+    void aRunningClientStoresEachConfigurationWithoutItsOwnTimeout() throws Exception {
+        try (TestCluster cluster = TestCluster.of(Counter::new).clients(2).open()) {
+            ClusterFolder own = copyForClient(cluster);
+            try (BftClient client = own.connect(withTimeout(own.config(), 77_000), 1)) {
+                ClusterConfig next = cluster.change(change -> change.limit(Limit.KEYED_CALL_MIB, 7));
+                client.invoke(Counter.add(1)).get();
+
+                assertThat(own.config().toYaml()).isEqualTo(next.toYaml());
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aClientWhoseFileIsTooOldSaysSo() throws Exception {
+        try (TestCluster cluster = TestCluster.of(Counter::new).clients(2).open()) {
+            ClusterFolder own = copyForClient(cluster);
+            for (int i = 0; i <= Handovers.KEPT; i++) {
+                int mib = 1 + i;
+                cluster.change(change -> change.limit(Limit.KEYED_CALL_MIB, mib));
+            }
+            cluster.awaitCaughtUp();
+            try (BftClient client = own.connect(withTimeout(own.config(), 2000), 1)) {
+                cluster.await(
+                        "the connections",
+                        () -> client.invoke(Counter.add(1))
+                                .handle((result, failure) -> failure.getMessage())
+                                .join()
+                                .contains("too old"));
+                assertThatThrownBy(client.invoke(Counter.add(1))::join)
+                        .hasMessageContaining("restart it with the current cluster.yaml");
+            }
+        }
+    }
+}
