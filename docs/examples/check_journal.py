@@ -42,14 +42,6 @@ def scaled(text):
     return zigzags(-exponent) + integer(decimal.Decimal((sign, digits, 0)))
 
 
-def single(number):
-    """Rounds to an odd double first, because rounding to the nearest twice can miss the nearest float."""
-    near, exact = float(number), decimal.Decimal(number)
-    if math.isfinite(near) and near != exact and struct.pack("<d", near)[0] % 2 == 0:
-        near = math.nextafter(near, math.inf if exact > near else -math.inf)
-    return struct.pack("<f", near)
-
-
 def days(text):
     year, month, day = map(int, text.partition("T")[0].rsplit("-", 2))
     cycles, year = divmod(year - 2000, 400)
@@ -86,7 +78,7 @@ ENCODERS = {
     **dict.fromkeys(["byte", "short", "int", "long"], lambda v: zigzags(str(v))),
     "boolean": lambda v: bytes([v]),
     "char": lambda v: varint(ord(v)),
-    "float": single,
+    "float": receipts.single,
     "double": lambda v: struct.pack("<d", float(v)),
     "String": lambda v: b"\1" + block(v),
     "byte[]": lambda v: block(base64.b64decode(v)),
@@ -200,11 +192,8 @@ def shows(given, value):
         value = base64.b64encode(value).decode()
     elif isinstance(value, str) and re.search("[\ud800-\udfff]", value):
         value = {"utf16Bytes": value.encode("utf-16-be", "surrogatepass")}
-    elif isinstance(value, float) and not math.isfinite(value):
-        value = json.dumps(value)
     elif isinstance(value, float):
-        bits = ENCODERS["float" if isinstance(value, Single) else "double"]
-        return isinstance(given, decimal.Decimal) and bits(given) == bits(value)
+        return receipts.shows_float(given, type(given) in (int, decimal.Decimal), value, isinstance(value, Single))
     if type(given) is not type(value):
         return False
     if isinstance(value, dict):
@@ -245,7 +234,7 @@ class Export:
 
     def __init__(self, cluster, verify, start, until):
         self.cluster, self.verify, self.start, self.until, self.warnings = cluster.id.hex(), verify, start, until, {}
-        self.head = self.reached = self.link = self.first = self.next = None
+        self.head = self.reached = self.link = self.first = self.next = self.began = None
         self.pending = self.unsigned = self.withheld = self.withheld_in_period = self.expired = self.expired_end = 0
         self.follows_entry = self.has_earlier = self.is_over = self.lacks_expired = False
 
@@ -279,6 +268,7 @@ class Export:
             digest = sha256(sha256(shared) + own)
         require(len(previous) == len(digest) == 32, "a digest has the wrong length")
         self.require_link(previous)
+        self.began = time if number == 0 else self.began
         self.link = sha256(previous + struct.pack(">qq", number, time) + digest)
         self.pending, self.withheld, self.is_over = self.pending + 1, self.withheld + is_withheld, time >= self.until
         if time < self.start:  # Agreed time never decreases, so any gap so far is before the period, too.
@@ -346,7 +336,11 @@ def check(options):
     print(*(f"warning: {each}" for each in warnings), verdict, sep="\n")
     print(f"verified: {max(0, export.next - export.first - export.expired - export.unsigned - export.withheld)}")
     print(f"expired: {export.expired}\nwithheld: {export.withheld}\nwithheld in the period: {export.withheld_in_period}\nfirst number: {export.first}")
+    if export.began is not None:
+        print(f"journal began at: {time_text(export.began)}")
     print(f"complete at: {time_text(export.head.time)}, position {export.head.position} in epoch {export.head.epoch}")
+    if export.head.position >= 2**40:  # A restore skips that many positions.
+        print("restored: calls between the backup and the restore may be missing")
     return code
 
 

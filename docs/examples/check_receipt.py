@@ -5,7 +5,7 @@ Needs the packages ecdsa and PyYAML. The exit code is 0 for a valid receipt, and
 Warnings that it may be forged or undone come first. --strict refuses such a receipt; use it with the current cluster.yaml.
 A valid receipt may show a call that has failed: only the outcome "returned" means success.
 """
-import base64, contextlib, copy, datetime, decimal, hashlib, io, json, pathlib, re, struct, sys, unicodedata, uuid
+import base64, contextlib, copy, datetime, decimal, hashlib, io, json, math, pathlib, re, struct, sys, unicodedata, uuid
 
 import yaml
 from ecdsa import Ed25519, MalformedPointError
@@ -436,6 +436,28 @@ def unverified_if(holds):
     return UNVERIFIED if holds else CONTRADICTED
 
 
+class Numeral(str):
+    """A number in JSON, as the text spells it."""
+
+
+def single(number):
+    """Rounds to an odd double first, because rounding to the nearest twice can miss the nearest float."""
+    near, exact = float(number), decimal.Decimal(number)
+    if math.isfinite(near) and near != exact and struct.pack("<d", near)[0] % 2 == 0:
+        near = math.nextafter(near, math.inf if exact > near else -math.inf)
+    return struct.pack("<f", near)
+
+
+def shows_float(shown, is_number, value, is_single):
+    """Compares bits, because Java's versions print some numbers with different digits."""
+    if not math.isfinite(value):
+        return shown == json.dumps(value)
+    bits = single if is_single else lambda number: struct.pack("<d", float(number))
+    with contextlib.suppress(ArithmeticError):
+        return is_number and bits(shown) == bits(value)
+    return False
+
+
 class Comparison:
     """Compares a gateway's answer with its call. A difference is a contradiction unless another version of the types explains it."""
 
@@ -451,7 +473,7 @@ class Comparison:
             return self.value(call.written, facts["result"], shown) if call.expected else verified_if(shown is None)
         if member == "exception" and outcome == "threw":
             return self.exception(call.written, facts["exception"], shown) if "exception" in facts else UNVERIFIED
-        if member == "detail" and "title" in self.answer and isinstance(shown, str):
+        if member == "detail" and "title" in self.answer and type(shown) is str:
             reason = facts.get("reason") if outcome == "refused" or "exception" in self.answer else None
             start = re.sub("[\ud800-\udbff]$", "", shown[:-3])
             if reason is None:
@@ -459,7 +481,10 @@ class Comparison:
             return verified_if(reason == shown or (len(shown) > 1000 and shown.endswith("...") and reason.startswith(start)))
         if (member, outcome) == ("result", "answered"):
             return UNVERIFIED
-        return verified_if(member in ("receipt", "signedAs") or any(
+        if member == "receipt":  # Tools read a missing result as null, and an answer without a problem as a success.
+            is_shown = ("result" if outcome in ("returned", "answered") else "title") in self.answer
+            return VERIFIED if is_shown or (outcome == "returned" and facts.get("result") is None) else UNVERIFIED
+        return verified_if(member == "signedAs" or isinstance(shown, Numeral) == (member == "status") and any(
             (member, shown) in [("type", "urn:quorate:problem:" + title), ("title", title), ("status", status), ("outcome", effect)]
             for title, status, effect in PROBLEMS[outcome]))
 
@@ -495,9 +520,9 @@ class Comparison:
         if not shape.is_scalar:
             return self.name(shape.name, shape.labels, signed, shown)
         if isinstance(signed, float):
-            with contextlib.suppress(ValueError, OverflowError):
-                return verified_if(len({struct.pack(shape.name[0].lower(), float(str(each))) for each in (signed, shown)}) == 1)
-        return verified_if(shown == (signed if isinstance(signed, bool) else str(signed)))
+            return verified_if(shows_float(shown, isinstance(shown, Numeral), signed, shape.name.lower() == "float"))
+        is_number = shape.name.lower() in ("byte", "short", "int", "integer")
+        return verified_if(shown == (signed if isinstance(signed, bool) else str(signed)) and isinstance(shown, Numeral) == is_number)
 
     def components(self, shape, signed, shown):
         labels = [self.signed_name(shape.name, shape.labels, name) for name in shown]
@@ -551,19 +576,29 @@ def pasted(text):
     return text.translate(invisible).replace("\xa0", " ")
 
 
-def unwrap(file):
+def members_of(text):
+    with contextlib.suppress(*MALFORMED):  # int refuses NaN and Infinity, which are not JSON.
+        return dict(json.loads(text, object_pairs_hook=unique, parse_int=Numeral, parse_float=Numeral, parse_constant=int))
+    return {}
+
+
+def unwrap(file, doubt=lambda text: None):
     """The bytes of the receipt in a file, and the gateway's answer that holds it, if any."""
     if file.startswith(MAGIC):
         return file, {}
     text = file.decode("utf-16" if file[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig", "replace")
-    start, end, answer = max(0, text.find("{")), text.rfind("}") + 1, {}
-    for body in text[start:end], re.sub(r"[\r\n][\s>|]*", "", pasted(text[start:end]), flags=re.ASCII):
-        with contextlib.suppress(*MALFORMED):
-            answer = answer or dict(json.loads(body, object_pairs_hook=unique, parse_int=str, parse_float=str))
+    start, end, line_break = max(0, text.find("{")), text.rfind("}") + 1, re.compile(r"[\r\n][\s>|]*", re.ASCII)
+    answer = members_of(text[start:end]) or members_of(line_break.sub("", pasted(text[start:end])))
     if isinstance(answer.get("receipt"), str):
+        # A space in place of each break changes nothing between two values, but shows up within one.
+        spaced = line_break.sub(" ", re.sub(r"(?<=[^\\]\\)" + line_break.pattern, "", text[start:end], flags=re.ASCII))
+        if {**members_of(spaced), "receipt": answer["receipt"]} != answer:
+            doubt("the gateway's answer may be forged: its values have line breaks or invisible characters that are not signed")
         text = text[:start] + answer["receipt"] + text[end:]  # Without the result, which may look like a receipt.
     else:
         answer = {}
+        if "{" in text and re.search(r'"|^\{\s*}', text[start:end] or text[start:]):  # No parser finds a member without a quote.
+            doubt("the text in braces may be forged: it is not a gateway's answer. Check a file with only the receipt")
     text = pasted(text)
     require(not re.search(r'"receipt"\s*:', text), "save the gateway's answer unchanged")
     blocks = [block.partition("END-QUORATE-RECEIPT") for block in text.split("BEGIN-QUORATE-RECEIPT")[1:]]
@@ -621,7 +656,7 @@ def judge(trusted, known, decisions, keys, facts):
         yield f"the receipt may have been undone: its epoch has ended, and your cluster.yaml does not rule out a recovery. {remedy}"
 
 
-def check(cluster, data, history=None, answer=(), decisions=(), strict=False):
+def check(cluster, data, history=None, answer=(), decisions=(), strict=False, doubts=()):
     receipt = content(b"receipt", data)
     require(receipt.take(16) == cluster.id, "the receipt is of another cluster")
     epoch, call, statement = receipt.take(4), receipt.field(), receipt.field()
@@ -642,7 +677,7 @@ def check(cluster, data, history=None, answer=(), decisions=(), strict=False):
         require(verdict != CONTRADICTED, f"the member {member!r} contradicts the receipt")
         if verdict == UNVERIFIED:
             decoded.facts["answerVerified"] = False
-    warnings = list(judge(cluster, history or {cluster.epoch: cluster}, decisions, keys, facts))
+    warnings = [*doubts, *judge(cluster, history or {cluster.epoch: cluster}, decisions, keys, facts)]
     if "answerVerified" in decoded.facts:
         warnings.append("the gateway's answer may be forged. Check the output of 'jq -r .receipt', and rely only on that")
     require(not (strict and warnings), "; ".join(warnings))
@@ -654,13 +689,14 @@ if __name__ == "__main__":
     options = list(zip(sys.argv[3::2], sys.argv[4::2]))
     if len(sys.argv) != 3 + 2 * len(options) or set(dict(options)) - {"--history", "--decision"}:
         sys.exit(__doc__)
+    doubts = []
     try:
         with open(sys.argv[1], "rb") as config, open(sys.argv[2], "rb") as file:
-            cluster, (data, answer) = Cluster(config), unwrap(file.read(256 << 20))
+            cluster, (data, answer) = Cluster(config), unwrap(file.read(256 << 20), doubts.append)
         folder = dict(options).get("--history")
         decisions = [Decision(path, True) for name, path in options if name == "--decision"]
         decisions += [Decision(path, False) for path in files_in(folder, "decision").values()] if folder else []
-        facts = check(cluster, data, folder and follow(cluster, folder), answer, decisions, strict)
+        facts = check(cluster, data, folder and follow(cluster, folder), answer, decisions, strict, doubts)
     except (yaml.YAMLError, KeyError, TypeError, RecursionError):
         sys.exit(f"refused: {sys.argv[1]} is not a cluster.yaml")
     except (OSError, ValueError) as cause:

@@ -142,6 +142,23 @@ class ChainedExportTest {
     }
 
     @Test
+    void aRotatedFileContinuesWithoutRepeatingOrLosingEntries() throws Exception {
+        start(builder -> builder);
+        Instant began = timeOf(write("tin"));
+        Instant now = timeOf(write("tea")).plusMillis(1);
+        export(0, file);
+        Path old = Files.move(file, dir.resolve("old"));
+        run(0, "redact-journal", old, file, "--from", now);
+
+        cluster.advance(Duration.ofDays(2));
+        write("oil");
+        export(0, file);
+        assertThat(file).content().contains("oil").doesNotContain("\"tin\"", "\"tea\"");
+        assertThat(check(0, file, "--from", now, "--against", old)).contains("'verified': '1'");
+        assertThat(check(0, old)).contains("'journalBeganAt': '" + began).doesNotContain("restored");
+    }
+
+    @Test
     void aQuietPeriodIsCompleteOnceALaterRunHasAddedItsHead() throws Exception {
         start(builder -> builder);
         Instant from = timeOf(write("tin")).plusSeconds(1);
@@ -270,7 +287,8 @@ class ChainedExportTest {
         write("rum");
         Path after = dir.resolve("after");
         export(0, after);
-        assertThat(check(0, after, "--against", file)).contains("'verified': '3'", "'confirmedInEarlier': '2'");
+        assertThat(check(0, after, "--against", file))
+                .contains("'verified': '3'", "'confirmedInEarlier': '2'", "'restored'");
         strict("check-receipt", 0, receipt, "--journal", after);
     }
 

@@ -98,7 +98,7 @@ record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fr
         } catch (Problem problem) {
             json = problem.toJson();
         }
-        return JsonText.read(new String(json, StandardCharsets.UTF_8));
+        return JsonText.readExactly(new String(json, StandardCharsets.UTF_8));
     }
 
     private boolean shows(JsonNode answer, ProvenRange proven) {

@@ -36,6 +36,9 @@ import picocli.CommandLine.Spec;
             "A proof does not show that its values are still current."
         })
 final class KvCheckProofCommand implements Callable<Integer> {
+    /** Begins the binary form, whose values may look like anything. */
+    private static final String BINARY = "quorate-proof";
+
     @Spec
     private CommandSpec spec;
 
@@ -49,12 +52,16 @@ final class KvCheckProofCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         byte[] given = evidence.read("proof", ProofText.MAX_BYTES);
         try {
-            Optional<JsonNode> answer = gatewayAnswer(given);
+            String text = textOf(given);
+            Optional<JsonNode> answer = gatewayAnswer(text);
             Bytes proof =
                     Bytes.wrap(answer.map(json -> json.get("proof").asText().getBytes(UTF_8))
                             .orElse(given));
             if (CheckProofCommand.isOfObjects(proof)) {
                 return new CheckProofCommand().check(evidence, given);
+            }
+            if (answer.isEmpty() && !text.startsWith(BINARY)) {
+                evidence.doubtOtherJson(text, "proof");
             }
             ProvenRange proven =
                     ProvenRange.check(StateProof.decode(proof), evidence.trust().history());
@@ -86,16 +93,19 @@ final class KvCheckProofCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Empty for a proof in any other form. */
-    private static Optional<JsonNode> gatewayAnswer(byte[] given) throws IOException {
+    private static String textOf(byte[] given) throws IOException {
         StringWriter text = new StringWriter();
         TextFiles.reader(new ByteArrayInputStream(given)).transferTo(text);
+        return text.toString();
+    }
+
+    /** Empty for a proof in any other form. */
+    private static Optional<JsonNode> gatewayAnswer(String text) {
         try {
-            return Optional.of(Json.read(text.toString())).filter(json -> json.has("proof"));
+            return Optional.of(Json.read(text)).filter(json -> json.has("proof"));
         } catch (IllegalArgumentException notJson) {
             // A binary proof may hold an answer as one of its values.
-            if (text.toString().contains("\"BEGIN-QUORATE-PROOF\\n")
-                    && !text.toString().startsWith("quorate-proof")) {
+            if (text.contains("\"BEGIN-QUORATE-PROOF\\n") && !text.startsWith(BINARY)) {
                 throw CliException.mistake("save the gateway's answer unchanged. " + notJson.getMessage(), notJson);
             }
             return Optional.empty();

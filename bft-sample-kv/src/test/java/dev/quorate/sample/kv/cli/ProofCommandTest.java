@@ -200,6 +200,8 @@ class ProofCommandTest {
         ends(0, "get", dir, "c", "--proof", proof, "--text");
         assertThat(Path.of(proof)).content().startsWith("BEGIN-QUORATE-PROOF");
         assertThat(shown(0, dir)).contains("value: 3");
+        Files.writeString(Path.of(proof), "{\"entries\": []}\n" + Files.readString(Path.of(proof)));
+        assertThat(ends(2, "check-proof", dir, proof, "--strict").err()).contains("the text in braces may be forged");
         Files.writeString(
                 Path.of(proof), ends(3, "get", dir, "b", "--proof", "-").out());
         assertThat(shown(3, dir)).containsExactly("absent: b");

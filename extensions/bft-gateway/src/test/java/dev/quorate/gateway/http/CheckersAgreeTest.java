@@ -24,10 +24,13 @@ import dev.quorate.objects.evolution.SinceVersion;
 import dev.quorate.objects.journal.JournalRules;
 import dev.quorate.operator.OperatorCommand;
 import dev.quorate.operator.cli.OneLineErrors;
+import dev.quorate.testing.Programs;
 import dev.quorate.testing.Python;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -76,6 +79,8 @@ class CheckersAgreeTest {
     sealed interface State {}
 
     record Open() implements State {}
+
+    record Invoice(String buyer, long cents, int items, boolean isPaid, List<BigDecimal> prices) {}
 
     record Numbers(boolean a, byte b, Short c, char d, int e, long f, float g, Double h, BigInteger i, BigDecimal j) {}
 
@@ -132,6 +137,10 @@ class CheckersAgreeTest {
             return all;
         }
 
+        default Invoice invoice() {
+            return new Invoice("ann b", 900, 7, true, List.of(new BigDecimal("1.50"), BigDecimal.TEN));
+        }
+
         default State state() {
             return new Open();
         }
@@ -174,6 +183,21 @@ class CheckersAgreeTest {
                     print(json.dumps(check(Cluster(open(sys.argv[1])), data, answer=answer), default=repr))
                 except ValueError:
                     print("{}")
+            """;
+
+    private static final String STRICT_DRIVER = """
+            import sys
+            sys.path.insert(0, "../../docs/examples")
+            from check_receipt import *
+            cluster = Cluster(open(sys.argv[1]))
+            for file in sys.argv[2:]:
+                try:
+                    doubts = []
+                    data, answer = unwrap(open(file, "rb").read(), doubts.append)
+                    check(cluster, data, answer=answer, strict=True, doubts=doubts)
+                    print("passes")
+                except ValueError:
+                    print("refused")
             """;
 
     @TempDir
@@ -223,18 +247,24 @@ class CheckersAgreeTest {
         }
     }
 
-    private void assertScriptAgreesOn(String... members) throws Exception {
+    private String runScript(String driver) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 Python.with("ecdsa, yaml"),
                 "-Bc",
-                DRIVER,
+                driver,
                 cluster.folder().configFile().toString()));
         files.forEach(file -> command.add(file.toString()));
         Process script = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(script.getInputStream().readAllBytes(), UTF_8);
         assertThat(script.waitFor()).as(output).isZero();
-        List<String> lines =
-                output.replaceAll("(?<=: )(-?Infinity|NaN)", "0").lines().toList();
+        return output;
+    }
+
+    private void assertScriptAgreesOn(String... members) throws Exception {
+        List<String> lines = runScript(DRIVER)
+                .replaceAll("(?<=: )(-?Infinity|NaN)", "0")
+                .lines()
+                .toList();
         for (int i = 0; i < files.size(); i++) {
             for (String member : members) {
                 assertThat(Json.read(lines.get(i)).path(member).toString())
@@ -286,9 +316,10 @@ class CheckersAgreeTest {
                 "'exception': -> 'result':");
         String refused = post(OldShop.class, "gone", "{}");
         expect("refused", refused);
+        expectVerified(false, "refused", refused.replaceFirst("(?s)\\{.*?(?=\"receipt\")", "{"));
         refuseEdits(refused, "'detail':' -> 'detail':'Not: ", "'detail' -> 'result':null,'detail'");
         expect("failed", post(Shop.class, "sell", "{'buyer':null,'cents':'1'}"));
-        assertScriptAgreesOn("outcome", "method", "arguments", "result", "exception", "reason");
+        assertScriptAgreesOn("outcome", "method", "arguments", "result", "exception", "reason", "answerVerified");
     }
 
     @Test
@@ -349,6 +380,60 @@ class CheckersAgreeTest {
         assertThatThrownBy(() -> Receipt.decode(Bytes.wrap(broken.getBytes(UTF_8))))
                 .hasMessageContaining("jq -r");
         assertScriptAgreesOn("outcome");
+    }
+
+    /** jq is the reference, because it is what the manual tells people to read an answer with. */
+    @Test
+    void noEditThatChangesTheResultPassesAStrictCheck() throws Exception {
+        Programs.find("jq", "jq");
+        open(Protocol.PBFT, Versions.newest().level());
+        String answer = post(Shop.class, "invoice", "{}").split("\r\n\r\n", 2)[1];
+        String receipt = Json.read(answer).get("receipt").asText();
+        Random random = new Random(1);
+        List<String> honest = List.of(
+                answer, "Hello {name}\n" + receipt, answer.replace("\\n", "\\n\n> "), answer.replace("\\n", "\\\nn"));
+        List<String> unchanged = List.of("", resultByJq(answer));
+        List<String> forged = Stream.generate(() -> AnswerEdits.of(answer, receipt, random))
+                .limit(800)
+                .distinct()
+                .filter(edited -> !unchanged.contains(resultByJq(edited)))
+                .toList();
+        assertThat(forged).hasSizeGreaterThan(150);
+
+        List<String> all = Stream.concat(honest.stream(), forged.stream()).toList();
+        for (String content : all) {
+            files.add(Files.writeString(dir.resolve("sample-" + files.size()), content));
+            boolean passes =
+                    runQuietly("check-receipt", "--strict", cluster.folder().configFile(), files.get(files.size() - 1))
+                            == 0;
+            assertThat(passes).as(content).isEqualTo(honest.contains(content));
+        }
+        List<String> verdicts = runScript(STRICT_DRIVER).lines().toList();
+        for (int i = 0; i < all.size(); i++) {
+            assertThat(verdicts.get(i)).as(all.get(i)).isEqualTo(i < honest.size() ? "passes" : "refused");
+        }
+    }
+
+    /** Empty if jq cannot read the first value. */
+    private static String resultByJq(String content) {
+        try {
+            Process jq = new ProcessBuilder("jq", "-cS", ".result")
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            try (OutputStream in = jq.getOutputStream()) {
+                in.write(content.getBytes(UTF_8));
+            }
+            return new String(jq.getInputStream().readAllBytes(), UTF_8).strip();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static int runQuietly(Object... arguments) {
+        return OneLineErrors.in(new CommandLine(new OperatorCommand()))
+                .setOut(new PrintWriter(new StringWriter()))
+                .setErr(new PrintWriter(new StringWriter()))
+                .execute(Stream.of(arguments).map(String::valueOf).toArray(String[]::new));
     }
 
     /** A checker accepts an answer only if it decodes the same value as the gateway. */

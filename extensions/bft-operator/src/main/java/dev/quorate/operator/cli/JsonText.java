@@ -19,7 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Writes {@link Untyped} values as JSON. The text is ASCII, so that no value can steer a terminal or break a line. */
 public final class JsonText {
@@ -39,6 +41,14 @@ public final class JsonText {
 
     /** Also matches an escaped backslash, so that the text after it is not taken for an escape. */
     private static final Pattern ESCAPED_SURROGATE = Pattern.compile("\\\\(?:\\\\|u([dD][89a-fA-F]\\p{XDigit}{2}))");
+
+    /** A number as the text spells it. Only its reader knows whether it stands for a {@code float} or for something else. */
+    public record Numeral(String text) {
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
 
     private JsonText() {}
 
@@ -91,6 +101,8 @@ public final class JsonText {
             ByteBuffer units = ByteBuffer.allocate(text.length() * Character.BYTES);
             units.asCharBuffer().put(text);
             generate(Map.of("utf16Bytes", units.array()), out);
+        } else if (value instanceof Numeral number) {
+            out.writeNumber(number.text());
         } else if (value instanceof Long || value instanceof Instant) {
             out.writeString(Untyped.text(value));
         } else {
@@ -112,18 +124,28 @@ public final class JsonText {
         }
     }
 
-    /** Whether one whole JSON value is what {@link #write} makes of {@code value}, apart from white space and the spelling of scalars. */
-    public static boolean represents(String json, Object value) {
-        String expected = of(value);
-        if (json.equals(expected)) {
-            return true;
+    /** Whether a text is one object that {@link #shows} these members. */
+    public static boolean represents(String json, Map<String, Object> members) {
+        return json.equals(of(members)) || shows(readExactly(json), members);
+    }
+
+    /** Whether something that {@link #readExactly} has read is what {@link #write} makes of a value, however a JDK or tool spells it. */
+    public static boolean shows(Object shown, Object value) {
+        if (value instanceof Map<?, ?> members) {
+            return shown instanceof Map<?, ?> given
+                    && List.copyOf(given.keySet()).equals(List.copyOf(members.keySet()))
+                    && members.keySet().stream().allMatch(name -> shows(given.get(name), members.get(name)));
+        } else if (value instanceof List<?> elements) {
+            return shown instanceof List<?> given
+                    && given.size() == elements.size()
+                    && IntStream.range(0, given.size()).allMatch(i -> shows(given.get(i), elements.get(i)));
+        } else if (value instanceof Float number && shown instanceof Numeral given) {
+            // Java 19 changed the digits of many floats and doubles.
+            return Float.isFinite(number) && number.equals(Float.valueOf(given.text()));
+        } else if (value instanceof Double number && shown instanceof Numeral given) {
+            return Double.isFinite(number) && number.equals(Double.valueOf(given.text()));
         }
-        try (JsonParser given = JSON.createParser(json);
-                JsonParser wanted = JSON.createParser(expected)) {
-            return given.nextToken() == wanted.nextToken() && copy(given).equals(copy(wanted));
-        } catch (IOException e) {
-            return false;
-        }
+        return of(shown).equals(of(value));
     }
 
     /** Whether not even the first value in a string is whole. */
@@ -147,40 +169,51 @@ public final class JsonText {
 
     /** The one object in a string, as maps, lists, strings, booleans and null. A number becomes its text. Empty for any other text. */
     public static Map<String, Object> read(String text) {
+        return read(text, number -> number);
+    }
+
+    /** Like {@link #read}, but a number becomes a {@link Numeral}, so that it differs from a string. */
+    public static Map<String, Object> readExactly(String text) {
+        return read(text, Numeral::new);
+    }
+
+    private static Map<String, Object> read(String text, Function<String, Object> numbers) {
         // A map's key may have half a surrogate pair, which Jackson refuses in a name if it is escaped.
         String unescaped = ESCAPED_SURROGATE
                 .matcher(text)
                 .replaceAll(found ->
                         found.group(1) == null ? "$0" : Character.toString(Integer.parseInt(found.group(1), 16)));
         try (JsonParser in = JSON.createParser(unescaped)) {
-            Map<String, Object> members = in.nextToken() == JsonToken.START_OBJECT ? readObject(in) : Map.of();
+            Map<String, Object> members = in.nextToken() == JsonToken.START_OBJECT ? readObject(in, numbers) : Map.of();
             return in.nextToken() == null ? members : Map.of();
         } catch (IOException e) {
             return Map.of();
         }
     }
 
-    private static Map<String, Object> readObject(JsonParser in) throws IOException {
+    private static Map<String, Object> readObject(JsonParser in, Function<String, Object> numbers) throws IOException {
         Map<String, Object> members = Untyped.object();
         while (in.nextToken() == JsonToken.FIELD_NAME) {
-            members.put(in.currentName(), readValue(in.nextToken(), in));
+            members.put(in.currentName(), readValue(in.nextToken(), in, numbers));
         }
         return members;
     }
 
-    private static Object readValue(JsonToken first, JsonParser in) throws IOException {
+    private static Object readValue(JsonToken first, JsonParser in, Function<String, Object> numbers)
+            throws IOException {
         return switch (first) {
-            case START_OBJECT -> readObject(in);
+            case START_OBJECT -> readObject(in, numbers);
             case START_ARRAY -> {
                 List<Object> elements = new ArrayList<>();
                 while (in.nextToken() != JsonToken.END_ARRAY) {
-                    elements.add(readValue(in.currentToken(), in));
+                    elements.add(readValue(in.currentToken(), in, numbers));
                 }
                 yield elements;
             }
             case VALUE_NULL -> null;
             case VALUE_TRUE, VALUE_FALSE -> in.getBooleanValue();
-            default -> in.getText();
+            case VALUE_STRING -> in.getText();
+            default -> numbers.apply(in.getText());
         };
     }
 }

@@ -17,6 +17,7 @@ import java.io.InputStream;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
 import picocli.CommandLine.Mixin;
@@ -26,6 +27,12 @@ import picocli.CommandLine.Spec;
 
 /** The arguments of a command that checks a proof or a receipt. */
 public final class Evidence {
+    /** With the indentation and quoting that follow it in a mail. */
+    private static final String LINE_BREAK = "[\\r\\n][\\s>|]*";
+
+    /** No parser reads an escape that is broken here, so such a break misleads none. */
+    private static final String WITHIN_ESCAPE = "(?<=[^\\\\]\\\\)";
+
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
@@ -92,7 +99,8 @@ public final class Evidence {
         // Headers or a mail may surround the answer.
         int start = Math.max(0, text.indexOf('{'));
         int end = Math.max(start, text.lastIndexOf('}') + 1);
-        Map<String, Object> members = membersOf(text.substring(start, end));
+        String json = text.substring(start, end);
+        Map<String, Object> members = membersOf(json, noun);
         if (members.get(noun) instanceof String signed) {
             answer = new GatewayAnswer(members);
             return Bytes.wrap((text.substring(0, start) + signed + text.substring(end)).getBytes(UTF_8));
@@ -104,15 +112,38 @@ public final class Evidence {
                             + "'. Save the answer of a path that ends with /" + noun + " unchanged",
                     null);
         }
+        doubtOtherJson(text, noun);
         return Bytes.wrap(given);
     }
 
+    /** For a text that is not a gateway's answer. Parsers differ in what they accept, but none finds a member without a quote. */
+    public void doubtOtherJson(String text, String noun) {
+        int start = text.indexOf('{');
+        int end = text.lastIndexOf('}');
+        String braced = start < 0 ? "" : text.substring(start, end > start ? end + 1 : text.length());
+        if (braced.contains("\"") || braced.matches("(?s)\\{\\s*}.*")) {
+            trust.doubt("the text in braces may be forged: it is not a gateway's answer. Check a file with only the "
+                    + noun);
+        }
+    }
+
     /** Removes what a mail program may have added only if that is necessary, because values may have invisible characters, too. */
-    private static Map<String, Object> membersOf(String json) {
-        Map<String, Object> members = JsonText.read(json);
-        return members.isEmpty()
-                ? JsonText.read(TextFiles.pasted(json.getBytes(UTF_8)).replaceAll("[\\r\\n][\\s>|]*", ""))
-                : members;
+    private Map<String, Object> membersOf(String json, String noun) {
+        Map<String, Object> members = JsonText.readExactly(json);
+        if (!members.isEmpty()) {
+            return members;
+        }
+        Map<String, Object> cleaned =
+                JsonText.readExactly(TextFiles.pasted(json.getBytes(UTF_8)).replaceAll(LINE_BREAK, ""));
+        // A space in place of each break changes nothing between two values, but shows up within one.
+        Map<String, Object> spaced = new HashMap<>(JsonText.readExactly(
+                json.replaceAll(WITHIN_ESCAPE + LINE_BREAK, "").replaceAll(LINE_BREAK, " ")));
+        spaced.replace(noun, cleaned.get(noun));
+        if (cleaned.get(noun) instanceof String && !spaced.equals(cleaned)) {
+            trust.doubt(
+                    "the gateway's answer may be forged: its values have line breaks or invisible characters that are not signed. Save it unchanged");
+        }
+        return cleaned;
     }
 
     GatewayAnswer answer() {

@@ -1,6 +1,7 @@
 package dev.quorate.operator.inspect;
 
 import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.backup.Seeding;
 import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.core.receipt.Receipt;
@@ -13,6 +14,7 @@ import dev.quorate.operator.cli.Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +32,9 @@ final class ExportCheck implements ExportReader.Checker {
 
     private ExportReader reader;
     private ExecutedCall lastRead;
+    /** The time of entry 0, if the file has it. Earlier calls were not journalled. */
+    private Optional<Instant> beginning = Optional.empty();
+
     private long withReplacedKeys;
     private long expired;
     private long unsigned;
@@ -88,6 +93,7 @@ final class ExportCheck implements ExportReader.Checker {
         if (line instanceof ExportLine.Entry entry) {
             boolean isWithheld = entry instanceof ExportLine.Withheld;
             withheld += isWithheld ? 1 : 0;
+            beginning = line.number() == 0 ? Optional.of(entry.time()) : beginning;
             isPeriodOver = period.isOverAt(entry.time());
             if (period.startsAfter(entry.time())) {
                 hasEntryBeforePeriod = true;
@@ -165,10 +171,16 @@ final class ExportCheck implements ExportReader.Checker {
         Map<String, Object> last = Untyped.object(
                 "epoch", lastRead.epoch(), "position", lastRead.position().value(), "time", lastRead.time());
         last.putAll(trust.remarks(lastRead));
+        beginning.ifPresent(time -> shown.put("journalBeganAt", time));
         shown.put("completeAt", last);
         shown.put("receiptsWithReplacedKeys", withReplacedKeys);
         if (!trust.recoveredEpochs().isEmpty()) {
             shown.put("recoveredEpochs", List.copyOf(trust.recoveredEpochs()));
+        }
+        if (lastRead.position().value() >= Seeding.SKIPPED_POSITIONS) {
+            shown.put(
+                    "restored",
+                    "calls between the backup and the restore may be missing: compare an earlier export with --against");
         }
         return shown;
     }

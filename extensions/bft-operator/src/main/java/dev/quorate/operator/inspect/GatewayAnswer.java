@@ -12,6 +12,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.DecodedCall;
 import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.inspect.States;
+import dev.quorate.operator.cli.JsonText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,8 @@ record GatewayAnswer(Map<String, Object> members) {
                 return values.entry(
                         state.entryTypes(value), signed, entries.get(i), () -> state.isOutdated(value, current));
             });
+        } else if (member.equals("proof")) {
+            return members.containsKey("entries") ? VERIFIED : UNVERIFIED;
         }
         return verifiedIf(
                 switch (member) {
@@ -50,14 +53,15 @@ record GatewayAnswer(Map<String, Object> members) {
                     case "complete" ->
                         shown instanceof Boolean isComplete
                                 && (!isComplete || proven.rest().isEmpty());
-                    default -> member.equals("proof");
+                    default -> false;
                 });
     }
 
     Verdict compare(String member, DecodedCall call) {
         Object shown = members.get(member);
         return switch (member) {
-            case "receipt", SIGNED_AS -> VERIFIED;
+            case "receipt" -> showsOutcome(call) ? VERIFIED : UNVERIFIED;
+            case SIGNED_AS -> VERIFIED;
             case "result" -> result(shown, call);
             case "exception" ->
                 call.exception().isPresent()
@@ -65,7 +69,7 @@ record GatewayAnswer(Map<String, Object> members) {
                         : unverifiedIf(call.outcome() == DecodedCall.Outcome.THREW);
             case "type" -> problem(shown, call, ProblemKind::type);
             case "title" -> problem(shown, call, ProblemKind::title);
-            case "status" -> problem(shown, call, kind -> Integer.toString(kind.status()));
+            case "status" -> problem(shown, call, ProblemKind::status);
             case "outcome" ->
                 call.outcome() == DecodedCall.Outcome.TOO_LARGE && "unknown".equals(shown)
                         ? VERIFIED
@@ -76,7 +80,16 @@ record GatewayAnswer(Map<String, Object> members) {
         };
     }
 
-    private static Verdict problem(Object shown, DecodedCall call, Function<ProblemKind, String> member) {
+    /** Tools read a missing result as null, and an answer without a problem as a success. */
+    private boolean showsOutcome(DecodedCall call) {
+        return switch (call.outcome()) {
+            case RETURNED -> members.containsKey("result") || call.result() == null;
+            case ANSWERED -> members.containsKey("result");
+            case THREW, REFUSED, FAILED, TOO_LARGE -> members.containsKey("title");
+        };
+    }
+
+    private static Verdict problem(Object shown, DecodedCall call, Function<ProblemKind, Object> member) {
         Stream<ProblemKind> possible =
                 switch (call.outcome()) {
                     case RETURNED, TOO_LARGE -> Stream.of(ProblemKind.NO_RESULT);
@@ -85,7 +98,7 @@ record GatewayAnswer(Map<String, Object> members) {
                     case FAILED -> Stream.of(ProblemKind.SERVICE_FAILED);
                     case ANSWERED -> Stream.of(ProblemKind.NO_RESULT, ProblemKind.REFUSED);
                 };
-        return verifiedIf(possible.map(member).anyMatch(text -> text.equals(shown)));
+        return verifiedIf(possible.map(member).anyMatch(value -> JsonText.shows(shown, value)));
     }
 
     private Verdict detail(String detail, DecodedCall call) {

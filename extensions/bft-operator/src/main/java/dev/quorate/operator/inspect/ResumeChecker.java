@@ -13,6 +13,7 @@ import dev.quorate.operator.cli.JsonText;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
@@ -96,7 +97,7 @@ final class ResumeChecker implements ExportReader.Checker {
 
     /** Also accepts the forms that release 84570080 wrote: a partly decoded call as bytes, and half a surrogate pair in a string. */
     private static boolean shows(String line, JournalEntry entry) {
-        Map<String, Object> given = JsonText.read(line);
+        Map<String, Object> given = JsonText.readExactly(line);
         given.keySet().removeAll(List.of("cluster", ExportPage.EPOCH));
         Map<String, Object> expected = JournalEntries.show(entry);
         if ("answered".equals(given.get("outcome"))
@@ -106,6 +107,6 @@ final class ResumeChecker implements ExportReader.Checker {
             expected.putAll(Map.of("outcome", "answered", "resultBytes", entry.value()));
             expected.putIfAbsent("callBytes", entry.operation());
         }
-        return JsonText.read(JsonText.of(given)).equals(JsonText.read(JsonText.of(expected)));
+        return JsonText.shows(new TreeMap<>(given), new TreeMap<>(expected));
     }
 }

@@ -9,6 +9,7 @@ import static dev.quorate.operator.inspect.Verdict.worstOf;
 
 import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.Untyped;
+import dev.quorate.operator.cli.JsonText;
 import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -55,7 +56,7 @@ final class ValueComparison {
             return unverifiedIf(isStored); // As after @ConvertedBy.
         }
         return Untyped.isScalar(type)
-                ? verifiedIf(isScalar(signed, shown))
+                ? verifiedIf(JsonText.shows(shown, signed))
                 : name(type.name(), type.labels(), signed, shown);
     }
 
@@ -73,20 +74,6 @@ final class ValueComparison {
         return signedAs.filter(names -> !known.contains(shown))
                 .<Object>map(names -> names.get(owner + "." + shown))
                 .orElse(shown);
-    }
-
-    private static boolean isScalar(Object signed, Object shown) {
-        try {
-            // Java's versions print some numbers with different digits.
-            if (signed instanceof Float) {
-                return signed.equals(Float.valueOf(shown.toString()));
-            } else if (signed instanceof Double) {
-                return signed.equals(Double.valueOf(shown.toString()));
-            }
-            return shown.equals(signed instanceof Boolean ? signed : signed.toString());
-        } catch (NumberFormatException e) {
-            return false;
-        }
     }
 
     private Verdict choice(Shape type, Map<?, ?> signed, Map<?, ?> shown) {

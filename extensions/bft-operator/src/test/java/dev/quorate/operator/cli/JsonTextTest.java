@@ -1,0 +1,27 @@
+package dev.quorate.operator.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class JsonTextTest {
+    /** The first two are how Java 17 and Java 19 print these numbers. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            true  | [1.23456792E8, 1.9999999999999998E23, 7, "7"]
+            true  | [1.2345679E8, 2.0E23, 7, "7"]
+            false | [1.2345680E8, 2.0E23, 7, "7"]
+            false | [1.2345679E8, 2.1E23, 7, "7"]
+            false | ["1.2345679E8", 2.0E23, 7, "7"]
+            false | [1.2345679E8, 2.0E23, "7", "7"]
+            false | [1.2345679E8, 2.0E23, 7, 7]
+            false | [1.2345679E8, 2.0E23, 7]
+            """)
+    void numbersAreComparedByValueAndNeverWithStrings(boolean isSame, String json) {
+        assertThat(JsonText.represents("{\"all\": " + json + "}", Map.of("all", List.of(123456789f, 2.0E23, 7, 7L))))
+                .isEqualTo(isSame);
+    }
+}
