@@ -340,3 +340,45 @@ tests:
           - {labels: '{alertname="QuorateQuotaLow", instance="b"}', value: 1}
           - {labels: '{alertname="QuorateTimerFailed", instance="b"}', value: 1}
           - {labels: '{alertname="QuorateTimersPaused", instance="b"}', value: 1}
+
+  - name: a gateway is not taken for a cluster
+    interval: 1m
+    input_series:
+      - *up-a
+      - *up-b
+      - *up-c
+      - *ready-a
+      - *ready-b
+      - *ready-c
+      - *quorum-a
+      - *quorum-b
+      - *quorum-c
+      - {series: 'up{job="quorate-gateway", instance="g"}', values: 1x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples: []
+
+  - name: a quota is on course to fill
+    interval: 1m
+    input_series:
+      - {series: 'quorate_quota_remaining_seconds{job="quorate", instance="a", limit="journalMib"}', values: 7200x20}
+      - {series: 'quorate_quota_remaining_seconds{job="quorate", instance="b", limit="journalMib"}', values: Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf}
+      - {series: 'quorate_quota_remaining_seconds{job="quorate", instance="c", limit="journalMib"}', values: 7200x20}
+      - {series: 'quorate_requests_executed_total{job="quorate", instance="a"}', values: 0+60x20}
+      - {series: 'quorate_requests_executed_total{job="quorate", instance="b"}', values: 0+60x20}
+      - {series: 'quorate_requests_executed_total{job="quorate", instance="c"}', values: 9x20}
+      - *up-a
+      - *up-b
+      - *up-c
+      - *ready-a
+      - *ready-b
+      - *ready-c
+      - *quorum-a
+      - *quorum-b
+      - *quorum-c
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="QuorateQuotaWillBeFull", instance="a"}', value: 1}

@@ -1,4 +1,5 @@
 # Alerting rules for Prometheus. Scrape each cluster as one job whose name begins with "quorate".
+# A job with "gateway" in its name is not taken for replicas.
 # Check them with: promtool test rules alerts-test.yaml
 #
 # Up to f replicas may export anything. So a rule about the cluster counts each instance once, takes the median of what the
@@ -9,7 +10,7 @@ groups:
       - alert: QuorateClusterUnavailable
         # With service discovery, a target that is gone has no series at all.
         expr: |
-          (group by (job) (max_over_time(up{job=~"quorate.*"}[1d])) or absent_over_time(up{job=~"quorate.*"}[1d]))
+          (group by (job) (max_over_time(up{job=~"quorate.*", job!~".*gateway.*"}[1d])) or absent_over_time(up{job=~"quorate.*", job!~".*gateway.*"}[1d]))
           unless
           count by (job) (max by (job, instance) (quorate_ready) == 1)
             >= quantile by (job) (0.5, max by (job, instance) (quorate_quorum))
@@ -66,7 +67,7 @@ groups:
   - name: quorate-replica
     rules:
       - alert: QuorateReplicaDown
-        expr: up{job=~"quorate.*"} == 0
+        expr: up{job=~"quorate.*", job!~".*gateway.*"} == 0
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -74,7 +75,7 @@ groups:
           description: "Read the end of its log, and start it again."
 
       - alert: QuorateReplicaNotReady
-        expr: up{job=~"quorate.*"} == 1 unless on (job, instance) quorate_ready == 1
+        expr: up{job=~"quorate.*", job!~".*gateway.*"} == 1 unless on (job, instance) quorate_ready == 1
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -144,6 +145,16 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} reports a quota that is nearly full"
           description: "Its log names the client, and the limit that raises the quota. A full quota refuses calls."
+
+      - alert: QuorateQuotaWillBeFull
+        # An idle replica keeps its last forecast.
+        expr: |
+          min by (job, instance, limit) (quorate_quota_remaining_seconds) < +Inf
+          and on (job, instance) rate(quorate_requests_executed_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} reports that a quota will be full in {{ $value | humanizeDuration }}"
+          description: "Raise the limit {{ $labels.limit }}. The replica's log names the client. A full quota refuses calls."
 
       - alert: QuorateTimerFailed
         # Overdue timers may fail before the first scrape.

@@ -5,6 +5,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
@@ -102,6 +103,11 @@ public final class KeyedCalls {
                         read -> (double)
                                         outcomes(service.state()).usedBytes(KeptOutcomes.id(read.client(), Bytes.EMPTY))
                                 / usualRoom(read));
+        service.serviceMap()
+                .setQuotaRetention(
+                        Limit.KEYED_CALL_MIB,
+                        read -> Optional.of(
+                                Duration.ofSeconds(read.rules().limits().get(Limit.KEYED_CALL_SECONDS))));
     }
 
     /**

@@ -84,7 +84,7 @@ public final class NettyRuntime implements RuntimeProvider {
      */
     public static ServiceMetrics service(Replica replica) {
         ServiceRunner runner = own(replica).runner();
-        return new ServiceMetrics(runner.quotaRatios(), runner.failedTimers());
+        return new ServiceMetrics(runner.quotaRatios(), runner.quotaForecasts(), runner.failedTimers());
     }
 
     private static NettyReplica own(Replica replica) {

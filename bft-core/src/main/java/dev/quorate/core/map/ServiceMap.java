@@ -21,6 +21,7 @@ import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -319,6 +320,11 @@ public final class ServiceMap {
     /** See {@link dev.quorate.core.MapService#measureQuota}. */
     public void measureQuota(Limit limit, ToDoubleFunction<Operation> usedRatio) {
         quotas.add(limit, usedRatio);
+    }
+
+    /** See {@link QuotaGauges#setRetention}. */
+    public void setQuotaRetention(Limit limit, Function<Operation, Optional<Duration>> retention) {
+        quotas.setRetention(limit, retention);
     }
 
     /** How full the service's quotas are. */

@@ -67,6 +67,9 @@ public enum Library {
             "io.micrometer.core.instrument.MeterRegistry",
             "io.micrometer.prometheusmetrics.PrometheusConfig");
 
+    /** The first version that mends all such flaws that are known. */
+    private static final String NETTY_WITHOUT_SMUGGLING = "4.2.18";
+
     private static final Set<Library> WARNED_OF = ConcurrentHashMap.newKeySet();
 
     private final String artifacts;
@@ -138,6 +141,21 @@ public enum Library {
                 LoggerFactory.getLogger(Library.class).warn(mixed);
             }
         }
+    }
+
+    /** For a server of HTTP. An older Netty still works, so it is not refused. */
+    public static void warnOfRequestSmuggling(ClassLoader loader) {
+        versionOf("io.netty.handler.codec.http.HttpMethod", loader)
+                .filter(Library::allowsRequestSmuggling)
+                .forEach(version -> LoggerFactory.getLogger(Library.class)
+                        .warn(
+                                "Netty {} has known flaws that let requests be smuggled past a proxy: set the version to {} in your build",
+                                version,
+                                NETTY.tested));
+    }
+
+    static boolean allowsRequestSmuggling(String nettyVersion) {
+        return Arrays.compare(numbers(nettyVersion), numbers(NETTY_WITHOUT_SMUGGLING)) < 0;
     }
 
     private static void find(String marker, ClassLoader loader) throws ReflectiveOperationException {

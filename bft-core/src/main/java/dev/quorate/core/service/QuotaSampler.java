@@ -9,10 +9,13 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.map.QuotaGauges;
 import dev.quorate.core.wrapper.ServiceWrapper;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -27,6 +30,9 @@ final class QuotaSampler {
     private final Set<ClientId> unmeasured = new LinkedHashSet<>();
 
     private volatile List<ClientId> clients = List.of();
+
+    /** The agreed time of the last call in this state. */
+    private Optional<Instant> time = Optional.empty();
 
     /** @param readBy makes the fast read in which a client's quotas are measured */
     QuotaSampler(ReplicatedService service, Function<ClientId, Operation> readBy) {
@@ -46,9 +52,15 @@ final class QuotaSampler {
         return gauges.fullest();
     }
 
-    /** A call or timer of this client runs. */
-    void onCall(ClientId client) {
-        unmeasured.add(client);
+    /** See {@link QuotaGauges#soonestFull}. On any thread. */
+    Map<Limit, Duration> soonestFull() {
+        return gauges.soonestFull();
+    }
+
+    /** A call or timer runs. */
+    void onCall(Operation call) {
+        unmeasured.add(call.client());
+        time = Optional.of(call.time());
     }
 
     void afterBatch(SequenceNumber executed) {
@@ -59,6 +71,7 @@ final class QuotaSampler {
     void onInstalled() {
         gauges.clear();
         unmeasured.clear();
+        time = Optional.empty();
         measure(clients);
     }
 
@@ -78,6 +91,6 @@ final class QuotaSampler {
     }
 
     private void measure(List<ClientId> chosen) {
-        chosen.forEach(client -> gauges.measure(readBy.apply(client)));
+        chosen.forEach(client -> gauges.measure(readBy.apply(client), time));
     }
 }

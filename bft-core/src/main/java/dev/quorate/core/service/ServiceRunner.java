@@ -37,6 +37,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -178,6 +179,11 @@ public final class ServiceRunner {
     /** See {@link QuotaGauges#fullest}. On any thread. */
     public Map<Limit, Double> quotaRatios() {
         return quotas.fullest();
+    }
+
+    /** See {@link QuotaGauges#soonestFull}. On any thread. */
+    public Map<Limit, Duration> quotaForecasts() {
+        return quotas.soonestFull();
     }
 
     /** How many timers have failed or were refused. On any thread. */
@@ -371,7 +377,7 @@ public final class ServiceRunner {
         meter.begin(given);
         onCall.accept(given);
         Operation operation = asServiceSees(given);
-        quotas.onCall(operation.client());
+        quotas.onCall(operation);
         running = new RunningCall(operation, false);
         Result result;
         if (operation.isTimer()) {

@@ -22,7 +22,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Speaks the ssh-agent protocol (draft-ietf-sshm-ssh-agent) over a Unix socket. A location is {@code SOCKET#KEY}. The socket defaults to
+ * Speaks the ssh-agent protocol (RFC 9987) over a Unix socket. A location is {@code SOCKET#KEY}. The socket defaults to
  * {@code SSH_AUTH_SOCK}. The key is a comment or fingerprint from {@code ssh-add -l}, and defaults to the agent's only Ed25519 key.
  *
  * <p>Each request has its own connection, so an agent may restart, and a late answer reaches nobody.
@@ -62,7 +62,8 @@ public final class SshAgentCustodian implements KeyCustodian {
                 ask(location, REQUEST_IDENTITIES, Bytes.EMPTY, IDENTITIES_ANSWER, SshAgentCustodian::readKeys);
         List<AgentKey> named = keys.stream().filter(key -> key.matches(name)).toList();
         if (keys.isEmpty()) {
-            throw new IOException("the agent has no Ed25519 key. Add one with ssh-add");
+            throw new IOException(
+                    "the agent has no Ed25519 key. Add one with ssh-add, or unlock the agent with ssh-add -X");
         } else if (named.size() != 1) {
             throw new IOException(
                     "end the reference with # and the fingerprint or comment of exactly one of the agent's Ed25519 keys: "

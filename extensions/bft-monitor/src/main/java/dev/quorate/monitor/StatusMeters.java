@@ -284,6 +284,17 @@ final class StatusMeters {
                     .description("Highest fraction of a quota used by any client")
                     .tag("limit", limit.configName())
                     .register(registry);
+            Gauge.builder(
+                            "quorate.quota.remaining",
+                            () -> Optional.ofNullable(NettyRuntime.service(replica)
+                                            .quotaForecasts()
+                                            .get(limit))
+                                    .map(time -> (double) time.toSeconds())
+                                    .orElse(Double.POSITIVE_INFINITY))
+                    .description("Time until a client fills a quota at its present rate")
+                    .baseUnit("seconds")
+                    .tag("limit", limit.configName())
+                    .register(registry);
         }
         FunctionCounter.builder("quorate.timers.failed", this, meters ->
                         (double) NettyRuntime.service(replica).failedTimers())

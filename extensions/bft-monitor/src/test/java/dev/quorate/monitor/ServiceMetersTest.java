@@ -16,9 +16,12 @@ import dev.quorate.core.timer.MapTimers;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.FirstCasesInGate;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -106,13 +109,34 @@ class ServiceMetersTest {
     }
 
     @Test
+    void aSteadyLoadIsToldWhenItsQuotaWillBeFull() {
+        try (TestCluster cluster = TestCluster.of(Failing::new).open()) {
+            MeterRegistry meters = new SimpleMeterRegistry();
+            new ReplicaMeters(meters).watch(cluster.replica(0));
+            Gauge remaining = meters.get("quorate.quota.remaining")
+                    .tag("limit", "quotaMib")
+                    .gauge();
+            cluster.change(change -> change.limit(Limit.TIMERS_PER_BATCH, 0));
+            assertThat(remaining.value()).isInfinite();
+
+            for (int key = 0; key < 4; key++) {
+                cluster.client(0).invoke(new byte[] {(byte) key}).join();
+                cluster.advance(Duration.ofMinutes(10));
+            }
+            cluster.await("the forecast", () -> Double.isFinite(remaining.value()));
+            assertThat(remaining.value()).as("six more steps").isGreaterThanOrEqualTo(3600);
+            assertThat(lines).anyMatch(line -> line.startsWith("A quota will be full") && line.endsWith("quotaMib"));
+        }
+    }
+
+    @Test
     void aClientThatFillsAndFreesItsQuotaDoesNotFloodTheLog() {
         Failing service = new Failing();
         service.measureQuota(
                 Limit.TOOLBOX_QUOTA_PERCENT, read -> read.sequenceNumber().value() % 2);
         IntStream.concat(IntStream.range(0, 100), IntStream.range(200_000, 200_100))
                 .mapToObj(at -> Operation.ofFastRead(new ClientId(1), new SequenceNumber(at), Bytes.EMPTY))
-                .forEach(service.serviceMap().quotas()::measure);
+                .forEach(read -> service.serviceMap().quotas().measure(read, Optional.empty()));
 
         assertThat(lines)
                 .filteredOn(line -> line.startsWith("A quota is filling up"))

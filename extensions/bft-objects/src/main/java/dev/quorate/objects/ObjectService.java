@@ -73,6 +73,10 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
         this.objects = objects;
         this.timers = new ObjectTimers(this, objects);
         super.measureQuota(Limit.JOURNAL_MIB, read -> objects.recorder().usedRatio(read, state()));
+        serviceMap()
+                .setQuotaRetention(
+                        Limit.JOURNAL_MIB,
+                        read -> objects.recorder().rules().of(read).map(JournalRules::keptFor));
         serviceMap().checkRestoredWith(objects::requireReadable);
         serviceMap().watchEarlierCallsWith(objects::firstChangedIn);
     }

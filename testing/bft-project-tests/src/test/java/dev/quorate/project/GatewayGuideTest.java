@@ -226,19 +226,22 @@ class GatewayGuideTest {
     }
 
     @Test
-    void aWatchPassesAnNginxWithItsDefaults() throws Exception {
+    void aWatchAndALargeCallPassTheGuidesNginx() throws Exception {
         Programs.assumeInstalled("curl");
         Programs.assumeInstalled("nginx");
         startStarter();
         int proxy = Ports.next();
+        String server = GUIDE.replaceFirst("(?s).*?```nginx\n(.*?)```.*", "$1")
+                .replace("8080", "" + port)
+                .replace("listen 80", "listen 127.0.0.1:" + proxy);
         Files.writeString(dir.resolve("nginx.conf"), """
             daemon off; master_process off; pid nginx.pid; events {}
             http {
               access_log off;
               client_body_temp_path t; proxy_temp_path t; fastcgi_temp_path t; uwsgi_temp_path t; scgi_temp_path t;
-              server { listen 127.0.0.1:%d; location / { proxy_pass http://127.0.0.1:%d; } }
+              %s
             }
-            """.formatted(proxy, port));
+            """.formatted(server));
         running.add(shell("exec nginx -e nginx.log -p . -c nginx.conf").start());
         String curl = "curl -fsN -H \"Authorization: Bearer $(cat data/gateway.token)\" 127.0.0.1:" + proxy;
         Patience.eventually().until(() -> shell(curl + "/ready").start().waitFor() == 0);
@@ -250,6 +253,9 @@ class GatewayGuideTest {
         run(curl + "/Seats/book -d '{\"seat\": \"1A\", \"name\": \"Zo\\u00eb\"}'");
         assertThat(watch.inputReader(UTF_8).lines().anyMatch(line -> line.contains("Zoë")))
                 .isTrue();
+        Files.writeString(
+                dir.resolve("large.json"), "{\"seat\": \"1B\", \"name\": \"Ann\"" + " ".repeat(1_200_000) + "}");
+        run(curl + "/Seats/book -d @large.json");
     }
 
     private void generate(String name, String url, String token) throws Exception {

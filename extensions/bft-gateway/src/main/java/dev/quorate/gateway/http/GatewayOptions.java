@@ -16,6 +16,7 @@ import dev.quorate.operator.cli.ReadSource;
 import dev.quorate.operator.cli.Seconds;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -125,6 +126,8 @@ public final class GatewayOptions {
         if (requiresKeys) {
             warnIfKeysAreRefused(config);
         }
+        warnIfReadOnly();
+        Library.warnOfRequestSmuggling(GatewayOptions.class.getClassLoader());
         Optional<Tls> tls = tls();
         Guard.createIfMissing(tokenFile());
         Guard guard = new Guard(
@@ -155,6 +158,15 @@ public final class GatewayOptions {
             Thread.currentThread().interrupt();
         }
         return 0;
+    }
+
+    private void warnIfReadOnly() {
+        if (!Files.isWritable(key.path())) {
+            LoggerFactory.getLogger(GatewayOptions.class)
+                    .warn(
+                            "{} is read-only, so the gateway cannot keep its cluster.yaml current. Replace that file after each reconfiguration, or a restart may lock the gateway out",
+                            key.path());
+        }
     }
 
     /** Only warns, because the file may be out of date, and reads work anyway. Keys have no quota below the level that adds them. */
