@@ -21,7 +21,8 @@ class JsonTextTest {
             false | [1.2345679E8, 2.0E23, 7]
             """)
     void numbersAreComparedByValueAndNeverWithStrings(boolean isSame, String json) {
-        assertThat(JsonText.represents("{\"all\": " + json + "}", Map.of("all", List.of(123456789f, 2.0E23, 7, 7L))))
+        List<Object> numbers = List.of(Float.valueOf("123456789"), Double.valueOf("2E23"), 7, 7L);
+        assertThat(JsonText.represents("{\"all\": " + json + "}", Map.of("all", numbers)))
                 .isEqualTo(isSame);
     }
 }
