@@ -20,7 +20,7 @@ interface OrderEntry {
 
     record Wanted(int item, int supplier, int quantity) {}
 
-    /** @param originals how many of the lines are for brand goods */
+    /** A new order. {@code originals} counts its lines for brand goods. */
     record Placed(OrderId id, BigDecimal total, int originals) {}
 
     record Status(Customer customer, Optional<FullOrder> last) {}
