@@ -112,8 +112,9 @@ public record ClusterFolder(Path path) {
 
     /**
      * Sets the versions of a cluster that has never been started. If the level allows it, client 0 may back up, calls get the
-     * default budget, and a small cluster takes fewer checkpoints. A limit at its plain default counts as unset here,
-     * since the file omits it.
+     * default budget, and a small cluster takes fewer checkpoints. The quota for keyed calls is larger if this program
+     * {@linkplain FileStore#keepsMapsOnDisk keeps its map on disk}. A limit at its plain default counts as unset here, since the
+     * file omits it.
      */
     public void setVersions(Versions versions) throws IOException {
         DurableWrite.FOLDER_FILE.replace(
@@ -126,7 +127,7 @@ public record ClusterFolder(Path path) {
                 .toList();
         return config.toBuilder()
                 .clients(clients)
-                .limits(config.limits().ofNewCluster(config.n(), versions))
+                .limits(config.limits().forMap(FileStore.keepsMapsOnDisk()).ofNewCluster(config.n(), versions))
                 .versions(versions)
                 .build();
     }
@@ -187,7 +188,7 @@ public record ClusterFolder(Path path) {
                 scheme.name(),
                 replicas,
                 admitted,
-                choices.limits().forNewCluster(versions),
+                choices.limits().forMap(FileStore.keepsMapsOnDisk()).forNewCluster(versions),
                 choices.fastReads(),
                 Optional.empty(),
                 Administrators.NONE,

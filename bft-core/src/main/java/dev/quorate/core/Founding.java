@@ -32,6 +32,7 @@ public final class Founding {
     private OptionalInt threshold = OptionalInt.empty();
     private Optional<Limits> limits = Optional.empty();
     private boolean fastReads;
+    private boolean isMapOnDisk;
     private Versions versions = Versions.newest();
     private Epoch epoch = Epoch.FIRST;
 
@@ -71,6 +72,12 @@ public final class Founding {
 
     public Founding fastReads(boolean allowed) {
         fastReads = allowed;
+        return this;
+    }
+
+    /** Says whether the replicas keep their maps in RocksDB, which allows a larger {@code keyedCallMib}. The default is false. */
+    public Founding mapOnDisk(boolean isOnDisk) {
+        isMapOnDisk = isOnDisk;
         return this;
     }
 
@@ -146,15 +153,17 @@ public final class Founding {
                 cards.get(0).signatureScheme(),
                 replicas,
                 clients,
-                limits.orElseGet(() -> epoch.isFirst()
-                                ? Limits.defaults().ofNewCluster(replicas.size(), versions)
-                                : Limits.defaults())
-                        .forNewCluster(versions),
+                limits(replicas.size()),
                 fastReads,
                 usigs,
                 administrators(),
                 epoch,
                 versions);
+    }
+
+    private Limits limits(int n) {
+        Limits given = limits.orElse(Limits.defaults()).forMap(isMapOnDisk);
+        return limits.isEmpty() && epoch.isFirst() ? given.ofNewCluster(n, versions) : given.forNewCluster(versions);
     }
 
     static boolean hasBackups(Versions versions) {

@@ -102,9 +102,7 @@ enum Engines {
     private static Optional<StateEngineProvider> loadRocksDb(DirectoryDisk disk, boolean holdsMap)
             throws StoreException {
         try {
-            Optional<StateEngineProvider> provider = isTurnedOff()
-                    ? Optional.empty()
-                    : Plugins.of(StateEngineProvider.class).findFirst();
+            Optional<StateEngineProvider> provider = findRocksDb();
             if (provider.isPresent()) {
                 provider.get().load(disk.directory());
             } else if (holdsMap) {
@@ -116,6 +114,12 @@ enum Engines {
         } catch (ServiceConfigurationError | LinkageError e) {
             throw unavailable(disk, holdsMap, new IOException("bft-state-rocksdb does not load: " + e, e));
         }
+    }
+
+    static Optional<StateEngineProvider> findRocksDb() {
+        return isTurnedOff()
+                ? Optional.empty()
+                : Plugins.of(StateEngineProvider.class).findFirst();
     }
 
     private static boolean isTurnedOff() {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.ServiceConfigurationError;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
@@ -77,6 +78,15 @@ public final class FileStore implements ReplicaStore {
     public static StoreProvider in(Path directory, FileStoreSettings settings) {
         Disk disk = new DirectoryDisk(directory);
         return owner -> open(disk, owner, settings, Engines.ROCKSDB_IF_AVAILABLE);
+    }
+
+    /** Returns whether {@link #in(Path)} keeps a new map on disk: this program has {@code bft-state-rocksdb}, and has not turned it off. */
+    public static boolean keepsMapsOnDisk() {
+        try {
+            return Engines.findRocksDb().isPresent();
+        } catch (ServiceConfigurationError | LinkageError e) {
+            return false; // Opening a store reports this.
+        }
     }
 
     /**

@@ -41,7 +41,7 @@ class FoundingInAProgramTest {
         for (Path file : cardFiles) {
             cards.add(Card.load(file));
         }
-        return Founding.of(cards).write(home);
+        return Founding.of(cards).mapOnDisk(true).write(home);
     }
 
     /** At each party, once it has cluster.yaml. */

@@ -27,6 +27,11 @@ class MayStopCommandTest {
                     .contains("replica 2 must not stop now: 3 others have to be ready, but ")
                     .contains("replica 3 is not (it does not answer)");
             terminal.expect(1, "status", dir, "--healthy", "--timeout", "0.2");
+            // The command waits for the dead replica until its timeout, so that is short. A live one may miss it, too.
+            Patience.eventually()
+                    .untilAsserted(() -> assertThat(terminal.expect(0, "status", dir, "--timeout", "1"))
+                            .contains("3 of 4 replicas answered; 3 are needed to go on")
+                            .containsOnlyOnce("no answer"));
 
             cluster.start(3);
             assertThat(terminal.expect(0, "may-stop", dir, "2", "--timeout", LONG))

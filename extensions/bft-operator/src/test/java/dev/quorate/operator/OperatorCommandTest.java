@@ -108,7 +108,12 @@ class OperatorCommandTest {
             assertThat(status.out()).contains("1 of 1 replicas answered");
             assertThat(status.exitCode()).isZero();
             Ended set = run(new OperatorCommand(), "limits", "set", cluster, "pipelineDepth=9");
-            assertThat(set.out()).contains("pipelineDepth is 9 batches instead of 8", "in force after");
+            assertThat(set.out())
+                    .contains("pipelineDepth is 9 batches instead of 8", "in force after")
+                    .doesNotContain("restart");
+            assertThat(run(new OperatorCommand(), "limits", "set", cluster, "clientRetryMillis=900")
+                            .out())
+                    .contains("restart clients and gateways");
             assertThat(run(new OperatorCommand(), "limits", cluster).out()).containsPattern("pipelineDepth +9 ");
             assertThat(run(new OperatorCommand(), "fast-reads", cluster, "yes").err())
                     .contains("'on' or 'off'");

@@ -9,6 +9,7 @@ import dev.quorate.gateway.json.Json;
 import dev.quorate.gateway.json.Mapping;
 import dev.quorate.gateway.json.Mappings;
 import dev.quorate.gateway.json.Mistake;
+import dev.quorate.objects.journal.Journal;
 import dev.quorate.operator.inspect.ProblemKind;
 import java.util.List;
 import java.util.Map;
@@ -133,7 +134,18 @@ final class CallRoute {
                 call.isReadOnly() ? client.read(operation) : keyed.invoke(operation),
                 (answer, failure) -> failure == null
                         ? CompletableFuture.completedFuture(reply(request, () -> decode(answer), isRepeatable))
-                        : CompletableFuture.failedFuture(Problem.of(failure, mayThrow())));
+                        : CompletableFuture.failedFuture(explain(failure)));
+    }
+
+    /** The journal's refusal is a replicated result, older than the limit that ends it. Beside a receipt, it has to stay as signed. */
+    private Problem explain(Throwable failure) {
+        return failure instanceof InvocationException refusal && Journal.isFull(refusal)
+                ? new Problem(
+                        ProblemKind.REFUSED,
+                        "This client's share of the journal has no room for the call, so the call has not run."
+                                + " Wait until old entries expire, or raise the limit journalMib. Then retry with a new "
+                                + KEY)
+                : Problem.of(failure, mayThrow());
     }
 
     boolean mayThrow() {

@@ -15,6 +15,8 @@ import dev.quorate.gateway.ScriptedClient;
 import dev.quorate.gateway.json.Json;
 import dev.quorate.gateway.json.Mappings;
 import dev.quorate.objects.LocalClient;
+import dev.quorate.objects.ObjectService;
+import dev.quorate.objects.journal.JournalRules;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -135,6 +137,15 @@ class RoutesTest {
                 CallRules.newest().level(), CallRules.newest().limits().with(Limit.KEYED_CALL_MIB, 0));
         routes = new Routes(LocalClient.of(Bank.service(null), full), List.of(Api.of(Bank.class)));
         assertThat(text(call("transfer", PAY, "k"))).contains("429", "keyedCallMib");
+    }
+
+    @Test
+    void aFullJournalNamesTheLimitToRaise() {
+        ObjectService bank =
+                Bank.service(null).withJournal(JournalRules.since(0).bytesPerClient(1));
+        routes = new Routes(LocalClient.of(bank), List.of(Api.of(Bank.class)));
+        assertThat(text(call("transfer", PAY))).contains("409", "journalMib");
+        assertThat(text(call("transfer", PAY, "k"))).contains("409", "journalMib");
     }
 
     @Test

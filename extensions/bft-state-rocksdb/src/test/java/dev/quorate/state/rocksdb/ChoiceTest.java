@@ -5,6 +5,11 @@ import static dev.quorate.store.testkit.Samples.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.Versions;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.storage.ReplicaStore;
@@ -15,6 +20,7 @@ import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.core.storage.disk.DirectoryDisk;
 import dev.quorate.crypto.Scratch;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -69,6 +75,29 @@ class ChoiceTest {
         assertThat(use(FileStore.withHeapEngine(folder, Durability.SYNC))).isTrue();
         assertThat(report()).contains("map: in RocksDB");
         assertThat(folder.resolve("map-journal")).doesNotExist();
+    }
+
+    @Test
+    void aNewClusterHasSpaceForMoreOutcomesOnDisk() throws Exception {
+        assertThat(keyedCallMib("disk", Limits.defaults(), Versions.newest())).isEqualTo(2048);
+        assertThat(keyedCallMib("chosen", Limits.defaults().with(Limit.KEYED_CALL_MIB, 256), Versions.newest()))
+                .isEqualTo(256);
+        assertThat(keyedCallMib("old", Limits.defaults(), Versions.FIRST)).isZero();
+        System.setProperty("quorate.rocksdb", "false");
+        try {
+            assertThat(keyedCallMib("heap", Limits.defaults(), Versions.newest()))
+                    .isEqualTo(256);
+        } finally {
+            System.clearProperty("quorate.rocksdb");
+        }
+    }
+
+    private int keyedCallMib(String name, Limits limits, Versions versions) throws IOException {
+        ClusterFolder.Choices choices = ClusterFolder.Choices.of(Protocol.PBFT).withLimits(limits);
+        return ClusterFolder.create(folder.resolve(name), choices, List.of("127.0.0.1:7001"), 1, versions)
+                .config()
+                .limits()
+                .get(Limit.KEYED_CALL_MIB);
     }
 
     @Test
