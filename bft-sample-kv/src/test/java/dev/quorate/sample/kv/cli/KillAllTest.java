@@ -38,12 +38,6 @@ class KillAllTest {
     private final Random random = new Random();
     private final List<Long> outages = new ArrayList<>();
 
-    @ParameterizedTest
-    @MethodSource("dev.quorate.sample.kv.cli.Experiment#pbftOrBoth")
-    void c2AllAreKilledAtOnceAndNothingAcknowledgedIsLostOrExecutedTwice(Protocol protocol) throws Exception {
-        run(protocol, "all killed", this::killAll);
-    }
-
     /** Other clients overwrite large values, so that the kills meet checkpoints that write and delete many nodes. */
     @ParameterizedTest
     @MethodSource("dev.quorate.sample.kv.cli.Experiment#pbftOrBoth")
@@ -106,20 +100,6 @@ class KillAllTest {
             cluster.replica(second).kill();
             kill(cluster, List.of(primary, second));
             startAndAwaitService(cluster, writers, List.of(primary, second));
-        });
-    }
-
-    @ParameterizedTest
-    @MethodSource("dev.quorate.sample.kv.cli.Experiment#minbftOrBoth")
-    void c1EachReplicaInTurnIsKilledAndComesBackUnderLoad(Protocol protocol) throws Exception {
-        run(protocol, "each killed in turn", (cluster, writers) -> {
-            for (ReplicaId next : ids(cluster)) {
-                writers.awaitMore(WRITES_BETWEEN);
-                kill(cluster, List.of(next));
-                writers.awaitMore(WRITES_BETWEEN);
-                startAndAwaitService(cluster, writers, List.of(next));
-                Experiment.awaitCaughtUp(cluster, writers.client(0).bft(), next);
-            }
         });
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.project.story;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Versions;
+import dev.quorate.project.EditedClass;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,9 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 
 /** One party's machine: its files, the build of {@link Shop} that is installed, and its processes. */
 final class Machine implements AutoCloseable {
@@ -26,32 +25,17 @@ final class Machine implements AutoCloseable {
     record Build(Optional<Path> before, boolean inCents) {
         /** Plays the previous release: this one, compiled to know only level 1. */
         static Build previous(Path classes) throws IOException {
-            String source = Files.readString(Path.of("../../bft-core/src/main/java/dev/quorate/core/Versions.java"));
-            String earlier = source.replaceFirst("NEWEST_LEVEL = \\d+", "NEWEST_LEVEL = " + Versions.oldestLevel());
-            assertThat(earlier).isNotEqualTo(source);
-            Path file = Files.writeString(Files.createDirectories(classes).resolve("Versions.java"), earlier);
-            assertThat(ToolProvider.getSystemJavaCompiler()
-                            .run(
-                                    null,
-                                    null,
-                                    null,
-                                    "-proc:none",
-                                    "-cp",
-                                    CLASS_PATH,
-                                    "-d",
-                                    classes.toString(),
-                                    file.toString()))
-                    .isZero();
+            EditedClass.compile(
+                    Versions.class.getName(),
+                    "NEWEST_LEVEL = \\d+",
+                    "NEWEST_LEVEL = " + Versions.oldestLevel(),
+                    classes);
             return new Build(Optional.of(classes), false);
         }
     }
 
     private static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    private static final String CLASS_PATH = Stream.of(
-                    System.getProperty("java.class.path").split(File.pathSeparator))
-            .map(entry -> Path.of(entry).toAbsolutePath().toString())
-            .collect(Collectors.joining(File.pathSeparator));
 
     final String name;
     final Path disk;
@@ -81,7 +65,7 @@ final class Machine implements AutoCloseable {
         command.addAll(List.of(JAVA, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m"));
         command.add("-D" + Shop.IN_CENTS + "=" + build.inCents());
         command.addAll(List.of(
-                "-cp", build.before().map(first -> first + File.pathSeparator).orElse("") + CLASS_PATH));
+                "-cp", build.before().map(first -> first + File.pathSeparator).orElse("") + EditedClass.CLASS_PATH));
         command.add(program.getName());
         command.addAll(List.of(arguments.split(" ", -1)));
         Process process = new ProcessBuilder(command)

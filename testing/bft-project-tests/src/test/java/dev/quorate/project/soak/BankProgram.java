@@ -1,0 +1,30 @@
+package dev.quorate.project.soak;
+
+import dev.quorate.gateway.GatewayCommand;
+import dev.quorate.operator.OperatorCommand;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+
+/** The program of the soak's replicas and gateway. It logs its footprint for each byte on its input, and ends with the soak. */
+public final class BankProgram {
+    private BankProgram() {}
+
+    public static void main(String[] args) {
+        Thread probe = new Thread(BankProgram::answerProbes, "footprint");
+        probe.setDaemon(true);
+        probe.start();
+        System.exit(OperatorCommand.execute("bank", Books::service, List.of(new GatewayCommand(Bank.class)), args));
+    }
+
+    private static void answerProbes() {
+        try {
+            while (System.in.read() >= 0) {
+                System.err.println(Footprints.ofThisProcess());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        Runtime.getRuntime().halt(1);
+    }
+}

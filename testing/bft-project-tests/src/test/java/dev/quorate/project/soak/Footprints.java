@@ -1,0 +1,96 @@
+package dev.quorate.project.soak;
+
+import dev.quorate.core.storage.DiskUse;
+import io.netty.util.internal.PlatformDependent;
+import java.io.File;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** What a member takes of its machine, and whether that grows. Only Linux tells. */
+final class Footprints {
+    /** The system property with the directory of a member. */
+    static final String HOME = "soak.home";
+
+    static final int LEAST_SAMPLES = 6;
+
+    private static final String PREFIX = "footprint ";
+
+    /** @param slack the growth that proves no leak */
+    private record Resource(String name, long slack, LongSupplier use) {}
+
+    private static final List<Resource> RESOURCES = List.of(
+            new Resource("threads", 4, () -> new File("/proc/self/task").list().length),
+            new Resource("descriptors", 8, () -> new File("/proc/self/fd").list().length),
+            new Resource("heap in KiB", 4 << 10, () -> liveHeap() >> 10),
+            new Resource("direct memory in KiB", 8 << 10, () -> directMemory() >> 10),
+            new Resource("disk in KiB", 32 << 10, () -> disk() >> 10));
+
+    private Footprints() {}
+
+    /** A line for the log. */
+    static String ofThisProcess() {
+        return RESOURCES.stream()
+                .map(resource -> " " + resource.use().getAsLong())
+                .collect(Collectors.joining("", PREFIX + ProcessHandle.current().pid(), ""));
+    }
+
+    private static long liveHeap() {
+        System.gc();
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP)
+                .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+                .sum();
+    }
+
+    private static long directMemory() {
+        return Math.max(0, PlatformDependent.usedDirectMemory())
+                + ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                        .mapToLong(BufferPoolMXBean::getMemoryUsed)
+                        .sum();
+    }
+
+    private static long disk() {
+        return DiskUse.of(Path.of(System.getProperty(HOME))).orElseThrow().usedBytes();
+    }
+
+    /**
+     * Judges the first process in a member's log. Use rises and falls with checkpoints and compactions, whereas a leak lifts its
+     * troughs. So this compares the least use in the last two thirds of the process's life; the first third is warm-up.
+     */
+    static void judge(String member, List<String> log, Findings findings) {
+        List<String[]> samples = log.stream()
+                .filter(line -> line.startsWith(PREFIX))
+                .map(line -> line.substring(PREFIX.length()).split(" ", -1))
+                .toList();
+        List<String[]> life = samples.stream()
+                .filter(sample -> sample[0].equals(samples.get(0)[0]))
+                .toList();
+        if (life.size() < LEAST_SAMPLES) {
+            findings.add(member + " has too few footprints", life.size());
+            return;
+        }
+        for (int i = 0; i < RESOURCES.size(); i++) {
+            int column = i + 1;
+            List<Long> troughs = troughs(life.stream().map(sample -> Long.valueOf(sample[column])));
+            Resource resource = RESOURCES.get(i);
+            Findings.say(member + ", " + resource.name() + ": " + troughs);
+            findings.require(
+                    troughs.get(2) <= troughs.get(1) + resource.slack(), member + " leaks " + resource.name(), troughs);
+        }
+    }
+
+    private static List<Long> troughs(Stream<Long> samples) {
+        List<Long> all = samples.toList();
+        return IntStream.range(0, 3)
+                .mapToObj(third -> Collections.min(all.subList(third * all.size() / 3, (third + 1) * all.size() / 3)))
+                .toList();
+    }
+}
