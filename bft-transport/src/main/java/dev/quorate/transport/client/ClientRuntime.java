@@ -256,12 +256,7 @@ public final class ClientRuntime implements BftClient {
 
     private CompletableFuture<byte[]> start(
             byte[] operation, boolean isOrdered, BiConsumer<Bytes, CompletableFuture<byte[]>> invocation) {
-        int maxOperationBytes = session.cluster().limits().get(Limit.MAX_OPERATION_BYTES);
-        if (operation.length > maxOperationBytes) {
-            throw new IllegalArgumentException(
-                    "an operation of " + operation.length + " bytes exceeds the limit maxOperationBytes, "
-                            + maxOperationBytes + ": split it, or raise the limit");
-        }
+        session.cluster().limits().requireOperationFits(operation.length);
         Optional<Refusal> refusal = session.refusal();
         if (refusal.isPresent() && isOrdered && !calls.hasEnded()) {
             return refuse(refusal.get());

@@ -206,6 +206,9 @@ function showChanges(cluster) {
   for (const r of cluster.replicas) {
     const was = before(r);
     if (was && was.health !== r.health) event(`replica ${r.number}: ${words(was.health)} → ${words(r.health)}`);
+    if (r.conditions.includes('liar') && !was?.conditions.includes('liar')) event(`replica ${r.number} gives a false answer, and is outvoted`);
+    if (!r.conditions.includes('liar') && was?.conditions.includes('liar') && r.health === 'ready') event(`replica ${r.number} gives true answers again`);
+    if (r.caught && !was?.caught) event(`replica ${r.number} is accused by its peers`);
     if (r.leads && !was?.leads) event(`replica ${r.number} is the primary`);
   }
   if (stateOf(last.cluster) !== stateOf(cluster)) event('the cluster is ' + stateOf(cluster));

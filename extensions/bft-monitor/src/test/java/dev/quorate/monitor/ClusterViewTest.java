@@ -3,6 +3,7 @@ package dev.quorate.monitor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ReplicaHealth;
+import dev.quorate.testing.Document;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,7 +37,8 @@ class ClusterViewTest {
         Locale usual = Locale.getDefault();
         Locale.setDefault(Locale.forLanguageTag("ar-EG"));
         try {
-            Tree replica = Tree.parse(view.json()).at("replicas").elements().get(3);
+            Document replica =
+                    Document.parse(view.json()).at("replicas").elements().get(3);
             assertThat(replica.at("executed").value()).isEqualTo(100_100);
             assertThat(replica.at("address").text()).isEqualTo("127.0.0.1:7003");
             assertThat(replica.at("conditions").value()).isEqualTo(List.of(AWKWARD));

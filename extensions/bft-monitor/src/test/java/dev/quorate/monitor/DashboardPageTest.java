@@ -2,17 +2,16 @@ package dev.quorate.monitor;
 
 import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.monitor.Dashboard.Action;
+import dev.quorate.testing.Browser;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -42,9 +41,8 @@ class DashboardPageTest {
 
     @BeforeEach
     void openThePage() throws IOException, InterruptedException {
-        assumeTrue(Files.isExecutable(Browser.PROGRAM), "there is no Chromium");
-        cluster = new ScriptedCluster(dir.resolve("cluster"));
         browser = new Browser(dir.resolve("browser"));
+        cluster = new ScriptedCluster(dir.resolve("cluster"));
         dashboard = Dashboard.start(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 cluster,

@@ -10,6 +10,7 @@ import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.replica.ReplicaCommand;
 import dev.quorate.sample.kv.KeyValueStore;
+import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.sample.kv.cli.shared.KvProgram;
 import dev.quorate.usig.UsigStateException;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Option;
         })
 final class KvReplicaCommand extends ReplicaCommand {
     /** Whoever started this process is gone at the end of its input. */
-    @Option(names = "--until-end-of-input", hidden = true)
+    @Option(names = ReplicaProcess.UNTIL_END_OF_INPUT, hidden = true)
     private boolean untilEndOfInput;
 
     @Override

@@ -56,9 +56,15 @@ class ProcessTest {
     void theDemoSucceedsAndLeavesNothing(Protocol protocol) throws Exception {
         Cli.Ended demo = Cli.runProcess("demo", "--protocol", protocol.configName());
         int replicas = ProtocolName.smallestCluster(protocol);
+        String liar = "replica " + (replicas - 1);
         assertThat(demo.out())
                 .contains("It tolerates 1 faulty replica")
-                .contains("replica " + (replicas - 1) + " is dead.")
+                .contains("replica 0 answers 100\n", liar + " answers 1000000")
+                .contains("The client accepts 100, and names the liar: " + liar + ".")
+                .contains(liar + " has stored 1000000")
+                .containsPattern("its state has the digest (\\w+), but the quorum's has (?!\\1)")
+                .containsPattern(liar + " has fetched [1-9]\\d* bytes of the true state, and has stored 100 again")
+                .contains(liar + " is dead.")
                 .contains("It has caught up")
                 .contains("replica 0 is dead.")
                 .containsPattern("All \\d+ keys have the value that was written last.")

@@ -2,6 +2,7 @@ package dev.quorate.sample.kv.cli.demo;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.InvocationException;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.quorum.QuorumSystem;
@@ -11,29 +12,43 @@ import dev.quorate.operator.cli.Seconds;
 import dev.quorate.operator.cli.StatusProbe;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.sample.kv.KvClient;
+import dev.quorate.sample.kv.cli.demo.TamperedReplica.Order;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
+import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import dev.quorate.sample.kv.cli.shared.KvProgram;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
 
 /** The story that {@code kv demo} tells. */
 final class Demo {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final int WRITES = 150;
+    private static final Duration GLANCE = Duration.ofMillis(500);
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final int WRITES = 100;
+    private static final int WRITES_BETWEEN_GLANCES = 4;
+    private static final Pattern DIVERGENCE =
+            Pattern.compile("diverged at s=(\\d+): its state is (\\w+), .* had (\\w+)");
 
     /** With TPMs, each write waits for dozens of their commands. */
     private static final int WRITES_WITH_TPMS = 30;
+
+    private interface Condition {
+        boolean holds() throws IOException, InterruptedException;
+    }
 
     private final LocalCluster cluster;
     private final ClusterConfig config;
@@ -63,12 +78,13 @@ final class Demo {
         say("It tolerates %d faulty replica: %s.", config.f(), faults);
         step("1. Keys and configuration are in %s", cluster.folder().path());
         try (KvClient kv = KvClient.connect(config, cluster.folder().files().clientIdentity(config, 0))) {
-            ReplicaId primary = startReplicas(kv.bft());
+            ReplicaId liar = new ReplicaId(config.n() - 1);
+            startReplicas(kv.bft(), liar);
             writeAndRead(kv);
-            ReplicaId backup = lastBackup(primary);
-            killBackupDuringWrites(kv, backup, primary);
-            restart(kv, backup);
-            killPrimaryDuringWrites(kv, primary);
+            String truth = lie(kv, liar);
+            alterState(kv, liar, truth);
+            killLiarDuringWrites(kv, liar);
+            killPrimaryDuringWrites(kv, restart(kv, liar));
             checkAll(kv);
         }
         cluster.close();
@@ -76,23 +92,28 @@ final class Demo {
         say("To run a cluster yourself: %s init my-cluster", KvProgram.COMMAND);
     }
 
-    private ReplicaId startReplicas(BftClient client) throws IOException, InterruptedException {
+    private void startReplicas(BftClient client, ReplicaId liar) throws IOException, InterruptedException {
         step("2. Starting %d replicas, each in its own process", config.n());
         long start = System.nanoTime();
-        cluster.start();
+        cluster.setProgram(TamperedReplica.class.getName(), Balance.REPLICA_OPTIONS);
+        cluster.start(liar);
+        cluster.setProgram(ReplicaProcess.KV_MAIN, Balance.REPLICA_OPTIONS);
+        for (int id = 0; id < liar.value(); id++) {
+            cluster.start(new ReplicaId(id));
+        }
         SortedMap<ReplicaId, ReplicaStatus> answers = cluster.awaitReady(client);
         ReplicaId primary = answers.get(answers.firstKey()).primary();
         for (ClusterConfig.ReplicaInfo replica : config.replicas()) {
             detail(
-                    "%s  %s:%d  pid %-7d %s",
+                    "%s  %s:%d  pid %-7d %s%s",
                     replica.id(),
                     replica.host(),
                     replica.port(),
                     cluster.replica(replica.id()).pid(),
-                    replica.id().equals(primary) ? "primary: proposes the order of the requests" : "backup");
+                    replica.id().equals(primary) ? "primary: proposes the order of the requests" : "backup",
+                    replica.id().equals(liar) ? "; its owner has tampered with its code" : "");
         }
         detail("All are connected to each other, %s after the start.", Seconds.show(since(start)));
-        return primary;
     }
 
     private void writeAndRead(KvClient kv) throws InterruptedException {
@@ -108,24 +129,98 @@ final class Demo {
         detail("%d reads:  %s", reads.getTotalCount(), show(reads));
     }
 
-    private ReplicaId lastBackup(ReplicaId primary) {
-        return config.replicas().stream()
-                .map(ClusterConfig.ReplicaInfo::id)
-                .filter(id -> !id.equals(primary))
-                .reduce((first, last) -> last)
-                .orElseThrow();
+    /** Returns the balance that the client has accepted. */
+    private String lie(KvClient kv, ReplicaId liar) throws IOException, InterruptedException {
+        step("4. The owner of %s makes it lie about Alice's balance", liar);
+        Balance balance = new Balance(kv);
+        KvClient.await(balance.open(), TIMEOUT);
+        Order.LIE.giveTo(cluster.replica(liar));
+        // Its false reply may arrive after the true ones, which the client does not wait for.
+        await("the client to notice the lie", () -> {
+            KvClient.await(balance.accepted(), TIMEOUT);
+            return !kv.bft().contradicted().isEmpty();
+        });
+        for (ClusterConfig.ReplicaInfo replica : config.replicas()) {
+            detail("%s answers %s", replica.id(), KvClient.await(balance.accordingTo(replica.id()), TIMEOUT));
+        }
+        String accepted = KvClient.await(balance.accepted(), TIMEOUT);
+        detail(
+                "The client accepts %s, and names the liar: %s.",
+                accepted, names(kv.bft().contradicted()));
+        Order.TELL_THE_TRUTH.giveTo(cluster.replica(liar));
+        await(liar + " to stop lying", () -> answerOf(kv, liar).equals(Optional.of(accepted)));
+        return accepted;
     }
 
-    private void killBackupDuringWrites(KvClient kv, ReplicaId backup, ReplicaId primary) throws InterruptedException {
-        step("4. Killing %s, a backup (SIGKILL), while the client writes", backup);
-        Histogram writes = writeAndKill(kv, backup);
+    private void alterState(KvClient kv, ReplicaId liar, String truth) throws IOException, InterruptedException {
+        step("5. The owner alters the state that %s has stored", liar);
+        String[] stored = {truth};
+        // Again if a checkpoint is so near that the repair comes before the glance.
+        await(liar + " to alter its state", () -> {
+            Order.ALTER_THE_STATE.giveTo(cluster.replica(liar));
+            writeAFew(kv);
+            stored[0] = answerOf(kv, liar).orElse(truth);
+            return !stored[0].equals(truth);
+        });
+        detail("%s has stored %s", liar, stored[0]);
+        await(liar + " to be repaired", () -> {
+            writeAFew(kv);
+            return answerOf(kv, liar).equals(Optional.of(truth));
+        });
+        Matcher divergence = DIVERGENCE.matcher(cluster.replica(liar).output());
+        if (divergence.find()) {
+            detail(
+                    "At the checkpoint %s, its state has the digest %s, but the quorum's has %s.",
+                    divergence.group(1), divergence.group(2), divergence.group(3));
+        }
+        ReplicaStatus repaired = cluster.awaitReady(kv.bft()).get(liar);
+        detail(
+                "%s has fetched %d bytes of the true state, and has stored %s again.",
+                liar, repaired.map().orElseThrow().fetchedBytes(), truth);
+    }
+
+    /** Empty while the replica repairs its state. */
+    private static Optional<String> answerOf(KvClient kv, ReplicaId replica) throws InterruptedException {
+        try {
+            return Optional.of(KvClient.await(new Balance(kv).accordingTo(replica), GLANCE));
+        } catch (InvocationException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static String names(List<ReplicaId> replicas) {
+        return replicas.stream().map(ReplicaId::toString).collect(Collectors.joining(", "));
+    }
+
+    private void writeAFew(KvClient kv) throws InterruptedException {
+        for (int i = 0; i < WRITES_BETWEEN_GLANCES; i++) {
+            write(kv, latencies());
+        }
+    }
+
+    private void await(String what, Condition condition) throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        while (!condition.holds()) {
+            cluster.requireAlive();
+            if (since(start).compareTo(PATIENCE) > 0) {
+                throw CliException.failure("waited " + Seconds.show(PATIENCE) + " for " + what);
+            }
+        }
+    }
+
+    private void killLiarDuringWrites(KvClient kv, ReplicaId liar) throws InterruptedException {
+        step("6. Killing %s (SIGKILL) while the client writes", liar);
+        Histogram writes = writeAndKill(kv, liar);
         int quorum = QuorumSystem.of(config.protocol(), config.n()).certificate();
         detail("%d writes: %s", writes.getTotalCount(), show(writes));
-        detail("None failed: a quorum has %d replicas, %d are left, and %s still leads.", quorum, quorum, primary);
+        detail("None failed: a quorum has %d replicas, and %d are left.", quorum, config.n() - 1);
     }
 
-    private void restart(KvClient kv, ReplicaId backup) throws IOException, InterruptedException {
-        step("5. Starting %s again: it loads its store, and fetches what it missed from its peers", backup);
+    /** Returns the primary. */
+    private ReplicaId restart(KvClient kv, ReplicaId backup) throws IOException, InterruptedException {
+        step(
+                "7. Starting %s with the genuine code: it loads its store, and fetches what it missed from its peers",
+                backup);
         long start = System.nanoTime();
         cluster.start(backup);
         Histogram writes = latencies();
@@ -133,6 +228,7 @@ final class Demo {
             write(kv, writes);
         }
         detail("It has caught up, %s after its start.", Seconds.show(since(start)));
+        return cluster.awaitReady(kv.bft()).get(backup).primary();
     }
 
     private static boolean hasCaughtUp(SortedMap<ReplicaId, ReplicaStatus> answers, ReplicaId replica) {
@@ -142,7 +238,7 @@ final class Demo {
     }
 
     private void killPrimaryDuringWrites(KvClient kv, ReplicaId primary) throws InterruptedException {
-        step("6. Killing %s, the primary (SIGKILL), while the client writes", primary);
+        step("8. Killing %s, the primary (SIGKILL), while the client writes", primary);
         Histogram writes = writeAndKill(kv, primary);
         detail("%d writes: %s", writes.getTotalCount(), show(writes));
         detail("None failed: the others noticed, agreed on a new primary, and continued where the old one stopped.");
@@ -162,15 +258,14 @@ final class Demo {
     }
 
     private void checkAll(KvClient kv) throws InterruptedException {
-        step("7. Checking that every acknowledged write is there");
+        step("9. Checking that every acknowledged write is there");
         Map<Bytes, CompletableFuture<Optional<Bytes>>> answers = new LinkedHashMap<>();
         acknowledged.keySet().forEach(key -> answers.put(key, kv.get(key)));
         for (Map.Entry<Bytes, CompletableFuture<Optional<Bytes>>> answer : answers.entrySet()) {
             requireAcknowledged(answer.getKey(), KvClient.await(answer.getValue(), TIMEOUT));
         }
         detail("All %d keys have the value that was written last.", acknowledged.size());
-        Collection<ReplicaStatus> left =
-                StatusProbe.ask(kv.bft(), Duration.ofMillis(500)).values();
+        Collection<ReplicaStatus> left = StatusProbe.ask(kv.bft(), GLANCE).values();
         left.forEach(status -> detail(
                 "%s: %s, executed up to position %d",
                 status.replica(), status.view(), status.executed().value()));
@@ -178,8 +273,8 @@ final class Demo {
 
     private void write(KvClient kv, Histogram latencies) throws InterruptedException {
         int number = acknowledged.size();
-        Bytes key = text("key-" + number);
-        Bytes value = text("value-" + number);
+        Bytes key = Balance.text("key-" + number);
+        Bytes value = Balance.text("value-" + number);
         long start = System.nanoTime();
         KvClient.await(kv.put(key, value), TIMEOUT);
         record(latencies, start);
@@ -199,10 +294,6 @@ final class Demo {
         if (!value.equals(Optional.of(acknowledged.get(key)))) {
             throw CliException.failure("an acknowledged write is lost: " + Text.escape(key));
         }
-    }
-
-    private static Bytes text(String text) {
-        return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
     private static Histogram latencies() {

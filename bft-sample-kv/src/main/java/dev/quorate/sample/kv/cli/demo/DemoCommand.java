@@ -17,9 +17,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "demo",
         description = {
-            "Watch a cluster keep working while a backup and then the primary are killed. Runs four replica"
+            "Watch a cluster outvote a replica that lies, repair its altered state, and survive a killed primary. Runs four replica"
                     + " processes on this machine (three with minbft) and a client, then checks that no write was lost.",
-            "Takes a few seconds, and leaves nothing behind."
+            "Takes half a minute, and leaves nothing behind."
         })
 public final class DemoCommand implements Callable<Integer> {
     @Spec

@@ -2,6 +2,7 @@ package dev.quorate.sample.kv.cli.demo;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.monitor.Dashboard.Action;
+import dev.quorate.sample.kv.cli.demo.TamperedReplica.Order;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import dev.quorate.sample.kv.cli.local.Wiring;
@@ -20,6 +21,11 @@ final class Faults {
     private final Wiring wiring;
     /** By process, because a replica that is killed and started again is no longer paused. */
     private final Set<ReplicaProcess> paused = ConcurrentHashMap.newKeySet();
+
+    private final Set<ReplicaProcess> lying = ConcurrentHashMap.newKeySet();
+
+    /** The replicas whose last answer differed from the accepted balance. */
+    private final Set<ReplicaId> liars = ConcurrentHashMap.newKeySet();
 
     private volatile boolean isEnabled;
 
@@ -41,7 +47,20 @@ final class Faults {
                 button("pause", id -> pause(id, true), id -> runs(id) && !isPaused(id)),
                 button("resume", id -> pause(id, false), this::isPaused),
                 button("isolate", id -> wiring.isolate(id, true), id -> !wiring.isIsolated(id)),
-                button("reconnect", id -> wiring.isolate(id, false), wiring::isIsolated));
+                button("reconnect", id -> wiring.isolate(id, false), wiring::isIsolated),
+                button("lie", id -> order(id, Order.LIE), id -> obeys(id) && !isLying(id)),
+                button("reform", id -> order(id, Order.TELL_THE_TRUTH), id -> obeys(id) && isLying(id)),
+                // Replicas cannot repair a state without a quorum that has the true one.
+                button("corrupt", id -> order(id, Order.ALTER_THE_STATE), id -> obeys(id) && liars.isEmpty()));
+    }
+
+    /** Notes whether a replica's answer differed from the accepted one. */
+    void onAnswer(ReplicaId id, boolean isFalse) {
+        if (isFalse) {
+            liars.add(id);
+        } else {
+            liars.remove(id);
+        }
     }
 
     private Action button(String name, Consumer<ReplicaId> act, Predicate<ReplicaId> applies) {
@@ -52,6 +71,9 @@ final class Faults {
         List<String> conditions = new ArrayList<>();
         if (cluster.replica(id) != null && !runs(id)) {
             conditions.add("killed");
+        }
+        if (runs(id) && liars.contains(id)) {
+            conditions.add("liar");
         }
         if (isPaused(id)) {
             conditions.add("paused");
@@ -69,6 +91,28 @@ final class Faults {
 
     private boolean isPaused(ReplicaId id) {
         return runs(id) && paused.contains(cluster.replica(id));
+    }
+
+    private boolean obeys(ReplicaId id) {
+        return runs(id) && !isPaused(id);
+    }
+
+    private boolean isLying(ReplicaId id) {
+        return lying.contains(cluster.replica(id));
+    }
+
+    private synchronized void order(ReplicaId id, Order order) {
+        ReplicaProcess process = cluster.replica(id);
+        try {
+            order.giveTo(process);
+        } catch (IOException e) {
+            throw new IllegalStateException(id + " is not running", e);
+        }
+        if (order == Order.LIE) {
+            lying.add(process);
+        } else if (order == Order.TELL_THE_TRUTH) {
+            lying.remove(process);
+        }
     }
 
     private synchronized void pause(ReplicaId id, boolean isPaused) {

@@ -1,7 +1,7 @@
 package dev.quorate.sample.kv.cli.demo;
 
 import dev.quorate.core.BftClient;
-import dev.quorate.crypto.Bytes;
+import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.monitor.Dashboard;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.HttpAddress;
@@ -15,7 +15,6 @@ import dev.quorate.sample.kv.cli.local.Wiring;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
@@ -28,13 +27,14 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "play",
         description = {
-            "Kill, pause, isolate and restart replicas from a web page, and watch the cluster react.",
+            "Kill, pause and isolate replicas from a web page, make them lie or corrupt their state, and watch the cluster react.",
             "Runs a cluster of processes on this machine, and a client that"
                     + " writes continuously, until Ctrl-C. Leaves nothing behind."
         })
 public final class PlayCommand implements Callable<Integer> {
     private static final long PAUSE_MILLIS = 10;
     private static final int KEYS = 1000;
+    private static final int WRITES_BETWEEN_QUESTIONS = 8;
 
     @Spec
     private CommandSpec spec;
@@ -69,33 +69,44 @@ public final class PlayCommand implements Callable<Integer> {
         try (Dashboard dashboard = Dashboard.start(address, watcher, faults.actions(), faults::conditions)) {
             Progress progress = new Progress(spec);
             progress.say("starting " + cluster.config().n() + " replicas");
+            cluster.setProgram(TamperedReplica.class.getName(), Balance.REPLICA_OPTIONS);
             cluster.config().replicas().forEach(replica -> faults.start(replica.id()));
             cluster.awaitReady(watcher);
-            faults.enable();
-            progress.end();
-            spec.commandLine()
-                    .getOut()
-                    .println("Open " + HttpAddress.url(dashboard.address()) + " and press the buttons");
-            write(cluster);
-        }
-    }
-
-    /** One write after the other, whatever becomes of it. */
-    private static void write(LocalCluster cluster) throws IOException, InterruptedException {
-        try (KvClient kv =
-                KvClient.connect(cluster.config(), cluster.folder().files().clientIdentity(cluster.config(), 0))) {
-            for (long i = 0; ; i++) {
-                try {
-                    kv.put(text("key-" + i % KEYS), text("value-" + i)).join();
-                } catch (CompletionException e) {
-                    // Too many replicas are down: that is what this is for.
-                }
-                Thread.sleep(PAUSE_MILLIS);
+            try (KvClient kv = cluster.folder().connect(cluster.config(), 0)) {
+                new Balance(kv).open().join();
+                faults.enable();
+                progress.end();
+                spec.commandLine()
+                        .getOut()
+                        .println("Open " + HttpAddress.url(dashboard.address()) + " and press the buttons");
+                write(kv, faults);
             }
         }
     }
 
-    private static Bytes text(String text) {
-        return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
+    /** One write after the other, whatever becomes of it. */
+    private static void write(KvClient kv, Faults faults) throws InterruptedException {
+        for (long i = 0; ; i++) {
+            try {
+                kv.put(Balance.text("key-" + i % KEYS), Balance.text("value-" + i))
+                        .join();
+                if (i % WRITES_BETWEEN_QUESTIONS == 0) {
+                    compareAnswers(kv, faults);
+                }
+            } catch (CompletionException e) {
+                // Too many replicas are down: that is what this is for.
+            }
+            Thread.sleep(PAUSE_MILLIS);
+        }
+    }
+
+    /** Does not wait for single replicas, which may be down. */
+    private static void compareAnswers(KvClient kv, Faults faults) {
+        Balance balance = new Balance(kv);
+        String accepted = balance.accepted().join();
+        for (ReplicaInfo replica : kv.bft().cluster().replicas()) {
+            var unused = balance.accordingTo(replica.id())
+                    .thenAccept(answer -> faults.onAnswer(replica.id(), !answer.equals(accepted)));
+        }
     }
 }

@@ -28,9 +28,14 @@ import java.util.stream.Stream;
 /** A replica in a process of its own, which ends when this process ends, however that may be. */
 public final class ReplicaProcess {
     record Program(String mainClass, List<String> options) {
-        /** Named, not referenced: the commands depend on this package, not the reverse. */
-        static final Program KV = new Program("dev.quorate.sample.kv.cli.Main", List.of());
+        static final Program KV = new Program(KV_MAIN, List.of());
     }
+
+    /** Named, not referenced: the commands depend on this package, not the reverse. */
+    public static final String KV_MAIN = "dev.quorate.sample.kv.cli.Main";
+
+    /** The option that tells a replica to end with the process that has started it. */
+    public static final String UNTIL_END_OF_INPUT = "--until-end-of-input";
 
     private static final long KILL_SECONDS = 10;
     private static final int ANSWER_MILLIS = 5_000;
@@ -100,8 +105,7 @@ public final class ReplicaProcess {
         command.addAll(plan.javaOptions());
         command.addAll(LOGGING);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), program.mainClass()));
-        command.addAll(
-                List.of("replica", folder.path().toString(), String.valueOf(id.value()), "--until-end-of-input"));
+        command.addAll(List.of("replica", folder.path().toString(), String.valueOf(id.value()), UNTIL_END_OF_INPUT));
         command.addAll(List.of("--durability", DurabilityName.nameOf(plan.durability())));
         if (plan.hasProbes()) {
             command.addAll(List.of("--http", "0"));
@@ -194,6 +198,12 @@ public final class ReplicaProcess {
         List<String> lines = Files.readAllLines(log);
         String last = lines.isEmpty() ? "" : ": " + lines.get(lines.size() - 1);
         throw CliException.failure(id + " has ended with exit code " + exitCode() + last);
+    }
+
+    /** Writes to its standard input, which {@code kv replica} ignores. */
+    public void writeLine(String line) throws IOException {
+        process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+        process.getOutputStream().flush();
     }
 
     /** Kills it at once (SIGKILL), without a chance to say goodbye. */

@@ -1,6 +1,7 @@
-package dev.quorate.monitor;
+package dev.quorate.testing;
 
 import static dev.quorate.testing.Patience.eventually;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.URI;
@@ -15,17 +16,19 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Collectors;
 
 /** A headless Chromium with one page, driven through its DevTools protocol. */
-final class Browser implements AutoCloseable {
-    static final Path PROGRAM = Path.of("/usr/bin/chromium");
+public final class Browser implements AutoCloseable {
+    private static final Path PROGRAM = Path.of("/usr/bin/chromium");
 
     private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
     private final Process process;
     private WebSocket socket;
 
-    /** @param profile a folder for the browser's files */
-    Browser(Path profile) throws IOException {
+    /** Keeps its files in the folder {@code profile}. Skips the test if Chromium is not installed. */
+    public Browser(Path profile) throws IOException {
+        assumeTrue(Files.isExecutable(PROGRAM), "there is no Chromium");
         ProcessBuilder builder = new ProcessBuilder(
                         PROGRAM.toString(),
                         "--headless",
@@ -54,7 +57,7 @@ final class Browser implements AutoCloseable {
         String port = Files.readAllLines(profile.resolve("DevToolsActivePort")).get(0);
         HttpRequest list = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/json"))
                 .build();
-        return Tree.parse(http.send(list, BodyHandlers.ofString()).body()).elements().stream()
+        return Document.parse(http.send(list, BodyHandlers.ofString()).body()).elements().stream()
                 .filter(target -> target.at("type").text().equals("page"))
                 .map(target -> URI.create(target.at("webSocketDebuggerUrl").text()))
                 .findFirst()
@@ -77,33 +80,34 @@ final class Browser implements AutoCloseable {
     }
 
     /** Calls a method of the protocol, and returns its result. No events are enabled, so the next message is the answer. */
-    Tree call(String method, Map<String, Object> parameters) throws InterruptedException {
-        Json named = new Json();
-        parameters.forEach(named::with);
-        socket.sendText(
-                        new Json()
-                                .with("id", 1)
-                                .with("method", method)
-                                .with("params", named)
-                                .toString(),
-                        true)
+    private Document call(String method, Map<String, Object> parameters) throws InterruptedException {
+        socket.sendText(json(Map.of("id", 1, "method", method, "params", parameters)), true)
                 .join();
-        return Tree.parse(answers.take()).at("result");
+        return Document.parse(answers.take()).at("result");
     }
 
-    void open(String url, int width, int height) throws InterruptedException {
+    private static String json(Object value) {
+        if (value instanceof Map<?, ?> members) {
+            return members.entrySet().stream()
+                    .map(member -> json(member.getKey()) + ":" + json(member.getValue()))
+                    .collect(Collectors.joining(",", "{", "}"));
+        }
+        return value instanceof String text ? '"' + text.replaceAll("[\"\\\\]", "\\\\$0") + '"' : value.toString();
+    }
+
+    public void open(String url, int width, int height) throws InterruptedException {
         resize(width, height);
         call("Page.navigate", Map.of("url", url));
     }
 
-    void resize(int width, int height) throws InterruptedException {
+    public void resize(int width, int height) throws InterruptedException {
         call(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", width < 600));
     }
 
     /** The value of a JavaScript expression as text; empty if it fails, as it does before the page has been drawn. */
-    String evaluate(String expression) throws InterruptedException {
+    public String evaluate(String expression) throws InterruptedException {
         String guarded = "try { String(" + expression + ") } catch (e) { '' }";
         return call("Runtime.evaluate", Map.of("expression", guarded))
                 .at("result")
@@ -112,23 +116,30 @@ final class Browser implements AutoCloseable {
     }
 
     /** The visible text of an element. */
-    String text(String selector) throws InterruptedException {
+    public String text(String selector) throws InterruptedException {
         return evaluate("document.querySelector('" + selector + "').innerText");
     }
 
     /** The middle of an element, as x and y. */
-    List<Integer> middle(String selector) throws InterruptedException {
+    public List<Integer> middle(String selector) throws InterruptedException {
         String box = "document.querySelector('" + selector + "').getBoundingClientRect()";
         return List.of(
                 Integer.valueOf(evaluate("Math.round(" + box + ".x + " + box + ".width / 2)")),
                 Integer.valueOf(evaluate("Math.round(" + box + ".y + " + box + ".height / 2)")));
     }
 
-    /** @param type {@code mousePressed} or {@code mouseReleased} */
-    void mouse(String type, List<Integer> at) throws InterruptedException {
+    /** Sends an event of the type {@code mousePressed} or {@code mouseReleased}. */
+    public void mouse(String type, List<Integer> at) throws InterruptedException {
         call(
                 "Input.dispatchMouseEvent",
                 Map.of("type", type, "x", at.get(0), "y", at.get(1), "button", "left", "clickCount", 1));
+    }
+
+    public void click(String selector) throws InterruptedException {
+        evaluate("document.querySelector('" + selector + "').scrollIntoView()");
+        List<Integer> at = middle(selector);
+        mouse("mousePressed", at);
+        mouse("mouseReleased", at);
     }
 
     @Override

@@ -1,0 +1,98 @@
+package dev.quorate.sample.kv.cli.demo;
+
+import dev.quorate.core.Operation;
+import dev.quorate.core.ReadResult;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.wrapper.ForwardingService;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.operator.OperatorCommand;
+import dev.quorate.sample.kv.KvOperation;
+import dev.quorate.sample.kv.KvResult;
+import dev.quorate.sample.kv.OperationFormat;
+import dev.quorate.sample.kv.ResultFormat;
+import dev.quorate.sample.kv.cli.local.ReplicaProcess;
+import dev.quorate.sample.kv.cli.shared.KvFolder;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+
+/**
+ * The program of a replica whose owner has tampered with its code, and falsifies the {@link Balance} on demand. It takes its
+ * orders from its standard input. It is separate from {@code kv replica}, so that nothing can make an ordinary replica lie.
+ */
+public final class TamperedReplica extends ForwardingService {
+    enum Order {
+        LIE,
+        TELL_THE_TRUTH,
+        /** Overwrites the stored balance during the next request. */
+        ALTER_THE_STATE;
+
+        void giveTo(ReplicaProcess replica) throws IOException {
+            replica.writeLine(name());
+        }
+    }
+
+    private static final Bytes FALSE_BALANCE = Balance.text("1000000");
+    private static final Bytes QUESTION = Bytes.wrap(OperationFormat.encode(new KvOperation.Get(Balance.KEY)));
+    private static final Bytes LIE = Bytes.wrap(ResultFormat.encode(new KvResult.Value(Optional.of(FALSE_BALANCE))));
+    private static final Bytes FORGERY =
+            Bytes.wrap(OperationFormat.encode(new KvOperation.Put(Balance.KEY, FALSE_BALANCE)));
+
+    private final AtomicBoolean mustAlter = new AtomicBoolean();
+    private volatile boolean lies;
+
+    private TamperedReplica(ReplicatedService store) {
+        super(store);
+    }
+
+    /** Takes the arguments that {@link ReplicaProcess} gives to {@code kv}. */
+    public static void main(String[] args) throws IOException {
+        TamperedReplica tampered = new TamperedReplica(new KvFolder(Path.of(args[1])).store());
+        Thread orders = new Thread(tampered::obeyUntilEndOfInput, "orders");
+        orders.setDaemon(true);
+        orders.start();
+        String[] others = Stream.of(args)
+                .filter(word -> !word.equals(ReplicaProcess.UNTIL_END_OF_INPUT))
+                .toArray(String[]::new);
+        System.exit(OperatorCommand.execute("tampered-kv", () -> tampered, others));
+    }
+
+    private void obeyUntilEndOfInput() {
+        try (BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
+            for (String line = in.readLine(); line != null; line = in.readLine()) {
+                switch (Order.valueOf(line)) {
+                    case LIE -> lies = true;
+                    case TELL_THE_TRUTH -> lies = false;
+                    case ALTER_THE_STATE -> mustAlter.set(true);
+                }
+            }
+        } catch (IOException e) {
+            // Whoever started this process is gone all the same.
+        }
+        Runtime.getRuntime().halt(0);
+    }
+
+    @Override
+    public byte[] execute(Operation operation) throws Exception {
+        if (mustAlter.getAndSet(false)) {
+            super.execute(new Operation(operation.client(), operation.sequenceNumber(), FORGERY)
+                    .withRules(operation.rules()));
+        }
+        return liesTo(operation) ? LIE.toArray() : super.execute(operation);
+    }
+
+    @Override
+    public ReadResult read(Operation operation) throws Exception {
+        ReadResult truth = super.read(operation);
+        return liesTo(operation) ? ReadResult.of(LIE.toArray(), operation.sequenceNumber()) : truth;
+    }
+
+    private boolean liesTo(Operation operation) {
+        return lies && operation.bytes().equals(QUESTION);
+    }
+}
