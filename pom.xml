@@ -571,9 +571,7 @@
               <execution>
                 <id>javadoc</id>
                 <phase>package</phase>
-                <configuration>
-                  <failOnError>true</failOnError>
-                </configuration>
+                <goals><goal>jar</goal></goals>
               </execution>
             </executions>
           </plugin>
@@ -624,7 +622,6 @@
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
-              <failOnError>true</failOnError>
               <!-- A source path without sources makes javadoc read internal records from class files. Their sources crash Java 17's. -->
               <additionalOptions>-sourcepath .</additionalOptions>
               <use>false</use>
@@ -720,7 +717,7 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- Editors show the sources and the documentation of what is installed. -->
+      <!-- Editors show the documentation of what is installed from its sources. Only a release and the site run javadoc. -->
       <plugin>
         <artifactId>maven-source-plugin</artifactId>
         <version>3.3.1</version>
@@ -737,8 +734,6 @@
         <configuration>
           <quiet>true</quiet>
           <doclint>none</doclint>
-          <!-- A crash of javadoc must not keep users from installing. It still fails a release. -->
-          <failOnError>false</failOnError>
           <!-- On the module path, an automatic module does not see all of the JDK. -->
           <legacyMode>true</legacyMode>
           <notimestamp>true</notimestamp>
@@ -780,28 +775,6 @@
             <include>dev/quorate/usig/tpm/*.java</include>
           </sourceFileIncludes>
         </configuration>
-        <executions>
-          <execution>
-            <id>javadoc</id>
-            <phase>install</phase>
-            <goals><goal>jar</goal></goals>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- Declared after the javadoc plugin, so that its jar is installed, too. "mvn verify" makes no such jar. -->
-      <plugin>
-        <artifactId>maven-install-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-install</id>
-            <phase>none</phase>
-          </execution>
-          <execution>
-            <id>install</id>
-            <phase>install</phase>
-            <goals><goal>install</goal></goals>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>

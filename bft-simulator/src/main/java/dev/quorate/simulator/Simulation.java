@@ -64,7 +64,7 @@ import org.slf4j.LoggerFactory;
  * simulation.requireHolds(100);
  * }</pre>
  *
- * <p>The calls to your own service are then replayed, past its pending deadlines, in child JVMs with another locale, time zone,
+ * <p>The calls to your own service are then replayed, past its pending deadlines, in child JVMs with another clock, locale, time zone,
  * charset, environment and hash order. Any difference fails the run. The children get a deep copy of the service's factory; if
  * that fails, the {@link #remarks} say so.
  *
@@ -489,32 +489,36 @@ public final class Simulation {
     private SimulationResult result(World world, RunPlan plan, List<Checker> checkers) {
         List<String> undecided = new ArrayList<>();
         checkers.forEach(checker -> undecided.addAll(checker.undecided()));
+        Optional<ReplayChecker> replay = checkers.stream()
+                .filter(ReplayChecker.class::isInstance)
+                .map(ReplayChecker.class::cast)
+                .findFirst();
+        Optional<Violation> violation = world.violation().map(found -> explained(found, replay));
+        boolean showsEvents = violation.isPresent()
+                && replay.filter(ReplayChecker::hasServiceFailed).isEmpty();
         return new SimulationResult(
                 world.seed(),
                 plan,
                 reduction,
-                world.violation().map(violation -> explained(violation, checkers)),
+                violation,
                 undecided,
                 world.coverage(),
                 world.now() / 1e9,
                 world.journal().events(),
                 world.journal().digest(),
-                world.violation().isPresent() ? world.journal().lastInWords() : List.of(),
+                showsEvents ? world.journal().lastInWords() : List.of(),
                 service != Feature.Service.USERS
                         ? command(world.seed(), plan)
                         : words.repeat(world.seed().value()));
     }
 
     /** If the service is to blame, the first operation that it answered wrongly says more than what followed. */
-    private static Violation explained(Violation violation, List<Checker> checkers) {
-        return checkers.stream()
-                .filter(checker -> checker instanceof ReplayChecker)
-                .flatMap(checker -> checker.finish().stream())
+    private static Violation explained(Violation violation, Optional<ReplayChecker> replay) {
+        return replay.flatMap(ReplayChecker::finish)
                 .map(Violation::explanation)
                 .filter(explanation -> !explanation.equals(violation.explanation()))
-                .findFirst()
                 .map(explanation -> new Violation(
-                        violation.invariant(), violation.explanation() + System.lineSeparator() + "  " + explanation))
+                        violation.invariant(), explanation + System.lineSeparator() + "  " + violation.explanation()))
                 .orElse(violation);
     }
 

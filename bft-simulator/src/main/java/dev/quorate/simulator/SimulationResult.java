@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param virtualSeconds the duration in virtual time
  * @param events the number of events
  * @param digest a digest of all events, which is the same for a seed on every machine
- * @param lastEvents descriptions of the last events, oldest first
+ * @param lastEvents descriptions of the last events before a violation, oldest first; empty if the service alone is to blame
  * @param replay the command or call that reproduces the run
  */
 public record SimulationResult(
@@ -67,25 +67,25 @@ public record SimulationResult(
         return this;
     }
 
-    /** Returns a readable report: the plan, the last {@code events} events, any violation, and how to reproduce the run. */
+    /**
+     * Returns a readable report: any violation, the plan, the last {@code events} events, and how to reproduce the run. If the service
+     * alone is to blame, the plan and the events would only distract, and are left out.
+     */
     public String report(int events) {
         StringBuilder text = new StringBuilder();
+        violation.ifPresent(v -> text.append(v.explanation()).append("\n  "));
         text.append("seed ").append(seed).append(": ");
         text.append(violation.map(v -> v.invariant() + " is violated").orElse("every invariant holds"));
-        text.append("\n  the run:\n");
-        plan.words().forEach(line -> text.append("    ").append(line).append('\n'));
+        text.append('\n');
         if (!lastEvents.isEmpty() || holds()) {
+            text.append("  the run:\n");
+            plan.words().forEach(line -> text.append("    ").append(line).append('\n'));
             text.append(String.format(
                     Locale.ROOT, "  the last of %d events in %.3f virtual seconds:%n", this.events, virtualSeconds));
         }
         lastEvents
                 .subList(Math.max(0, lastEvents.size() - events), lastEvents.size())
                 .forEach(line -> text.append("    ").append(line).append('\n'));
-        violation.ifPresent(v -> text.append("  ")
-                .append(v.invariant())
-                .append(": ")
-                .append(v.explanation())
-                .append('\n'));
         return text.append("  to repeat it: ").append(replay).append('\n').toString();
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.benchmark.tpcc;
 
 import dev.quorate.operator.OperatorCommand;
+import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -15,7 +16,7 @@ public final class TpccReplica {
         orphaned.setDaemon(true);
         orphaned.start();
         String[] others = Stream.of(args)
-                .filter(word -> !word.equals("--until-end-of-input"))
+                .filter(word -> !word.equals(ReplicaProcess.UNTIL_END_OF_INPUT))
                 .toArray(String[]::new);
         System.exit(OperatorCommand.execute("tpcc", () -> Wholesaler.service(0), List.of(), others));
     }

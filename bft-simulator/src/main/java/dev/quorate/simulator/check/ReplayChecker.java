@@ -38,6 +38,7 @@ public final class ReplayChecker implements Checker {
 
     private final List<Answer> reads = new ArrayList<>();
     private long events;
+    private boolean hasServiceFailed;
 
     /**
      * What a correct client was told. Events count in the order in which they were observed.
@@ -105,9 +106,15 @@ public final class ReplayChecker implements Checker {
                     .run()
                     .map(explanation -> Invariant.LINEARIZABILITY.violated(explanation));
         } catch (AssertionError e) {
+            hasServiceFailed = true;
             return Optional.of(
                     Invariant.LINEARIZABILITY.violated("The service fails its own check: " + e.getMessage()));
         }
+    }
+
+    /** Whether the service has failed one of its own checks in {@link #finish}, without any replica. */
+    public boolean hasServiceFailed() {
+        return hasServiceFailed;
     }
 
     @Override

@@ -133,6 +133,9 @@ final class ChildReplay {
 
     private void imitateMachine() throws IOException, ReflectiveOperationException {
         boolean isEast = task.machine().isEast();
+        if (task.machine().has(Machine.Trait.CLOCK)) {
+            ClockAgent.requireEffective();
+        }
         if (task.machine().has(Machine.Trait.HOST)) {
             JdkInternals.setLocalHost(InetAddress.getByAddress(
                     isEast ? "east" : "far-west", new byte[] {127, 0, 0, (byte) (isEast ? 2 : 3)}));

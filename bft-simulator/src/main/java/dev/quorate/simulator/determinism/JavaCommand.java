@@ -55,6 +55,9 @@ final class JavaCommand {
                 classPath(own)));
         own.stream().filter(INHERITED_OPTIONS.asMatchPredicate()).forEach(options::add);
         options.addAll(machine.options());
+        if (machine.has(Machine.Trait.CLOCK)) {
+            options.add(ClockAgent.option(directory, machine.isEast()));
+        }
         Files.write(
                 optionFile,
                 options.stream().map(JavaCommand::quoted).toList(),

@@ -50,7 +50,7 @@ record LambdaCode(List<Class<?>> interfaces, Class<?> owner, String name, List<C
         Class<?>[] types = parameters.toArray(new Class<?>[0]);
         MethodHandle target = name.equals(CONSTRUCTOR)
                 ? lookup.unreflectConstructor(owner.getDeclaredConstructor(types))
-                : lookup.unreflect(owner.getDeclaredMethod(name, types));
+                : lookup.unreflect(ClockAgent.providerOf(owner, name).getDeclaredMethod(name, types));
         InvocationHandler handler = (proxy, method, given) -> {
             boolean isInherited = !Modifier.isAbstract(method.getModifiers());
             MethodHandle code = isInherited ? lookup.unreflectSpecial(method, method.getDeclaringClass()) : target;

@@ -20,8 +20,10 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -39,6 +41,7 @@ import java.util.OptionalLong;
  * }</pre>
  */
 public final class JournalReplay implements Closeable {
+    private static final int SHOWN_WHOLE = 80;
     private static final List<String> RESULT_MEMBERS =
             List.of("outcome", "result", "resultBytes", "exception", "reason");
 
@@ -216,8 +219,35 @@ public final class JournalReplay implements Closeable {
         Map<String, Object> before = resultOf(recorded);
         Map<String, Object> now = resultOf(made.get(0).decode(next).content());
         if (!before.equals(now)) {
-            throw stopped(describe(recorded) + " gave " + shown(before) + ", but now gives " + shown(now), thrown);
+            throw stopped(describe(recorded) + contrast("", before, now), thrown);
         }
+    }
+
+    /** Narrows long values down to the first part in which they differ. */
+    private static String contrast(String path, Object before, Object now) {
+        Map<String, Object> parts = partsOf(before);
+        Map<String, Object> others = partsOf(now);
+        if (!parts.isEmpty()
+                && parts.keySet().equals(others.keySet())
+                && shown(before).length() > SHOWN_WHOLE) {
+            String name = parts.keySet().stream()
+                    .filter(each -> !Objects.equals(parts.get(each), others.get(each)))
+                    .findFirst()
+                    .orElseThrow();
+            return contrast(path + name, parts.get(name), others.get(name));
+        }
+        return " gave " + shown(before) + (path.isEmpty() ? "" : " in " + shown(path.substring(1))) + ", but now gives "
+                + shown(now);
+    }
+
+    private static Map<String, Object> partsOf(Object value) {
+        Map<String, Object> parts = new LinkedHashMap<>();
+        if (value instanceof Map<?, ?> members) {
+            members.forEach((name, member) -> parts.put("." + name, member));
+        } else if (value instanceof List<?> elements) {
+            elements.forEach(element -> parts.put("[" + parts.size() + "]", element));
+        }
+        return parts;
     }
 
     private ReplayException stopped(String problem, Throwable cause) {
@@ -238,7 +268,7 @@ public final class JournalReplay implements Closeable {
     }
 
     private static String shown(Object value) {
-        return LogText.of(value.toString());
+        return LogText.of(String.valueOf(value));
     }
 
     /** Closes the export. The client stays open. */

@@ -72,7 +72,10 @@ public final class LocalClient implements BftClient {
 
     /** Creates client 0 of a service. The agreed time stays at 2030-01-01T00:00:00Z until {@link #advance} moves it. */
     public static LocalClient of(ReplicatedService service) {
-        Limits limits = Limits.defaults().with(Limit.MAX_RESULT_BYTES, Limit.MAX_RESULT_BYTES.max());
+        Limits limits = Limits.defaults();
+        for (Limit size : List.of(Limit.MAX_OPERATION_BYTES, Limit.MAX_RESULT_BYTES, Limit.MAX_PREDICTION_BYTES)) {
+            limits = limits.with(size, size.max());
+        }
         for (Limit offAtFirst : List.of(Limit.MAX_PAGE_ENTRIES, Limit.KEYED_CALL_MIB)) {
             limits = limits.with(offAtFirst, CallRules.newest().limits().get(offAtFirst));
         }
@@ -81,7 +84,7 @@ public final class LocalClient implements BftClient {
 
     /**
      * Creates client 0 of a service under a cluster's rules, such as {@link CallRules#newest}. Without rules, calls have no
-     * budget, and results may be up to 64 MiB.
+     * budget, and arguments and results may be as large as in any cluster.
      */
     public static LocalClient of(ReplicatedService service, CallRules rules) {
         return new LocalClient(new LocalHost(service, rules, Optional.empty()), new ClientId(0), false);
@@ -211,20 +214,34 @@ public final class LocalClient implements BftClient {
         waiting.complete(null);
     }
 
+    /**
+     * Returns the traps that the calls so far have met, such as a stored order of keys that differs from their natural order. Each
+     * is also logged once.
+     */
+    public List<String> remarks() {
+        synchronized (host) {
+            return List.copyOf(host.remarks.values());
+        }
+    }
+
     /** Executes an operation. If the service fails, its exception becomes the cause of the {@link InvocationException}. */
     @Override
     public CompletableFuture<byte[]> invoke(byte[] operation) {
-
         CompletableFuture<byte[]> result;
         synchronized (host) {
+            host.rules.limits().requireOperationFits(operation.length);
             fireDueTimers();
             host.position = host.position.plus(1);
-            result = answer(() -> host.service.execute(agree(Bytes.copyOf(operation))));
-            result = result.isCompletedExceptionally() ? result : unlessTooLarge(result.join());
+            result = execute(operation);
             fireDueTimers();
         }
         wakeWatches();
         return result;
+    }
+
+    private CompletableFuture<byte[]> execute(byte[] operation) {
+        CompletableFuture<byte[]> result = answer(() -> host.service.execute(agree(Bytes.copyOf(operation))));
+        return result.isCompletedExceptionally() ? result : unlessTooLarge(result.join());
     }
 
     private CompletableFuture<byte[]> unlessTooLarge(byte[] result) {
@@ -241,6 +258,11 @@ public final class LocalClient implements BftClient {
             return proposed;
         }
         Bytes prediction = Bytes.copyOf(predictor.get().predict(List.of(proposed)));
+        int most = host.rules.limits().get(Limit.MAX_PREDICTION_BYTES);
+        if (prediction.length() > most) {
+            throw new IllegalStateException(
+                    "a prediction of " + prediction.length() + " bytes exceeds the limit maxPredictionBytes, " + most);
+        }
         return operation(operation, prediction);
     }
 
@@ -279,7 +301,8 @@ public final class LocalClient implements BftClient {
         }
         synchronized (host) {
             host.requireOpen();
-            return answer(() -> host.service.execute(agree(Bytes.copyOf(operation))));
+            host.rules.limits().requireOperationFits(operation.length);
+            return execute(operation);
         }
     }
 

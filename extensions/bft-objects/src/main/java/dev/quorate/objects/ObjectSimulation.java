@@ -6,18 +6,19 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.objects.codec.HostileRandom;
-import dev.quorate.objects.codec.LocalSources;
 import dev.quorate.simulator.OperationGenerator;
 import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.check.ServiceWords;
 import dev.quorate.simulator.determinism.ReplaySubject;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -44,10 +45,6 @@ import java.util.stream.Stream;
  * <p>The simulation fails if replicas reach different states or results, if a client's result differs from the unreplicated
  * object's, if a {@link ReadOnly} method changes anything, if an assertion fails, or if a call ends differently in an object that
  * was just restored, or {@linkplain Simulation in another JVM}.
- *
- * <p>Each {@code of} throws an {@link AssertionError} naming any method that reads the machine's clock or
- * randomness. If that method may need the value for a log or a metric, it is only named among the remarks: see
- * {@link LocalEffectsOnly}.
  */
 public final class ObjectSimulation {
     /** One in so many calls may have hostile arguments. */
@@ -155,10 +152,6 @@ public final class ObjectSimulation {
             HostedObjects objects,
             Workload<?> workload,
             OperationGenerator operations) {
-        List<String> warnings = objects.all()
-                .flatMap(object -> LocalSources.in(object.implementation()).stream())
-                .map(ObjectSimulation::warningOrFailure)
-                .toList();
         Set<String> drawn = ConcurrentHashMap.newKeySet();
         OperationGenerator counted = random -> {
             Bytes operation = operations.next(random);
@@ -166,6 +159,7 @@ public final class ObjectSimulation {
             return operation;
         };
         Set<String> succeeded = ConcurrentHashMap.newKeySet();
+        Map<String, String> keyOrders = new ConcurrentSkipListMap<>();
         Supplier<ReplicatedService> simulated = () -> {
             ObjectService service = objectService(services.get());
             // A replica attaches its store. Comparing once is enough: in the unreplicated service that repeats all
@@ -176,22 +170,13 @@ public final class ObjectSimulation {
                     () -> objectService(services.get()),
                     () -> ownStore.equals(service.serviceMap().store()));
             service.simulate(new SimulatedCalls(service, twin, workload), succeeded);
+            service.objects().tables().checkKeyOrders(keyOrders::putIfAbsent);
             return service;
         };
         return Simulation.of(simulated, counted)
                 .reads(operation -> isRead(objects, operation))
                 .replayedAs(new Replayed(services, workload))
-                .describedBy(new Calls(objects, drawn, succeeded, warnings));
-    }
-
-    private static String warningOrFailure(LocalSources.Use use) {
-        String words = use.chain()
-                + " reads the machine's clock or randomness, so replicas may differ. Ask Agreed instead."
-                + " If only a log or a metric depends on it, mark that code with @LocalEffectsOnly";
-        if (!use.mayStayLocal()) {
-            throw new AssertionError(words);
-        }
-        return words;
+                .describedBy(new Calls(objects, drawn, succeeded, keyOrders.values()));
     }
 
     private static ObjectService objectService(ReplicatedService service) {
@@ -230,7 +215,7 @@ public final class ObjectSimulation {
     }
 
     /** Reports calls as they are written. */
-    private record Calls(HostedObjects objects, Set<String> drawn, Set<String> succeeded, List<String> warnings)
+    private record Calls(HostedObjects objects, Set<String> drawn, Set<String> succeeded, Collection<String> keyOrders)
             implements ServiceWords {
         @Override
         public List<String> remarks() {
@@ -242,7 +227,7 @@ public final class ObjectSimulation {
                     .map(
                             name -> "No call of " + name
                                     + " has succeeded, so the code after its checks is untested. Draw calls that get past them");
-            return Stream.concat(warnings.stream(), untested).toList();
+            return Stream.concat(keyOrders.stream(), untested).toList();
         }
 
         @Override

@@ -3,6 +3,9 @@ package dev.quorate.objects;
 import dev.quorate.core.KeyRange;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.KeyCodec;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Selects the record keys whose leading components have given values. Immutable.
@@ -18,17 +21,31 @@ import dev.quorate.objects.codec.KeyCodec;
 public final class Prefix<K> {
     private final Bytes bytes;
 
+    /** The class of the keys, if it is known. */
+    private final Class<?> type;
+
     Prefix(Bytes bytes) {
+        this(bytes, Void.class);
+    }
+
+    private Prefix(Bytes bytes, Class<?> type) {
         this.bytes = bytes;
+        this.type = type;
     }
 
     /**
-     * Creates a prefix of the given leading components.
+     * Creates a prefix of the given leading components. An {@code int} may stand for a {@code long}. To reach into a component that
+     * is a record, end with a prefix of that: {@code Prefix.of(Line.class, Prefix.of(Order.class, warehouse))}.
      *
      * @throws UnfitException unless the values have the types of the first components, and leave out at least one
      */
     public static <K extends Record> Prefix<K> of(Class<K> key, Object... first) {
-        return new Prefix<>(Bytes.wrap(KeyCodec.encodeFirst(key, first)));
+        List<Object> values = Arrays.asList(first);
+        if (first.length > 0 && first[first.length - 1] instanceof Prefix<?> inner) {
+            byte[] outer = KeyCodec.encodeFirst(key, values.subList(0, first.length - 1), Optional.of(inner.type));
+            return new Prefix<>(Bytes.wrap(Layout.join(outer, inner.bytes.toArray())), key);
+        }
+        return new Prefix<>(Bytes.wrap(KeyCodec.encodeFirst(key, values, Optional.empty())), key);
     }
 
     /** The prefix of every key. */

@@ -107,6 +107,16 @@ public final class StoredMap<K, V> extends StoredCollection<K, V> {
         return table().keys(span);
     }
 
+    /** Returns the keys of {@link #entries(Prefix, Span)}. */
+    public Stream<K> keys(Prefix<K> prefix, Span<K> span) {
+        return table().keys(prefix, span, false);
+    }
+
+    /** Returns the values of {@link #entries(Prefix, Span)}. */
+    public Stream<V> values(Prefix<K> prefix, Span<K> span) {
+        return entries(prefix, span).map(Map.Entry::getValue);
+    }
+
     /** Returns the values of {@link #entries}. */
     public Stream<V> values(Span<K> span) {
         return entries(span).map(Map.Entry::getValue);

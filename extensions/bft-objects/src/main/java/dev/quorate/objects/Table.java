@@ -6,7 +6,9 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Decoder;
 import dev.quorate.objects.codec.Evolution;
 import dev.quorate.objects.codec.UnfitException;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -32,6 +34,9 @@ final class Table<K, V> {
     private volatile Layout<K, V> layout;
 
     private WatchRule<K> rule = WatchRule.nobody();
+
+    /** Only in tests. */
+    private Optional<KeyOrderCheck<K>> keyOrder = Optional.empty();
 
     Table(NavigableMap<Integer, Layout<K, V>> layouts, Tables tables) {
         this.layouts = layouts;
@@ -96,13 +101,15 @@ final class Table<K, V> {
         StateMap state = tables.state();
         Bytes start = named(() -> newest.start(prefix, span));
         Bytes end = named(() -> newest.end(prefix, span));
-        if (start.compareTo(end) >= 0) {
-            return Stream.empty();
+        Iterator<StateMap.Entry> scan = Collections.emptyIterator();
+        if (start.compareTo(end) < 0) {
+            scan = (descends ? state.descending(start, Optional.of(end)) : state.range(start, Optional.of(end)))
+                    .iterator();
         }
-        Iterable<StateMap.Entry> entries =
-                descends ? state.descending(start, Optional.of(end)) : state.range(start, Optional.of(end));
-        return StreamSupport.stream(
-                Spliterators.spliteratorUnknownSize(entries.iterator(), Spliterator.ORDERED), false);
+        if (keyOrder.isPresent()) {
+            scan = keyOrder.get().watch(scan, layout, prefix, span, descends);
+        }
+        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(scan, Spliterator.ORDERED), false);
     }
 
     private V decode(Bytes stored) {
@@ -135,6 +142,7 @@ final class Table<K, V> {
         }
         Optional<Bytes> before = state.get(at).map(Layout::versionOf);
         state.put(at, stored);
+        keyOrder.ifPresent(check -> check.onPut(at, key));
         counts.count(before, Optional.of(layout.version()));
     }
 
@@ -159,6 +167,7 @@ final class Table<K, V> {
         Optional<Bytes> before = state.get(at).map(Layout::versionOf);
         if (before.isPresent()) {
             state.delete(at);
+            keyOrder.ifPresent(check -> check.onRemove(at));
             tables.counts(this).count(before, Optional.empty());
         }
         return before.isPresent();
@@ -171,6 +180,17 @@ final class Table<K, V> {
         } catch (UnfitException e) {
             throw new UnfitException(this + ": " + e.getMessage());
         }
+    }
+
+    // --- tests
+
+    void checkKeyOrder() {
+        keyOrder = KeyOrderCheck.of(newest);
+    }
+
+    /** See {@link KeyOrderCheck#endCall}. */
+    Optional<String> remarkOnKeyOrder() {
+        return keyOrder.flatMap(KeyOrderCheck::endCall);
     }
 
     // --- watches

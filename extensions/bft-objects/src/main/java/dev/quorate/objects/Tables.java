@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /** The stored collections of a service, and the map on which they work during a call. */
 final class Tables {
@@ -34,6 +35,7 @@ final class Tables {
     private boolean isWritable;
     private Thread caller;
     private ObjectTimers timers;
+    private Optional<BiConsumer<String, String>> remarks = Optional.empty();
     /** What has interrupted {@link #writeWhole} in this call, or null. */
     private RuntimeException interruption;
 
@@ -112,6 +114,12 @@ final class Tables {
         return timers;
     }
 
+    /** Gives each table a {@link KeyOrderCheck}, whose remarks go to {@code sink} with the table's name. For tests. */
+    void checkKeyOrders(BiConsumer<String, String> sink) {
+        remarks = Optional.of(sink);
+        all.values().forEach(Table::checkKeyOrder);
+    }
+
     // --- a call
 
     void begin(StateMap present, boolean mayWrite) {
@@ -144,6 +152,8 @@ final class Tables {
     }
 
     void end() {
+        remarks.ifPresent(sink ->
+                all.forEach((name, table) -> table.remarkOnKeyOrder().ifPresent(remark -> sink.accept(name, remark))));
         state = null;
         caller = null;
         interruption = null;

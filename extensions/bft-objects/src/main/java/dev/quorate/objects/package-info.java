@@ -19,7 +19,7 @@
  *   <dd>{@link DecodedCall} shows the call in a receipt, a journal entry or a stored outcome.
  *   <dt>Test
  *   <dd>{@link LocalClient} runs a service in a unit test. {@link ObjectSimulation} runs it under faults, optionally with a
- *       {@link Workload}. {@link LocalEffectsOnly} exempts logging and metrics from its determinism check.
+ *       {@link Workload}.
  * </dl>
  *
  * <p>API level: stable.

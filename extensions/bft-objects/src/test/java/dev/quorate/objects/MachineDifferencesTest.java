@@ -12,6 +12,7 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.text.NumberFormat;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -20,6 +21,8 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.WeekFields;
+import java.util.Calendar;
+import java.util.Date;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -27,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -40,7 +44,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Everyday mistakes that only another JVM shows, and correct services that must pass without a remark. */
 @Tag("long")
 @Isolated // Its child JVMs would starve the tests beside it.
-@SuppressWarnings({"DefaultCharset", "StringCaseLocaleUsage", "DefaultLocale"}) // These are the mistakes.
+@SuppressWarnings({"DefaultCharset", "StringCaseLocaleUsage", "DefaultLocale", "JavaUtilDate"
+}) // These are the mistakes.
 class MachineDifferencesTest {
     private static final Map<String, Instant> FIRST_SEEN = new ConcurrentHashMap<>();
     private static String configured = "default";
@@ -133,6 +138,10 @@ class MachineDifferencesTest {
         return arguments(cause, formula);
     }
 
+    private static Formula inEras(LongSupplier millis) {
+        return (text, time) -> millis.getAsLong() >> 36;
+    }
+
     static Stream<Arguments> mistakes() {
         return Stream.of(
                 mistake("iteration order", (text, time) -> Set.of("a", "b")),
@@ -142,6 +151,20 @@ class MachineDifferencesTest {
                         "iteration order",
                         (text, time) -> new HashSet<>(List.of(new Order(Side.BUY, 1), new Order(Side.SELL, 1)))),
                 mistake("identity hash", (text, time) -> Side.BUY.hashCode()),
+                mistake("clock", (text, time) -> LocalDate.now(ZoneOffset.UTC)),
+                mistake("clock", (text, time) -> Instant.now().isAfter(Instant.parse("2060-01-01T00:00:00Z"))),
+                mistake("clock", (text, time) -> new Date().toInstant().getEpochSecond() >> 25),
+                mistake(
+                        "clock",
+                        (text, time) -> Calendar.getInstance(Locale.ROOT).get(Calendar.YEAR)),
+                mistake("clock", inEras(System::currentTimeMillis)),
+                mistake(
+                        "clock",
+                        (text, time) -> inEras(System::currentTimeMillis).apply(text, time)),
+                mistake("clock", (text, time) -> {
+                    long start = System.nanoTime();
+                    return System.nanoTime() - start > Duration.ofMinutes(1).toNanos();
+                }),
                 mistake("locale", (text, time) -> text.toUpperCase()),
                 mistake("locale", (text, time) -> text.toLowerCase()),
                 mistake("locale", (text, time) -> NumberFormat.getInstance().format(12)),
@@ -204,6 +227,10 @@ class MachineDifferencesTest {
         return Stream.of(
                 () -> service(
                         Place.ENTRY, (text, time) -> dates.format(time) + captured + new TreeSet<>(Set.of("a", "b"))),
+                () -> service(Place.ENTRY, (text, time) -> {
+                    System.getLogger("notes").log(System.Logger.Level.TRACE, "at " + Instant.now());
+                    return LocalDate.now(Clock.fixed(time, ZoneOffset.UTC));
+                }),
                 () -> service(Place.UNDECLARED_EXCEPTION, (text, time) -> Locale.getDefault()),
                 () -> service(Place.FIELD, (text, time) -> text)
                         .and(Accounts.class, Ledger::new)

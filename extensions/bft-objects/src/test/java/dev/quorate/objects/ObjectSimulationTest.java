@@ -109,6 +109,8 @@ class ObjectSimulationTest {
                 .satisfies(e -> assertThat(e.getMessage())
                         .containsPattern(
                                 "(add|get)\\(.*\\) gives \\S+ in an object that was never restored, but \\S+ in one that was restored")
+                        .startsWith("The service fails its own check: ")
+                        .doesNotContain("the run:", "virtual seconds")
                         .containsPattern("to repeat it: run\\(\\d+\\) of the same Simulation"));
     }
 

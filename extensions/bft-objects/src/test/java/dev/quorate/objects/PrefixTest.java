@@ -133,6 +133,20 @@ class PrefixTest {
         }
     }
 
+    record Order(long warehouse, long number) {}
+
+    record Line(Order order, int index) {}
+
+    @Test
+    void aPrefixWidensNumbersAndReachesIntoARecord() {
+        Prefix<Line> first = Prefix.of(Line.class, Prefix.of(Order.class, 1));
+
+        assertThat(first.encloses(Span.key(new Line(new Order(1, 9), 0)))).isTrue();
+        assertThat(first.encloses(Span.key(new Line(new Order(2, 9), 0)))).isFalse();
+        assertThatThrownBy(() -> Prefix.of(Line.class, Prefix.of(Trade.class, 1)))
+                .hasMessageContaining("of the type Order");
+    }
+
     @Test
     void aPrefixHasTheTypesOfTheFirstComponents() {
         assertThatThrownBy(() -> Prefix.of(Trade.class, 1L)).hasMessageContaining("of the type int");

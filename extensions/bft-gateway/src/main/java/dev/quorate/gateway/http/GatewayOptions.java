@@ -127,6 +127,7 @@ public final class GatewayOptions {
             warnIfKeysAreRefused(config);
         }
         warnIfReadOnly();
+        apis.forEach(GatewayOptions::warnIfParametersLackNames);
         Library.warnOfRequestSmuggling(GatewayOptions.class.getClassLoader());
         Optional<Tls> tls = tls();
         Guard.createIfMissing(tokenFile());
@@ -158,6 +159,15 @@ public final class GatewayOptions {
             Thread.currentThread().interrupt();
         }
         return 0;
+    }
+
+    private static void warnIfParametersLackNames(Api api) {
+        if (api.calls().stream().anyMatch(call -> call.parameters().containsKey("arg0"))) {
+            LoggerFactory.getLogger(GatewayOptions.class)
+                    .warn(
+                            "{} was compiled without -parameters, so callers must name its arguments arg0, arg1 and so on. Add that option to javac",
+                            api.name());
+        }
     }
 
     private void warnIfReadOnly() {

@@ -5,6 +5,7 @@ import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.objectweb.asm.Type;
 
 /** Finds unchanged code that a new enum constant makes diverge: {@code values()} and {@code valueOf} return it in every service version. */
 public final class GrownEnums {
@@ -18,14 +19,21 @@ public final class GrownEnums {
         List<Code> roots = Arrays.stream(object.getMethods())
                 .filter(each -> each.getName().equals(declared.getName())
                         && Arrays.equals(each.getParameterTypes(), declared.getParameterTypes()))
-                .map(LocalSources::codeOf)
+                .map(each -> new Code(
+                        Type.getInternalName(each.getDeclaringClass()), each.getName(), Type.getMethodDescriptor(each)))
                 .toList();
-        List<Code> reached = CallSearch.reachable(loader, roots, code -> LocalSources.isOwn(code.owner(), object));
+        String own = organization(Type.getInternalName(object));
+        List<Code> reached = CallSearch.reachable(loader, roots, code -> own.equals(organization(code.owner())));
         return reached.stream()
                 .filter(code -> code.name().matches("values|valueOf") && growsAfter(version, code.owner(), loader))
                 .findFirst()
                 .filter(any -> !reached.contains(GUARD))
                 .map(Code::simpleName);
+    }
+
+    /** The first two parts of a class's package. */
+    private static String organization(String internalName) {
+        return internalName.replaceFirst("((?:[^/]+/){0,2}).*", "$1");
     }
 
     private static boolean growsAfter(int version, String owner, ClassLoader loader) {

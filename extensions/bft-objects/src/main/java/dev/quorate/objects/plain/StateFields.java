@@ -168,9 +168,9 @@ public final class StateFields {
             return Codecs.of(field.getGenericType(), field, new Version(Version.NEWEST));
         } catch (UnfitException e) {
             if (Stream.of(field.getType().getDeclaredFields()).anyMatch(isStored)) {
-                throw new UnfitException(
-                        field.getType().getSimpleName() + " has a stored collection, which must be a field of "
-                                + owner.getSimpleName() + ": declare it there, and pass it to the helper's methods");
+                throw new UnfitException(field.getType().getSimpleName()
+                        + " has a stored collection, which must be a field of " + owner.getSimpleName()
+                        + ": declare it there, pass it to the helper's constructor, and make this field transient");
             }
             throw new UnfitException(e.getMessage() + "; or make it transient if it is not part of the state");
         }

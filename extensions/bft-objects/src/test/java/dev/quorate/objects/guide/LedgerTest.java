@@ -3,6 +3,7 @@ package dev.quorate.objects.guide;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.objects.LocalClient;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.ObjectService;
@@ -10,6 +11,7 @@ import dev.quorate.objects.ObjectSimulation;
 import dev.quorate.objects.guide.Accounts.Booking;
 import dev.quorate.objects.guide.Accounts.DeniedException;
 import dev.quorate.objects.guide.Accounts.Transfer;
+import dev.quorate.simulator.Simulation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /** What the guide to objects shows without a cluster. */
 class LedgerTest {
-    private final LocalClient client = LocalClient.of(ObjectService.of(Accounts.class, Ledger::new));
+    private final LocalClient client =
+            LocalClient.of(ObjectService.of(Accounts.class, Ledger::new), CallRules.newest());
     private final Accounts treasurer = ObjectClient.of(Accounts.class, client);
     private final Accounts clerk = ObjectClient.of(Accounts.class, client.as(1));
 
@@ -35,7 +38,9 @@ class LedgerTest {
     @Test
     @Tag("long")
     void survivesFaultsAndHostileCalls() {
-        ObjectSimulation.of(Accounts.class, Ledger::new).requireHolds(4);
+        Simulation simulation = ObjectSimulation.of(Accounts.class, Ledger::new);
+        simulation.requireHolds(4);
+        assertEquals(List.of(), simulation.remarks());
     }
 
     @Test
