@@ -20,6 +20,7 @@
     <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.compiler.parameters>true</maven.compiler.parameters>
   </properties>
 
   <!-- These bring all other modules. Tests that need both the sample and the simulator are here, so that Maven builds
