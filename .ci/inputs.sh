@@ -50,7 +50,7 @@ inputs_of() {
 long_inputs_of() {
   inputs_of "$1"
   case ${1##*/} in
-    bft-sample-kv) echo docs/operate/{creating,external-keys,reconfiguration,tpm}.md docs/examples ;;
+    bft-sample-kv) echo README.md docs/operate/{creating,external-keys,reconfiguration,tpm}.md docs/examples ;;
     bft-benchmark) echo bft-sample-kv/kv ;;
     bft-operator) echo docs/build/{journal,receipts}.md ;;
   esac

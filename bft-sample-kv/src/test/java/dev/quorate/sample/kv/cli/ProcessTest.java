@@ -1,4 +1,5 @@
 package dev.quorate.sample.kv.cli;
+import java.nio.file.Files;
 
 import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -69,6 +70,10 @@ class ProcessTest {
                 .contains("replica 0 is dead.")
                 .containsPattern("All \\d+ keys have the value that was written last.")
                 .contains("Done after");
+        if (protocol == Protocol.PBFT) {
+            String excerpt = Files.readString(Path.of("../README.md")).split("```(text\n)?", -1)[3];
+            assertThat(demo.out()).contains(excerpt);
+        }
         assertThat(demo.exitCode()).isZero();
         assertNothingLeft(demo.out(), replicas);
     }
