@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,9 @@ public final class ClockAgent implements ClassFileTransformer {
     private static final String CLOCK = SkewedClock.class.getName().replace('.', '/');
     private static final List<String> OWNERS = List.of("java/lang/System", "jdk/internal/misc/VM");
     private static final List<String> READINGS = List.of("currentTimeMillis", "nanoTime", "getNanoTimeAdjustment");
+
+    /** Where a class file has its major version. */
+    private static final int VERSION_AT = 6;
 
     private ClockAgent() {}
 
@@ -92,8 +96,14 @@ public final class ClockAgent implements ClassFileTransformer {
                 return new Redirection(super.visitMethod(access, name, shape, generic, thrown));
             }
         };
-        new ClassReader(code).accept(methods, 0);
-        return writer.toByteArray();
+        // The reader refuses a version that it does not know, although the instructions stay the same.
+        short version = ByteBuffer.wrap(code).getShort(VERSION_AT);
+        new ClassReader(withVersion(code.clone(), Math.min(version, Opcodes.V17))).accept(methods, 0);
+        return withVersion(writer.toByteArray(), version);
+    }
+
+    private static byte[] withVersion(byte[] code, int version) {
+        return ByteBuffer.wrap(code).putShort(VERSION_AT, (short) version).array();
     }
 
     private static final class Redirection extends MethodVisitor {

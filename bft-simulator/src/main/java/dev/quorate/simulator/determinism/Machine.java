@@ -23,7 +23,7 @@ record Machine(boolean isEast, List<Trait> traits, List<Variables.Value> variabl
         HASH_ORDER(
                 "the iteration order of Set.of, Map.of or a hash table, an identity hash code, or something else that"
                         + " varies between processes, such as random numbers or the exact time. Use sorted or linked collections, and no threads"),
-        CLOCK("the machine's clock. Use the agreed time, and no timeouts"),
+        CLOCK("the machine's clock. Use the agreed time, and nothing that fails if a call takes long"),
         LOCALE("the default locale. Pass Locale.ROOT"),
         TIME_ZONE("the default time zone. Name a zone, such as ZoneOffset.UTC"),
         CHARSET("the default charset. Pass StandardCharsets.UTF_8"),

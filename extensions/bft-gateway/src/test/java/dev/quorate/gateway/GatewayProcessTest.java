@@ -55,6 +55,12 @@ class GatewayProcessTest {
         default List<Seat> seats() {
             return Collections.nCopies(200_000, new Seat(false, false, false));
         }
+
+        /** Named as it would be without {@code -parameters}. */
+        @ReadOnly
+        default Seat seat(int arg0) {
+            return seats().get(arg0);
+        }
     }
 
     static final class Empty implements Hall {}
@@ -131,6 +137,7 @@ class GatewayProcessTest {
             String earlier = Files.readString(cluster.folder().configFile());
             start();
             Patience.eventually().until(() -> status("GET /ready", "") == 200);
+            assertThat(log()).contains("Hall was compiled without -parameters");
             cluster.stop(0);
             String first = token();
             Files.writeString(dir.resolve("data/gateway.token"), "a".repeat(32));

@@ -4,13 +4,22 @@ import dev.quorate.core.KeyRange;
 import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.KeyCodec;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.BaseStream;
+import java.util.stream.Stream;
 
 /**
  * For tests: notices when the stored order of a collection's keys, unlike their natural order, decides which entries a call gets.
@@ -18,6 +27,9 @@ import java.util.Optional;
  */
 final class KeyOrderCheck<K> {
     private static final int KEPT_KEYS = 256;
+    private static final Set<String> IN_ANY_ORDER = Set.of("findAny", "anyMatch", "allMatch", "noneMatch");
+    private static final Set<String> BY_POSITION = Set.of("limit", "skip", "takeWhile", "dropWhile");
+    private static final Set<String> LOOKING_AHEAD = Set.of("takeWhile", "iterator");
 
     private final String collection;
     private final Comparator<Object> natural;
@@ -45,18 +57,12 @@ final class KeyOrderCheck<K> {
         written.remove(at);
     }
 
-    /** Returns the same entries, and notes which of them the call takes. */
-    Iterator<StateMap.Entry> watch(
+    /** Returns a stream of the entries, and notes which of them the call takes. */
+    Stream<StateMap.Entry> watch(
             Iterator<StateMap.Entry> entries, Layout<K, ?> layout, Prefix<K> prefix, Span<K> span, boolean descends) {
-        Scan scan = new Scan(entries, layout, span, descends);
-        KeyRange range = layout.range(prefix);
-        written.forEach((at, key) -> {
-            if (range.contains(at)) {
-                scan.left.put(at, key);
-            }
-        });
+        Scan scan = new Scan(entries, layout, prefix, span, descends);
         scans.add(scan);
-        return scan;
+        return scan.stream();
     }
 
     /** Judges the scans of the call that has just ended. */
@@ -65,11 +71,12 @@ final class KeyOrderCheck<K> {
             return scans.stream()
                     .flatMap(scan -> scan.surprise().stream())
                     .findFirst()
-                    .map(surprise -> collection
-                            + " is sorted as its keys are stored: enums by name, and records by component,"
-                            + " whatever compareTo says. So a call " + surprise
-                            + ". For another order, store an enum's number, or negate or reorder the components");
-        } catch (RuntimeException e) {
+                    .map(
+                            surprise -> collection
+                                    + " is sorted as its keys are stored: enums by name, and records by component,"
+                                    + " whatever compareTo says. So a call " + surprise
+                                    + ". Unless any order will do, store an enum's number, or negate or reorder the components");
+        } catch (RuntimeException | AssertionError | StackOverflowError e) {
             return Optional.empty(); // A compareTo has thrown, which must not change the call's outcome.
         } finally {
             scans.clear();
@@ -82,26 +89,59 @@ final class KeyOrderCheck<K> {
         private final Span<K> span;
         private final boolean descends;
         private final List<K> taken = new ArrayList<>();
-        private final Map<Bytes, K> left = new LinkedHashMap<>();
+        private final Set<String> streamOperations = new HashSet<>();
+
+        /** The written keys that the scan has not passed. It would have found those that it has, unless their write was undone. */
+        private final NavigableMap<Bytes, K> left = new TreeMap<>();
+
+        private final Bytes start;
+        private final Bytes end;
         private boolean hasEnded;
 
-        Scan(Iterator<StateMap.Entry> entries, Layout<K, ?> layout, Span<K> span, boolean descends) {
+        Scan(Iterator<StateMap.Entry> entries, Layout<K, ?> layout, Prefix<K> prefix, Span<K> span, boolean descends) {
             this.entries = entries;
             this.layout = layout;
             this.span = span;
             this.descends = descends;
+            this.start = layout.start(prefix, span);
+            this.end = layout.end(prefix, span);
+            left.putAll(written);
+            KeyRange range = layout.range(prefix);
+            left.keySet().removeIf(at -> !range.contains(at));
+        }
+
+        @SuppressWarnings("unchecked") // The proxy forwards to a stream of this type.
+        Stream<StateMap.Entry> stream() {
+            return (Stream<StateMap.Entry>) notingOperations(Table.stream(this), Stream.class);
+        }
+
+        /** Only the stream's operations tell whether the call depends on the order. */
+        private Object notingOperations(Object stream, Class<?> type) {
+            return Proxy.newProxyInstance(null, new Class<?>[] {type}, (proxy, method, arguments) -> {
+                streamOperations.add(method.getName());
+                try {
+                    Object result = method.invoke(stream, arguments);
+                    Class<?> next = method.getReturnType() == BaseStream.class ? type : method.getReturnType();
+                    return BaseStream.class.isAssignableFrom(next) ? notingOperations(result, next) : result;
+                } catch (InvocationTargetException e) {
+                    throw e.getCause();
+                }
+            });
         }
 
         @Override
         public boolean hasNext() {
             hasEnded = !entries.hasNext();
+            if (hasEnded && start.compareTo(end) < 0) {
+                left.subMap(start, end).clear();
+            }
             return !hasEnded;
         }
 
         @Override
         public StateMap.Entry next() {
             StateMap.Entry entry = entries.next();
-            left.remove(entry.key());
+            (descends ? left.subMap(entry.key(), end) : left.subMap(start, true, entry.key(), true)).clear();
             taken.add(layout.decodeKey(entry.key()));
             return entry;
         }
@@ -109,7 +149,7 @@ final class KeyOrderCheck<K> {
         Optional<String> surprise() {
             Comparator<Object> order = descends ? natural.reversed() : natural;
             List<K> used = taken.subList(0, taken.size() - (mayHaveLookedAhead() ? 1 : 0));
-            Optional<K> last = used.stream().max(order);
+            Optional<K> last = used.stream().max(order).filter(any -> !takesAny());
             return used.stream()
                     .filter(key -> !isInSpan(key))
                     .findFirst()
@@ -117,18 +157,23 @@ final class KeyOrderCheck<K> {
                     .or(() -> left.values().stream()
                             .filter(key -> isInSpan(key)
                                     && (hasEnded
-                                            || last.filter(end -> order.compare(key, end) < 0)
+                                            || last.filter(its -> order.compare(key, its) < 0)
                                                     .isPresent()))
                             .min(order)
                             .map(key -> "missed " + key + ", which the natural order would have given it"));
         }
 
-        /** A call that reads from a bound while the leading components match, as with {@code takeWhile}, drops its last entry. */
+        private boolean takesAny() {
+            return uses(IN_ANY_ORDER) && !uses(BY_POSITION);
+        }
+
+        /** A call that reads while a record's leading components match drops its last entry. */
         private boolean mayHaveLookedAhead() {
-            return !hasEnded
-                    && !taken.isEmpty()
-                    && !(taken.get(0) instanceof Comparable)
-                    && (descends ? span.to() : span.from()).isPresent();
+            return !hasEnded && !taken.isEmpty() && !(taken.get(0) instanceof Comparable) && uses(LOOKING_AHEAD);
+        }
+
+        private boolean uses(Set<String> operations) {
+            return !Collections.disjoint(streamOperations, operations);
         }
 
         private boolean isInSpan(K key) {

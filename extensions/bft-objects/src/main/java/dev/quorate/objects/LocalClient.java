@@ -232,16 +232,12 @@ public final class LocalClient implements BftClient {
             host.rules.limits().requireOperationFits(operation.length);
             fireDueTimers();
             host.position = host.position.plus(1);
-            result = execute(operation);
+            result = answer(() -> host.service.execute(agree(Bytes.copyOf(operation))));
+            result = result.isCompletedExceptionally() ? result : unlessTooLarge(result.join());
             fireDueTimers();
         }
         wakeWatches();
         return result;
-    }
-
-    private CompletableFuture<byte[]> execute(byte[] operation) {
-        CompletableFuture<byte[]> result = answer(() -> host.service.execute(agree(Bytes.copyOf(operation))));
-        return result.isCompletedExceptionally() ? result : unlessTooLarge(result.join());
     }
 
     private CompletableFuture<byte[]> unlessTooLarge(byte[] result) {
@@ -301,8 +297,7 @@ public final class LocalClient implements BftClient {
         }
         synchronized (host) {
             host.requireOpen();
-            host.rules.limits().requireOperationFits(operation.length);
-            return execute(operation);
+            return answer(() -> host.service.execute(agree(Bytes.copyOf(operation))));
         }
     }
 

@@ -106,9 +106,10 @@ final class Table<K, V> {
             scan = (descends ? state.descending(start, Optional.of(end)) : state.range(start, Optional.of(end)))
                     .iterator();
         }
-        if (keyOrder.isPresent()) {
-            scan = keyOrder.get().watch(scan, layout, prefix, span, descends);
-        }
+        return keyOrder.isPresent() ? keyOrder.get().watch(scan, layout, prefix, span, descends) : stream(scan);
+    }
+
+    static Stream<StateMap.Entry> stream(Iterator<StateMap.Entry> scan) {
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(scan, Spliterator.ORDERED), false);
     }
 

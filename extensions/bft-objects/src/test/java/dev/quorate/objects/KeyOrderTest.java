@@ -4,12 +4,14 @@ import static java.time.Month.APRIL;
 import static java.time.Month.JANUARY;
 import static java.time.Month.MARCH;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.quorate.simulator.Reduction;
 import dev.quorate.simulator.Simulation;
 import java.time.Month;
 import java.util.Comparator;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -88,6 +90,43 @@ class KeyOrderTest {
                         m -> take(m.sales
                                 .elements(Prefix.of(Sale.class, "b"), Span.all())
                                 .limit(1))),
+                query(
+                        "got Sale[shop=a, month=FEBRUARY]",
+                        m -> m.sales
+                                .descending(
+                                        Prefix.of(Sale.class, "a"),
+                                        Span.<Sale>all().through(new Sale("a", JANUARY)))
+                                .skip(1)
+                                .findFirst()
+                                .orElseThrow()),
+                query(
+                        "missed Sale[shop=a, month=APRIL]",
+                        m -> m.sales
+                                .descending(Span.<Sale>all().through(new Sale("a", Month.MAY)))
+                                .filter(sale -> sale.month() != Month.MAY)
+                                .findFirst()
+                                .orElseThrow()),
+                query(
+                        "missed Bid[price=12]",
+                        m -> assertThat(m.bids.elements(Span.all()).limit(2).anyMatch(bid -> bid.price() == 1))
+                                .isTrue()),
+                query(
+                        "",
+                        m -> assertThat(m.bids.elements(Span.all())
+                                        .mapToLong(Bid::price)
+                                        .anyMatch(price -> price == 2))
+                                .isTrue()),
+                query(
+                        "",
+                        m -> m.sales
+                                .elements(Prefix.of(Sale.class, "b"), Span.all())
+                                .findAny()
+                                .orElseThrow()),
+                query(
+                        "",
+                        m -> take(m.sales
+                                .elements(Span.all())
+                                .takeWhile(sale -> sale.shop().equals("a")))),
                 query("", m -> take(m.asks.elements(Span.all()).limit(3))),
                 query(
                         "",
@@ -121,7 +160,27 @@ class KeyOrderTest {
     }
 
     @Test
-    void soDoesASimulation() {
+    void anUndoneWriteIsNotMissed() {
+        AtomicBoolean fails = new AtomicBoolean(true);
+        LocalClient client = LocalClient.of(ObjectService.of(
+                Runnable.class,
+                () -> new Market(m -> {
+                    if (fails.getAndSet(false)) {
+                        m.asks.add(new Ask(0));
+                        throw new IllegalStateException("undone");
+                    }
+                    take(m.asks.elements(Span.all()).limit(1));
+                    take(m.asks.descending(Span.all()));
+                })));
+        Runnable market = ObjectClient.of(Runnable.class, client);
+        assertThatThrownBy(market::run).hasRootCauseMessage("undone");
+        market.run();
+
+        assertThat(client.remarks()).isEmpty();
+    }
+
+    @Test
+    void aSimulationRemarksToo() {
         Simulation simulation = ObjectSimulation.of(
                         Runnable.class,
                         () -> new Market(m -> take(m.bids.elements(Span.all()).limit(1))))

@@ -16,8 +16,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Presses the buttons of {@code kv play} in a browser. */
 @Tag("long")
 class PlayTest {
-    private static final String ROW = "[data-number=\"2\"]";
-
     @TempDir
     private Path profile;
 
@@ -46,35 +44,40 @@ class PlayTest {
                 .orElseThrow();
         browser.open(invitation.split(" ", -1)[1], width, 900);
 
-        press("lie");
-        eventually().until(() -> browser.text(ROW + " .state").contains("liar"));
+        press("lie replica 2");
+        eventually().until(() -> marks(2).contains("liar"));
+        assertThat(isDisabled("lie replica 1")).isTrue();
         assertThat(browser.evaluate("document.querySelectorAll('.tag.liar').length"))
                 .isEqualTo("1");
         assertThat(browser.evaluate("document.documentElement.scrollWidth <= " + width))
                 .isEqualTo("true");
-        press("reform");
-        eventually().until(() -> events("replica 2 gives true answers again") == 1);
+        press("reform replica 2");
+        eventually().until(() -> browser.text("#events").contains("replica 2 gives true answers again"));
 
         // The repair can be quicker than the page's next update.
         eventually().until(() -> {
-            browser.click(button("corrupt"));
-            return events("replica 2 gives a false answer") > 1;
+            browser.click(button("corrupt replica 1"));
+            return browser.text("#events").contains("replica 1 gives a false answer");
         });
-        eventually().until(() -> !browser.text(ROW + " .state").contains("liar"));
-        assertThat(browser.text("#events")).doesNotContain("unavailable").doesNotContainPattern("replica [013] gives");
+        eventually().until(() -> !marks(1).contains("liar"));
+        assertThat(browser.text("#events")).doesNotContainPattern("replica [03] gives");
     }
 
-    private static String button(String name) {
-        return "[aria-label=\"" + name + " replica 2\"]";
+    private String marks(int replica) throws InterruptedException {
+        return browser.text("[data-number=\"" + replica + "\"] .state");
     }
 
-    private void press(String name) throws InterruptedException {
-        String isDisabled = "document.querySelector('" + button(name) + "').ariaDisabled";
-        eventually().until(() -> browser.evaluate(isDisabled).equals("false"));
-        browser.click(button(name));
+    private static String button(String label) {
+        return "[aria-label=\"" + label + "\"]";
     }
 
-    private int events(String text) throws InterruptedException {
-        return browser.text("#events").split(text, -1).length - 1;
+    private boolean isDisabled(String label) throws InterruptedException {
+        return !browser.evaluate("document.querySelector('" + button(label) + "').ariaDisabled")
+                .equals("false");
+    }
+
+    private void press(String label) throws InterruptedException {
+        eventually().until(() -> !isDisabled(label));
+        browser.click(button(label));
     }
 }

@@ -1,5 +1,4 @@
 package dev.quorate.sample.kv.cli;
-import java.nio.file.Files;
 
 import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +11,7 @@ import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.testing.Swtpm;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -12,11 +12,13 @@ import dev.quorate.objects.JournalReplay;
 import dev.quorate.objects.LocalClient;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.ObjectService;
+import dev.quorate.objects.journal.JournalRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -96,6 +98,47 @@ class JournalReplayTest {
                         "entry 6: Bank.transfer[ann, ann, 7]", "result=5507}, but now gives", "result=5500");
         assertThatThrownBy(() -> replayAll(backup, export, Bank.service(false).serviceVersions(0, 0)))
                 .hasMessageContainingAll("entry 4", "use code for service version 1");
+    }
+
+    interface Report {
+        record Line(String text, long total) {}
+
+        List<Line> lines();
+    }
+
+    static final class Reporter implements Report {
+        private final transient long lastTotal;
+
+        Reporter(long lastTotal) {
+            this.lastTotal = lastTotal;
+        }
+
+        @Override
+        public List<Line> lines() {
+            return List.of(new Line("long ".repeat(100), 1), new Line("long ".repeat(100), lastTotal));
+        }
+    }
+
+    private static ObjectService reporter(long lastTotal) {
+        return ObjectService.of(Report.class, () -> new Reporter(lastTotal))
+                .withJournal(JournalRules.since(0).readableBy(client -> true));
+    }
+
+    @Test
+    void aLongResultIsNarrowedToThePartThatDiffers() throws Exception {
+        Path start = directory.resolve("reports.backup");
+        Path entries = directory.resolve("reports.export");
+        try (TestCluster cluster = TestCluster.of(() -> reporter(2)).replicas(1).open()) {
+            Production production = new Production(cluster.folder(), cluster.client(0));
+            Report report = ObjectClient.of(Report.class, cluster.client(0));
+            report.lines();
+            production.backUp(start);
+            report.lines();
+            production.export(entries);
+        }
+        assertThatThrownBy(() -> replayAll(start, entries, reporter(3)))
+                .hasMessageContaining("gave 2 in result[1].total, but now gives 3")
+                .hasMessageNotContaining("long long");
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The buttons of {@code kv play}, and what they have done to each replica. Thread-safe. */
 final class Faults {
@@ -25,7 +26,7 @@ final class Faults {
     private final Set<ReplicaProcess> lying = ConcurrentHashMap.newKeySet();
 
     /** The replicas whose last answer differed from the accepted balance. */
-    private final Set<ReplicaId> liars = ConcurrentHashMap.newKeySet();
+    private final Set<ReplicaProcess> liars = ConcurrentHashMap.newKeySet();
 
     private volatile boolean isEnabled;
 
@@ -48,18 +49,22 @@ final class Faults {
                 button("resume", id -> pause(id, false), this::isPaused),
                 button("isolate", id -> wiring.isolate(id, true), id -> !wiring.isIsolated(id)),
                 button("reconnect", id -> wiring.isolate(id, false), wiring::isIsolated),
-                button("lie", id -> order(id, Order.LIE), id -> obeys(id) && !isLying(id)),
+                button("lie", id -> order(id, Order.LIE), id -> obeys(id) && areAllHonest()),
                 button("reform", id -> order(id, Order.TELL_THE_TRUTH), id -> obeys(id) && isLying(id)),
-                // Replicas cannot repair a state without a quorum that has the true one.
-                button("corrupt", id -> order(id, Order.ALTER_THE_STATE), id -> obeys(id) && liars.isEmpty()));
+                button("corrupt", id -> order(id, Order.ALTER_THE_STATE), id -> obeys(id) && areAllHonest()));
+    }
+
+    /** A second liar would exceed what the cluster tolerates, and could get the honest replicas marked. */
+    private boolean areAllHonest() {
+        return Stream.concat(lying.stream(), liars.stream()).noneMatch(ReplicaProcess::isAlive);
     }
 
     /** Notes whether a replica's answer differed from the accepted one. */
     void onAnswer(ReplicaId id, boolean isFalse) {
         if (isFalse) {
-            liars.add(id);
+            liars.add(cluster.replica(id));
         } else {
-            liars.remove(id);
+            liars.remove(cluster.replica(id));
         }
     }
 
@@ -72,7 +77,7 @@ final class Faults {
         if (cluster.replica(id) != null && !runs(id)) {
             conditions.add("killed");
         }
-        if (runs(id) && liars.contains(id)) {
+        if (runs(id) && liars.contains(cluster.replica(id))) {
             conditions.add("liar");
         }
         if (isPaused(id)) {

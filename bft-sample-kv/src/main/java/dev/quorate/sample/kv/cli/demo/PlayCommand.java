@@ -2,6 +2,7 @@ package dev.quorate.sample.kv.cli.demo;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.monitor.Dashboard;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.HttpAddress;
@@ -15,8 +16,10 @@ import dev.quorate.sample.kv.cli.local.Wiring;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -35,6 +38,8 @@ public final class PlayCommand implements Callable<Integer> {
     private static final long PAUSE_MILLIS = 10;
     private static final int KEYS = 1000;
     private static final int WRITES_BETWEEN_QUESTIONS = 8;
+
+    private final Set<ReplicaId> asked = ConcurrentHashMap.newKeySet();
 
     @Spec
     private CommandSpec spec;
@@ -85,7 +90,7 @@ public final class PlayCommand implements Callable<Integer> {
     }
 
     /** One write after the other, whatever becomes of it. */
-    private static void write(KvClient kv, Faults faults) throws InterruptedException {
+    private void write(KvClient kv, Faults faults) throws InterruptedException {
         for (long i = 0; ; i++) {
             try {
                 kv.put(Balance.text("key-" + i % KEYS), Balance.text("value-" + i))
@@ -100,13 +105,16 @@ public final class PlayCommand implements Callable<Integer> {
         }
     }
 
-    /** Does not wait for single replicas, which may be down. */
-    private static void compareAnswers(KvClient kv, Faults faults) {
+    /** Does not wait for single replicas, which may be down, and asks each only one question at a time. */
+    private void compareAnswers(KvClient kv, Faults faults) {
         Balance balance = new Balance(kv);
         String accepted = balance.accepted().join();
         for (ReplicaInfo replica : kv.bft().cluster().replicas()) {
-            var unused = balance.accordingTo(replica.id())
-                    .thenAccept(answer -> faults.onAnswer(replica.id(), !answer.equals(accepted)));
+            if (asked.add(replica.id())) {
+                var unused = balance.accordingTo(replica.id())
+                        .thenAccept(answer -> faults.onAnswer(replica.id(), !answer.equals(accepted)))
+                        .whenComplete((done, failure) -> asked.remove(replica.id()));
+            }
         }
     }
 }
