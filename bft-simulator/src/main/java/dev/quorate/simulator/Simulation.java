@@ -489,13 +489,9 @@ public final class Simulation {
     private SimulationResult result(World world, RunPlan plan, List<Checker> checkers) {
         List<String> undecided = new ArrayList<>();
         checkers.forEach(checker -> undecided.addAll(checker.undecided()));
-        Optional<ReplayChecker> replay = checkers.stream()
-                .filter(ReplayChecker.class::isInstance)
-                .map(ReplayChecker.class::cast)
-                .findFirst();
-        Optional<Violation> violation = world.violation().map(found -> explained(found, replay));
+        Optional<Violation> violation = world.violation().map(found -> explained(found, checkers));
         boolean showsEvents = violation.isPresent()
-                && replay.filter(ReplayChecker::hasServiceFailed).isEmpty();
+                && (service != Feature.Service.USERS || checkers.stream().noneMatch(Checker::blamesService));
         return new SimulationResult(
                 world.seed(),
                 plan,
@@ -513,10 +509,13 @@ public final class Simulation {
     }
 
     /** If the service is to blame, the first operation that it answered wrongly says more than what followed. */
-    private static Violation explained(Violation violation, Optional<ReplayChecker> replay) {
-        return replay.flatMap(ReplayChecker::finish)
+    private static Violation explained(Violation violation, List<Checker> checkers) {
+        return checkers.stream()
+                .filter(checker -> checker instanceof ReplayChecker)
+                .flatMap(checker -> checker.finish().stream())
                 .map(Violation::explanation)
                 .filter(explanation -> !explanation.equals(violation.explanation()))
+                .findFirst()
                 .map(explanation -> new Violation(
                         violation.invariant(), explanation + System.lineSeparator() + "  " + violation.explanation()))
                 .orElse(violation);

@@ -26,4 +26,9 @@ public interface Checker {
 
     /** Records what this checker has judged and waived in a run that passed. Called once, after {@link #finish}. */
     default void report(Judgements judgements) {}
+
+    /** Whether a user's service alone explains the violation that this checker has found. */
+    default boolean blamesService() {
+        return false;
+    }
 }

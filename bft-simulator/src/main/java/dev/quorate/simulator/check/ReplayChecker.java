@@ -112,8 +112,8 @@ public final class ReplayChecker implements Checker {
         }
     }
 
-    /** Whether the service has failed one of its own checks in {@link #finish}, without any replica. */
-    public boolean hasServiceFailed() {
+    @Override
+    public boolean blamesService() {
         return hasServiceFailed;
     }
 

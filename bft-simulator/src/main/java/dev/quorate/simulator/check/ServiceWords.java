@@ -22,6 +22,11 @@ public interface ServiceWords {
     /** An operation, such as {@code deposit(ann, 5)}. */
     String operation(Bytes operation);
 
+    /** A run's first ordered operation, with anything that the service does just before it. */
+    default String firstOperation(Bytes operation) {
+        return operation(operation);
+    }
+
     /** The result of an operation. */
     String result(Bytes operation, Bytes result);
 

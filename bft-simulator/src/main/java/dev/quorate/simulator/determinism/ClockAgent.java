@@ -85,7 +85,7 @@ public final class ClockAgent implements ClassFileTransformer {
                 || (loader == null
                         && !type.startsWith("java/time/")
                         && !type.equals("java/util/Date")
-                        && !type.endsWith("Calendar"))
+                        && !type.contains("Calendar"))
                 || READINGS.stream().noneMatch(new String(code, StandardCharsets.ISO_8859_1)::contains)) {
             return null;
         }

@@ -54,8 +54,9 @@ record Step(
             return "the timer " + service.describeKey(Bytes.fromHex(timerKey)).orElse("0x" + timerKey);
         }
         Operation operation = recording.calls().get(call).operation();
-        return shortened(words.operation(operation.bytes())) + " at position "
-                + operation.sequenceNumber().value();
+        boolean isFirst = recording.calls().stream().limit(call).allMatch(Recording.Call::isFastRead);
+        return shortened(isFirst ? words.firstOperation(operation.bytes()) : words.operation(operation.bytes()))
+                + " at position " + operation.sequenceNumber().value();
     }
 
     /** Says how this step differs from the same step in another JVM. */

@@ -28,7 +28,6 @@ import java.util.stream.Stream;
 final class KeyOrderCheck<K> {
     private static final int KEPT_KEYS = 256;
     private static final Set<String> IN_ANY_ORDER = Set.of("findAny", "anyMatch", "allMatch", "noneMatch");
-    private static final Set<String> BY_POSITION = Set.of("limit", "skip", "takeWhile", "dropWhile");
     private static final Set<String> LOOKING_AHEAD = Set.of("takeWhile", "iterator");
 
     private final String collection;
@@ -61,6 +60,10 @@ final class KeyOrderCheck<K> {
     Stream<StateMap.Entry> watch(
             Iterator<StateMap.Entry> entries, Layout<K, ?> layout, Prefix<K> prefix, Span<K> span, boolean descends) {
         Scan scan = new Scan(entries, layout, prefix, span, descends);
+        if (!scans.isEmpty() && scan.isPageAfter(scans.get(scans.size() - 1))) {
+            scan.pages = scans.get(scans.size() - 1).pages;
+        }
+        scan.pages.add(scan);
         scans.add(scan);
         return scan.stream();
     }
@@ -69,6 +72,7 @@ final class KeyOrderCheck<K> {
     Optional<String> endCall() {
         try {
             return scans.stream()
+                    .filter(scan -> !scan.isPageOfAll())
                     .flatMap(scan -> scan.surprise().stream())
                     .findFirst()
                     .map(
@@ -98,6 +102,9 @@ final class KeyOrderCheck<K> {
         private final Bytes end;
         private boolean hasEnded;
 
+        /** The scans of the call that continue each other, including this one. */
+        private List<Scan> pages = new ArrayList<>();
+
         Scan(Iterator<StateMap.Entry> entries, Layout<K, ?> layout, Prefix<K> prefix, Span<K> span, boolean descends) {
             this.entries = entries;
             this.layout = layout;
@@ -108,6 +115,17 @@ final class KeyOrderCheck<K> {
             left.putAll(written);
             KeyRange range = layout.range(prefix);
             left.keySet().removeIf(at -> !range.contains(at));
+        }
+
+        boolean isPageAfter(Scan before) {
+            return !before.taken.isEmpty()
+                    && (descends ? span.to() : span.from())
+                            .equals(Optional.of(before.taken.get(before.taken.size() - 1)));
+        }
+
+        /** A call that reads page after page to the end gets the same entries in any order. */
+        boolean isPageOfAll() {
+            return pages.size() > 1 && pages.get(pages.size() - 1).hasEnded;
         }
 
         @SuppressWarnings("unchecked") // The proxy forwards to a stream of this type.
@@ -149,7 +167,7 @@ final class KeyOrderCheck<K> {
         Optional<String> surprise() {
             Comparator<Object> order = descends ? natural.reversed() : natural;
             List<K> used = taken.subList(0, taken.size() - (mayHaveLookedAhead() ? 1 : 0));
-            Optional<K> last = used.stream().max(order).filter(any -> !takesAny());
+            Optional<K> last = used.stream().max(order).filter(any -> !uses(IN_ANY_ORDER));
             return used.stream()
                     .filter(key -> !isInSpan(key))
                     .findFirst()
@@ -161,10 +179,6 @@ final class KeyOrderCheck<K> {
                                                     .isPresent()))
                             .min(order)
                             .map(key -> "missed " + key + ", which the natural order would have given it"));
-        }
-
-        private boolean takesAny() {
-            return uses(IN_ANY_ORDER) && !uses(BY_POSITION);
         }
 
         /** A call that reads while a record's leading components match drops its last entry. */

@@ -176,7 +176,7 @@ public final class ObjectSimulation {
         return Simulation.of(simulated, counted)
                 .reads(operation -> isRead(objects, operation))
                 .replayedAs(new Replayed(services, workload))
-                .describedBy(new Calls(objects, drawn, succeeded, keyOrders.values()));
+                .describedBy(new Calls(objects, workload.setUp.isPresent(), drawn, succeeded, keyOrders.values()));
     }
 
     private static ObjectService objectService(ReplicatedService service) {
@@ -215,7 +215,12 @@ public final class ObjectSimulation {
     }
 
     /** Reports calls as they are written. */
-    private record Calls(HostedObjects objects, Set<String> drawn, Set<String> succeeded, Collection<String> keyOrders)
+    private record Calls(
+            HostedObjects objects,
+            boolean hasSetUp,
+            Set<String> drawn,
+            Set<String> succeeded,
+            Collection<String> keyOrders)
             implements ServiceWords {
         @Override
         public List<String> remarks() {
@@ -233,6 +238,11 @@ public final class ObjectSimulation {
         @Override
         public String operation(Bytes operation) {
             return objects.call(operation).map(Call::toString).orElseGet(operation::toString);
+        }
+
+        @Override
+        public String firstOperation(Bytes operation) {
+            return (hasSetUp ? "the workload's setUp, or else in " : "") + operation(operation);
         }
 
         @Override

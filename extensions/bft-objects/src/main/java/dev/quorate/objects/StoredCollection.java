@@ -23,8 +23,9 @@ abstract class StoredCollection<K, V> {
 
     final Table<K, V> table() {
         if (table == null) {
-            throw new IllegalStateException("a " + getClass().getSimpleName() + " works only in a final field of a"
-                    + " replicated object, during a call, and not in the constructor. In a unit test, use LocalClient");
+            throw new IllegalStateException(
+                    "a " + getClass().getSimpleName() + " works only as a final field of the"
+                            + " replicated class itself, which may pass it to a helper, and not in the constructor. In a unit test, use LocalClient");
         }
         return table;
     }

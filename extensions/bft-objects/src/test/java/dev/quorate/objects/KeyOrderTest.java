@@ -92,36 +92,34 @@ class KeyOrderTest {
                                 .limit(1))),
                 query(
                         "got Sale[shop=a, month=FEBRUARY]",
-                        m -> m.sales
+                        m -> take(m
+                                .sales
                                 .descending(
                                         Prefix.of(Sale.class, "a"),
                                         Span.<Sale>all().through(new Sale("a", JANUARY)))
                                 .skip(1)
                                 .findFirst()
-                                .orElseThrow()),
+                                .stream())),
                 query(
                         "missed Sale[shop=a, month=APRIL]",
-                        m -> m.sales
+                        m -> take(m
+                                .sales
                                 .descending(Span.<Sale>all().through(new Sale("a", Month.MAY)))
                                 .filter(sale -> sale.month() != Month.MAY)
                                 .findFirst()
-                                .orElseThrow()),
+                                .stream())),
                 query(
                         "missed Bid[price=12]",
-                        m -> assertThat(m.bids.elements(Span.all()).limit(2).anyMatch(bid -> bid.price() == 1))
-                                .isTrue()),
+                        m -> take(m.bids.elements(Span.after(
+                                        m.bids.elements(Span.all()).findFirst().orElseThrow()))
+                                .limit(1))),
                 query(
                         "",
                         m -> assertThat(m.bids.elements(Span.all())
                                         .mapToLong(Bid::price)
                                         .anyMatch(price -> price == 2))
                                 .isTrue()),
-                query(
-                        "",
-                        m -> m.sales
-                                .elements(Prefix.of(Sale.class, "b"), Span.all())
-                                .findAny()
-                                .orElseThrow()),
+                query("", m -> take(m.sales.elements(Prefix.of(Sale.class, "b"), Span.all()).findAny().stream())),
                 query(
                         "",
                         m -> take(m.sales
@@ -134,6 +132,10 @@ class KeyOrderTest {
                                 .sorted(Comparator.naturalOrder())
                                 .limit(1))),
                 query("", m -> take(m.totals.values(Span.all()))),
+                query(
+                        "",
+                        m -> take(m.totals.keys(Span.after(
+                                m.totals.keys(Span.all()).limit(2).toList().get(1))))),
                 query("", m -> take(m.totals.keys(Span.key(MARCH)))),
                 query(
                         "",

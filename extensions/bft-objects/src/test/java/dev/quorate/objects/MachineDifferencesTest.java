@@ -220,6 +220,17 @@ class MachineDifferencesTest {
                 .hasMessageContaining(words);
     }
 
+    @Test
+    void theReportNamesTheSetUp() {
+        Workload<Notes> workload =
+                Workload.of(Notes.class).setUp(as -> as.client(0).add("first"));
+        Formula today = (text, time) -> LocalDate.now(ZoneOffset.UTC);
+        assertThatThrownBy(() -> ObjectSimulation.of(() -> service(Place.FIELD, today), workload)
+                        .mild()
+                        .requireHolds(1))
+                .hasMessageContainingAll("first differ in the workload's setUp", "clock");
+    }
+
     static Stream<Supplier<ReplicatedService>> correctServices() {
         Order captured = new Order(Side.SELL, 3);
         DateTimeFormatter dates =

@@ -58,7 +58,9 @@ class WorkloadTest {
         simulation.requireHolds(1);
         assertThat(simulation.remarks()).isEmpty();
         assertThatThrownBy(() -> simulation(0).requireHolds(1))
-                .hasMessageContainingAll("Call 1 of the workload's setUp", "not the owner");
+                .hasMessageStartingWith("Call 1 of the workload's setUp")
+                .hasMessageContaining("not the owner")
+                .hasMessageNotContainingAny("the run:", "its own invariants");
     }
 
     @Test
