@@ -275,6 +275,11 @@ public final class RevisedHistory implements Checker {
     }
 
     @Override
+    public boolean blamesService() {
+        return Stream.concat(ofProtocol.stream(), ofHistory.stream()).anyMatch(Checker::blamesService);
+    }
+
+    @Override
     public List<String> undecided() {
         return Stream.concat(ofProtocol.stream(), ofHistory.stream())
                 .flatMap(checker -> checker.undecided().stream())

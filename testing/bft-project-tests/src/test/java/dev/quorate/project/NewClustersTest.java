@@ -84,6 +84,7 @@ class NewClustersTest {
                         "ChangeFile",
                         "ChildJvm",
                         "ChildReplay",
+                        "ClockAgent",
                         "Exchange",
                         "HtmlTrace",
                         "JavaCommand",

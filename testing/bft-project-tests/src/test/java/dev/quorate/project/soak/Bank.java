@@ -9,7 +9,7 @@ public interface Bank {
     Entries<Long, String> LOG = Entries.ofMap(Bank.class, "log", Long.class, String.class);
     Entries<Integer, Long> BALANCES = Entries.ofMap(Bank.class, "balances", Integer.class, Long.class);
 
-    /** @param trace depends on all calls, their order, and their agreed time and randomness */
+    /** The trace depends on all calls, their order, and their agreed time and randomness */
     record Summary(long money, long lines, long holds, long trace) {}
 
     record Statement(long line, String pages) {}
