@@ -89,7 +89,7 @@ class InspectingTest {
     }
 
     private static void assertInGuide(String page, String printed) throws IOException {
-        String general = printed.replaceAll("('(?:time|position|cluster|inputs)': ?)'[^']*'", "$1'…'")
+        String general = printed.replaceAll("('(?:time|position|cluster|inputs|journalBeganAt)': ?)'[^']*'", "$1'…'")
                 .replaceAll("('signers': |'receipts':)\\[.*]", "$1[…]");
         assertThat(Files.readString(Path.of("../../docs/build", page)))
                 .contains("```json\n" + general.replace('\'', '"') + "```");
