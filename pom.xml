@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>dev.quorate</groupId>
@@ -22,6 +23,11 @@
       <name>The Quorate maintainers</name>
     </developer>
   </developers>
+  <!-- All modules get the repository's own links. Maven would append their names, which gives dead ones. -->
+  <scm child.scm.url.inherit.append.path="false"
+       child.scm.connection.inherit.append.path="false"
+       child.scm.developerConnection.inherit.append.path="false">
+  </scm>
 
   <modules>
     <module>bft-crypto</module>
@@ -555,9 +561,17 @@
                 <configuration>
                   <rules>
                     <requireReleaseVersion/>
+                    <requireMavenVersion>
+                      <version>[3.8.1,4)</version>
+                      <message>Release with Maven 3, because Maven 4 publishes other POMs.</message>
+                    </requireMavenVersion>
+                    <requireProperty>
+                      <property>project.url</property>
+                      <message>Add the url of the public repository to pom.xml and extensions/bft-bom/pom.xml.</message>
+                    </requireProperty>
                     <requireProperty>
                       <property>project.scm.url</property>
-                      <message>Add url and scm of the public repository to pom.xml and extensions/bft-bom/pom.xml.</message>
+                      <message>Fill in scm in pom.xml and extensions/bft-bom/pom.xml.</message>
                     </requireProperty>
                   </rules>
                 </configuration>
@@ -578,7 +592,6 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.3</version>
             <executions>
               <execution>
                 <id>sbom</id>
@@ -656,6 +669,9 @@
           <version>3.4.2</version>
           <configuration>
             <archive>
+              <manifest>
+                <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+              </manifest>
               <manifestEntries>
                 <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
               </manifestEntries>
@@ -665,6 +681,11 @@
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.9.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
         </plugin>
         <plugin>
           <artifactId>maven-shade-plugin</artifactId>
@@ -717,6 +738,25 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>licence</id>
+            <phase>process-resources</phase>
+            <goals><goal>copy-resources</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>${maven.multiModuleProjectDirectory}</directory>
+                  <includes><include>LICENSE</include></includes>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Editors show the documentation of what is installed from its sources. Only a release and the site run javadoc. -->
       <plugin>
         <artifactId>maven-source-plugin</artifactId>

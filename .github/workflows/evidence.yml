@@ -23,19 +23,19 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         with:
           path: .evidence/passed
           key: evidence-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: evidence-
       - run: .ci/evidence
         timeout-minutes: 345 # Leaves time to save the results, from which the next run resumes.
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v5
         if: always()
         with:
           path: .evidence/passed
           key: evidence-${{ github.run_id }}-${{ github.run_attempt }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: logs

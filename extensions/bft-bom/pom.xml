@@ -23,6 +23,8 @@
       <name>The Quorate maintainers</name>
     </developer>
   </developers>
+  <scm>
+  </scm>
 
   <dependencyManagement>
     <dependencies>
@@ -134,6 +136,33 @@
       </distributionManagement>
       <build>
         <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>3.7.0</version>
+            <executions>
+              <execution>
+                <id>release</id>
+                <goals><goal>enforce</goal></goals>
+                <configuration>
+                  <rules>
+                    <requireReleaseVersion/>
+                    <requireMavenVersion>
+                      <version>[3.8.1,4)</version>
+                      <message>Release with Maven 3, because Maven 4 publishes other POMs.</message>
+                    </requireMavenVersion>
+                    <requireProperty>
+                      <property>project.url</property>
+                      <message>Add the url of the public repository to pom.xml and extensions/bft-bom/pom.xml.</message>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>project.scm.url</property>
+                      <message>Fill in scm in pom.xml and extensions/bft-bom/pom.xml.</message>
+                    </requireProperty>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <artifactId>maven-gpg-plugin</artifactId>
             <version>3.2.7</version>

@@ -26,6 +26,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "campaign",
         mixinStandardHelpOptions = true,
+        versionProvider = Main.Version.class,
         sortOptions = false,
         description =
                 "Runs the standard campaign: each seed in both protocols, with and without --changes. Some seeds also run with --application.",

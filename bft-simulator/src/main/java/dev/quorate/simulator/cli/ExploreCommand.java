@@ -43,6 +43,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "explore",
         mixinStandardHelpOptions = true,
+        versionProvider = Main.Version.class,
         sortOptions = false,
         description =
                 "Model-checks small configurations with one Byzantine replica, for safety and for progress after each history.",

@@ -1,4 +1,6 @@
 package dev.quorate.simulator.cli;
+import picocli.CommandLine.IVersionProvider;
+import dev.quorate.core.runtime.Release;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.Reduction;
@@ -32,6 +34,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "simulate",
         mixinStandardHelpOptions = true,
+        versionProvider = Main.Version.class,
         sortOptions = false,
         subcommands = {
             CampaignCommand.class,
@@ -318,5 +321,12 @@ public final class Main implements Callable<Integer> {
 
     private static void endProgress() {
         System.err.printf("\r%60s\r", "");
+    }
+
+    static final class Version implements IVersionProvider {
+        @Override
+        public String[] getVersion() {
+            return new String[] {"simulate " + Release.number()};
+        }
     }
 }

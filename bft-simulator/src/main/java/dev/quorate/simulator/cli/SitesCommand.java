@@ -24,6 +24,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "sites",
         mixinStandardHelpOptions = true,
+        versionProvider = Main.Version.class,
         sortOptions = false,
         description = {
             "Measures replicas at separate sites on links of limited bandwidth, and prints a table.",

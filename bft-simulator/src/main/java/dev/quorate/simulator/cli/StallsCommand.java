@@ -16,6 +16,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "stalls",
         mixinStandardHelpOptions = true,
+        versionProvider = Main.Version.class,
         sortOptions = false,
         description = "Searches for a way in which faulty replicas can keep a call or a timer waiting for ever.",
         exitCodeListHeading = "%nExit codes:%n",

@@ -25,6 +25,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "steady",
         mixinStandardHelpOptions = true,
+        versionProvider = Main.Version.class,
         sortOptions = false,
         description = "Measures how much throughput correct clients keep while members misbehave, and prints a table.",
         exitCodeListHeading = "%nExit codes:%n",

@@ -1,4 +1,5 @@
 package dev.quorate.monitor;
+import dev.quorate.core.runtime.Release;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterHealth;
@@ -33,7 +34,7 @@ final class StatusMeters {
     /** For this long, one status serves all meters, so that those of a scrape agree with each other. */
     private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private static final String UNKNOWN_RELEASE = "unknown";
+    
 
     private final MeterRegistry registry;
     private final Replica replica;
@@ -142,22 +143,8 @@ final class StatusMeters {
                 () -> status().supported().newestService());
         Gauge.builder("quorate.build.info", () -> 1)
                 .description("The release of Quorate")
-                .tag("release", release())
+                .tag("release", Release.number())
                 .register(registry);
-    }
-
-    /** Not from the manifest, which is the application's if its jar contains Quorate. */
-    private static String release() {
-        try (InputStream in =
-                Replica.class.getResourceAsStream("/META-INF/maven/dev.quorate/bft-core/pom.properties")) {
-            Properties build = new Properties();
-            if (in != null) {
-                build.load(in);
-            }
-            return build.getProperty("version", UNKNOWN_RELEASE);
-        } catch (IOException e) {
-            return UNKNOWN_RELEASE;
-        }
     }
 
     private void positions() {

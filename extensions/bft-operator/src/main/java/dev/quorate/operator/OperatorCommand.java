@@ -1,4 +1,5 @@
 package dev.quorate.operator;
+import dev.quorate.core.runtime.Release;
 
 import dev.quorate.core.HostNames;
 import dev.quorate.core.ReplicatedService;
@@ -247,12 +248,10 @@ public final class OperatorCommand implements Runnable {
         throw new ParameterException(spec.commandLine(), "a command is missing");
     }
 
-    /** Reads the version from the jar's manifest. */
     static final class Version implements IVersionProvider {
         @Override
         public String[] getVersion() {
-            String version = OperatorCommand.class.getPackage().getImplementationVersion();
-            return new String[] {"quorate " + (version == null ? "(not packaged)" : version)};
+            return new String[] {"quorate " + Release.number()};
         }
     }
 }

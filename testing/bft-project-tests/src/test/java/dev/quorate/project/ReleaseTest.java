@@ -1,4 +1,5 @@
 package dev.quorate.project;
+import java.util.jar.JarFile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,7 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Makes a release of a copy as CONTRIBUTING.md says, and compares the folder with what Maven Central demands. */
 class ReleaseTest {
     private static final String VERSION = "9.9.9";
-    private static final String COMMAND = "mvn -Prelease -DskipTests deploy";
+    private static final String HOME = "https://example.org/quorate";
+ private static final String PASSPHRASE = "of the release test";
+ private static final String COMMAND = "mvn -Prelease -DskipTests deploy";
     private static final Set<String> UNPUBLISHED =
             Set.of("bft-test-support", "bft-project-tests", "bft-simulated-app", "bft-benchmark", "starter");
     private static final Set<String> WITHOUT_JARS = Set.of("quorate", "bft-bom");
@@ -55,11 +58,12 @@ class ReleaseTest {
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void theReleaseFolderHasAllThatIsPublishedAndNothingElse() throws Exception {
         List.of("mvn", "gpg", "gpgconf").forEach(Programs::assumeInstalled);
-        assertThat(Sources.read(Sources.ROOT.resolve("CONTRIBUTING.md"))).contains(COMMAND);
+        assertThat(Sources.read(Sources.ROOT.resolve("CONTRIBUTING.md"))).contains(COMMAND, "MAVEN_GPG_PASSPHRASE");
         copyAsRelease();
         Files.createDirectory(dir.resolve("gpg"));
         try {
-            run("gpg", "--batch", "--passphrase", "", "--quick-generate-key", "Release test", "ed25519", "sign", "1d");
+            run("gpg", "--batch", "--passphrase", PASSPHRASE, "--quick-generate-key", "Release test", "ed25519", "sign", "1d");
+            run("gpgconf", "--kill", "gpg-agent"); // So that it remembers no passphrase.
             // The build that runs this test has compiled the tests already.
             run((COMMAND + " -Dmaven.test.skip").split(" "));
 
@@ -99,17 +103,22 @@ class ReleaseTest {
         String pom = Sources.read(Path.of(base + ".pom"));
         assertThat(pom).contains("<name>", "<description>").doesNotContain("SNAPSHOT");
         if (WITHOUT_JARS.contains(name)) {
-            assertThat(pom).contains("<url>", "<licenses>", "<developers>", "<scm>");
+            assertThat(pom).contains("<url>", "<licenses>", "<developers>", "</scm>");
             return;
         }
         assertThat(pom).contains("<parent>");
         String sbom = base + "-cyclonedx.json";
         run("gpg", "--verify", sbom + ".asc", sbom);
-        assertThat(Path.of(sbom)).content().contains("pkg:maven/org.bouncycastle/bcprov-jdk18on@");
+        assertThat(Path.of(sbom)).content().contains("pkg:maven/org.bouncycastle/bcprov-jdk18on@", HOME)
+.doesNotContain(HOME + "/");
         assertThat(published)
                 .as("what %s needs", name)
                 .containsAll(Sources.groups("<artifactId>(bft-[a-z-]+)</artifactId>(?!\\s*<scope>test)", pom));
         assertThat(entries(base + ".jar")).anyMatch(entry -> entry.matches("dev/quorate/.*\\.class"));
+        assertThat(entries(base + ".jar")).contains("META-INF/LICENSE");
+        try (JarFile jar = new JarFile(base + ".jar")) {
+            assertThat(jar.getManifest().getMainAttributes().getValue("Implementation-Version")).isEqualTo(VERSION);
+        }
         assertThat(entries(base + "-sources.jar")).anyMatch(entry -> entry.matches("dev/quorate/.*\\.java"));
         assertThat(entries(base + "-javadoc.jar")).anyMatch(entry -> entry.matches(".*dev/quorate/.*\\.html"));
     }
@@ -151,18 +160,16 @@ class ReleaseTest {
     private static String released(String pom) {
         String version = Sources.groups("<version>(.+)</version>", Sources.read(Sources.ROOT.resolve("pom.xml")))
                 .get(0);
-        String home = "<url>https://example.org/quorate</url>";
-        String released = pom.replace(">" + version + "<", ">" + VERSION + "<");
-        return pom.contains("<scm>")
-                ? released
-                : released.replace("<developers>", home + "<scm>" + home + "</scm><developers>");
+        String url = "<url>" + HOME + "</url>";
+        return pom.replace(">" + version + "<", ">" + VERSION + "<").replaceFirst("(<scm[^>]*>)\\s*</scm>", url + "$1" + url + "</scm>");
     }
 
     private void run(String... command) throws IOException, InterruptedException {
         ProcessBuilder builder =
                 new ProcessBuilder(command).directory(dir.resolve("project").toFile());
         builder.environment().put("GNUPGHOME", dir.resolve("gpg").toString());
-        Programs.run(builder);
+        builder.environment().put("MAVEN_GPG_PASSPHRASE", PASSPHRASE);
+ Programs.run(builder);
     }
 
     private static List<String> entries(String jar) throws IOException {

@@ -1,4 +1,5 @@
 package dev.quorate.sample.kv.cli;
+import dev.quorate.core.runtime.Release;
 
 import dev.quorate.operator.OperatorCommand;
 import dev.quorate.operator.cli.CommandGroups;
@@ -101,12 +102,10 @@ final class KvCommand extends KvProgram implements Runnable {
         throw new ParameterException(spec.commandLine(), "a command is missing");
     }
 
-    /** What the jar says that it is. */
     static final class Version implements IVersionProvider {
         @Override
         public String[] getVersion() {
-            String version = KvCommand.class.getPackage().getImplementationVersion();
-            return new String[] {"kv " + (version == null ? "(not packaged)" : version)};
+            return new String[] {"kv " + Release.number()};
         }
     }
 }

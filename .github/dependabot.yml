@@ -1,0 +1,18 @@
+version: 2
+updates:
+  - package-ecosystem: maven
+    directories: [/, /starter]
+    schedule:
+      interval: weekly
+    groups:
+      minor:
+        update-types: [minor, patch]
+    ignore:
+      # pom.xml says why these stay behind.
+      - dependency-name: com.google.protobuf:*
+        update-types: [version-update:semver-major, version-update:semver-minor]
+      - dependency-name: org.codehaus.plexus:plexus-compiler-javac-errorprone
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: weekly

@@ -1,0 +1,24 @@
+name: vulnerabilities
+
+on:
+  schedule:
+    - cron: '43 4 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  scan:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - name: List the libraries that the modules run with
+        run: mvn -DskipTests package org.cyclonedx:cyclonedx-maven-plugin:makeAggregateBom -DoutputFormat=json
+      - run: go run github.com/google/osv-scanner/v2/cmd/osv-scanner@v2.3.8 scan source --lockfile target/bom.json
