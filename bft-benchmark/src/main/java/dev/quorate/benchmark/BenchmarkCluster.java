@@ -1,9 +1,11 @@
 package dev.quorate.benchmark;
 
+import dev.quorate.core.Administrators;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.Epoch;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
@@ -19,6 +21,7 @@ import dev.quorate.crypto.SignatureScheme;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Four replicas and a number of clients with keys of their own: what benchmarks speak in the name of. */
 final class BenchmarkCluster {
@@ -47,7 +50,12 @@ final class BenchmarkCluster {
                         scheme.name(),
                         replicas,
                         admitted,
-                        Limits.defaults())
+                        Limits.defaults(),
+                        false,
+                        Optional.empty(),
+                        Administrators.NONE,
+                        Epoch.FIRST,
+                        Versions.FIRST)
                 .withVersions(Versions.newest());
     }
 

@@ -94,8 +94,8 @@ record Turns(Path directory, int seconds, int rounds, int callers) {
             throws IOException {
         Scratch scratch = Scratch.in(Files.createDirectories(directory), "figures-cluster", "");
         open.push(scratch);
-        ClusterFolder folder =
-                ClusterFolder.create(scratch.path(), ClusterFolder.Choices.of(Protocol.PBFT), addresses(4), clients);
+        ClusterFolder folder = ClusterFolder.create(
+                scratch.path(), ClusterFolder.Choices.of(Protocol.PBFT), addresses(4), clients, Versions.FIRST);
         preparation.applyTo(folder);
         for (int id = 0; id < 4; id++) {
             ReplicaEndpoint endpoint =

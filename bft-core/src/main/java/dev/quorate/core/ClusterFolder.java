@@ -147,7 +147,11 @@ public record ClusterFolder(Path path) {
      * @param addresses {@code host:port} of each replica
      * @param clients how many clients to create keys for; about 4,000 at most
      * @throws ConfigException if an address or an option is invalid, or the directory already holds a cluster
+     * @deprecated It silently selects level 1. For the same, pass {@link Versions#FIRST}; a new cluster should get {@link
+     *     Versions#newest}.
      */
+    @Deprecated(since = "1.0")
+    @SuppressWarnings("InlineMeSuggester") // Its annotation would be one more dependency.
     public static ClusterFolder create(Path path, Choices choices, List<String> addresses, int clients)
             throws IOException {
         return create(path, choices, addresses, clients, Versions.FIRST);

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** A client's operation at its agreed position. Immutable. */
+@SuppressWarnings("InlineMeSuggester") // Its annotation would be one more dependency.
 public final class Operation {
     private final ClientId client;
     private final SequenceNumber sequenceNumber;
@@ -28,7 +29,12 @@ public final class Operation {
     /** Null unless the client has asked for a receipt. */
     private final Consumer<Optional<Origin>> receipt;
 
-    /** Creates an operation for testing a service, with {@link Instant#EPOCH} as its agreed time. */
+    /**
+     * Creates an operation for testing a service, with {@link Instant#EPOCH} as its agreed time.
+     *
+     * @deprecated It silently selects level 1. For the same, pass {@link CallRules#FIRST} to {@link #of}.
+     */
+    @Deprecated(since = "1.0")
     public Operation(ClientId client, SequenceNumber sequenceNumber, Bytes bytes) {
         this(client, sequenceNumber, bytes, AgreedValues.NONE, 0);
     }
@@ -38,7 +44,10 @@ public final class Operation {
      *
      * @param agreed the batch's agreed values
      * @param index see {@link #index}
+     * @deprecated It silently selects level 1. For the same, pass {@link CallRules#FIRST} to {@link #of}, and call {@link
+     *     #inBatch}.
      */
+    @Deprecated(since = "1.0")
     public Operation(ClientId client, SequenceNumber sequenceNumber, Bytes bytes, AgreedValues agreed, int index) {
         this(
                 client,
@@ -74,6 +83,45 @@ public final class Operation {
     }
 
     /**
+     * Creates an operation for testing a service, with {@link Instant#EPOCH} as its agreed time.
+     *
+     * @param rules {@link CallRules#newest} for those of a new cluster
+     * @since 1.0
+     */
+    public static Operation of(ClientId client, SequenceNumber sequenceNumber, Bytes bytes, CallRules rules) {
+        return new Operation(
+                client,
+                sequenceNumber,
+                bytes,
+                AgreedValues.NONE,
+                0,
+                0,
+                Objects.requireNonNull(rules, "rules"),
+                Optional.empty(),
+                null);
+    }
+
+    /**
+     * Returns a copy that is part of a batch.
+     *
+     * @param values the batch's agreed values
+     * @param at see {@link #index}
+     * @since 1.0
+     */
+    public Operation inBatch(AgreedValues values, int at) {
+        return new Operation(
+                client,
+                sequenceNumber,
+                bytes,
+                Objects.requireNonNull(values, "values"),
+                at,
+                serviceVersion,
+                rules,
+                clientName,
+                receipt);
+    }
+
+    /**
      * Creates an operation for {@link ReplicatedService#read}. It has no agreed values, so {@link #time}, {@link #random} and
      * {@link #prediction} throw an {@link UnsupportedOperationException}. Let that exception propagate, and the client falls back
      * to an ordered read.
@@ -91,14 +139,14 @@ public final class Operation {
         return agreed;
     }
 
-    /** Returns a copy with the given service version, for tests. The constructors use version 0. */
+    /** Returns a copy with the given service version, for tests. A new operation has version 0. */
     public Operation withServiceVersion(int version) {
         return version == serviceVersion
                 ? this
                 : new Operation(client, sequenceNumber, bytes, agreed, index, version, rules, clientName, receipt);
     }
 
-    /** Returns a copy with the given rules, for tests. The constructors use {@link CallRules#FIRST}. */
+    /** Returns a copy with the given rules, for tests. */
     public Operation withRules(CallRules others) {
         return new Operation(
                 client,

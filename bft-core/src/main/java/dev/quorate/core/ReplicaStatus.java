@@ -33,6 +33,7 @@ import java.util.OptionalInt;
  * @param trouble a problem that keeps it from serving until an operator intervenes
  * @param details further details
  */
+@SuppressWarnings("InlineMeSuggester") // Its annotation would be one more dependency.
 public record ReplicaStatus(
         ReplicaId replica,
         View view,
@@ -136,7 +137,12 @@ public record ReplicaStatus(
         workingPeers = List.copyOf(workingPeers);
     }
 
-    /** Creates the status of a replica that reports no details. */
+    /**
+     * Creates the status of a replica that reports no details.
+     *
+     * @deprecated For the same, pass {@link Details#NONE} to the canonical constructor.
+     */
+    @Deprecated(since = "1.0")
     public ReplicaStatus(
             ReplicaId replica,
             View view,
@@ -184,7 +190,12 @@ public record ReplicaStatus(
                 Details.NONE);
     }
 
-    /** Creates the status of a replica that reports no trouble. */
+    /**
+     * Creates the status of a replica that reports no trouble.
+     *
+     * @deprecated For the same, pass no trouble and {@link Details#NONE} to the canonical constructor.
+     */
+    @Deprecated(since = "1.0")
     public ReplicaStatus(
             ReplicaId replica,
             View view,
@@ -233,7 +244,11 @@ public record ReplicaStatus(
     /**
      * Creates the status of a replica in the first epoch that does not assess its own health. It is ready unless these values
      * contradict that.
+     *
+     * @deprecated It guesses the health. Pass that to the canonical constructor, with the first epoch, {@link
+     *     SupportedVersions#FIRST}, the connected replicas as working peers, no trouble and {@link Details#NONE}.
      */
+    @Deprecated(since = "1.0")
     public ReplicaStatus(
             ReplicaId replica,
             View view,
@@ -284,7 +299,13 @@ public record ReplicaStatus(
         return isBehind ? ReplicaHealth.CATCHING_UP : ReplicaHealth.READY;
     }
 
-    /** Creates the status of a replica that has no map and no state transfer in progress. */
+    /**
+     * Creates the status of a replica that has no map and no state transfer in progress.
+     *
+     * @deprecated Use the canonical constructor with no transfer and no map, and otherwise as the next longer constructor
+     *     describes.
+     */
+    @Deprecated(since = "1.0")
     public ReplicaStatus(
             ReplicaId replica,
             View view,
@@ -319,7 +340,12 @@ public record ReplicaStatus(
                 Optional.empty());
     }
 
-    /** Creates the status of a replica that has detected no misbehaving peers. */
+    /**
+     * Creates the status of a replica that has detected no misbehaving peers.
+     *
+     * @deprecated Use the canonical constructor with no faulty replicas, and otherwise as the next longer constructor describes.
+     */
+    @Deprecated(since = "1.0")
     public ReplicaStatus(
             ReplicaId replica,
             View view,

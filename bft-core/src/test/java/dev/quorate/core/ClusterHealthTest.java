@@ -30,6 +30,7 @@ class ClusterHealthTest {
         return digits.chars().mapToObj(digit -> id(digit - '0')).toList();
     }
 
+    @SuppressWarnings("deprecation") // The other components do not matter here.
     private static ReplicaStatus status(int id, ReplicaHealth health, String connected, String working, String faulty) {
         return new ReplicaStatus(
                 id(id),

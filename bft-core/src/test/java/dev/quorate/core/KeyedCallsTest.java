@@ -59,8 +59,8 @@ class KeyedCallsTest {
     private byte[] execute(int client, byte[] bytes) throws Exception {
         position = position.next();
         AgreedValues agreed = new AgreedValues(now, Bytes.EMPTY, Bytes.EMPTY);
-        return service.execute(
-                new Operation(new ClientId(client), position, Bytes.wrap(bytes), agreed, 0).withRules(rules));
+        return service.execute(Operation.of(new ClientId(client), position, Bytes.wrap(bytes), rules)
+                .inBatch(agreed, 0));
     }
 
     private byte[] call(int client, String key, String operation) throws Exception {
@@ -188,8 +188,8 @@ class KeyedCallsTest {
     void theClockAndTheOriginOfLevel4KeepTheirBytes() throws Exception {
         Bytes call = Bytes.wrap(KeyedFormat.call(Digest.sha256(new byte[] {'a'}), new byte[] {'1'}));
         AgreedValues agreed = new AgreedValues(now, Bytes.EMPTY, Bytes.EMPTY);
-        service.execute(new Operation(new ClientId(7), new SequenceNumber(5), call, agreed, 2)
-                .withRules(new CallRules(4, rules.limits()))
+        service.execute(Operation.of(new ClientId(7), new SequenceNumber(5), call, new CallRules(4, rules.limits()))
+                .inBatch(agreed, 2)
                 .withReceipt(origin -> {}));
 
         String time = "0000019b76daa800";
@@ -356,8 +356,8 @@ class KeyedCallsTest {
     private byte[] refuse(String key) throws Exception {
         Bytes call = Bytes.wrap(KeyedFormat.call(Digest.sha256(key.getBytes(UTF_8)), new byte[] {'1'}));
         return service.answerRefused(
-                new Operation(new ClientId(0), position, call, new AgreedValues(now, Bytes.EMPTY, Bytes.EMPTY), 0)
-                        .withRules(rules),
+                Operation.of(new ClientId(0), position, call, rules)
+                        .inBatch(new AgreedValues(now, Bytes.EMPTY, Bytes.EMPTY), 0),
                 new OperationRefusedException("decided"));
     }
 

@@ -7,6 +7,6 @@ public final class TestOperations {
     private TestOperations() {}
 
     public static Operation of(ClientId client, SequenceNumber position, Bytes bytes) {
-        return new Operation(client, position, bytes).withRules(CallRules.newest());
+        return Operation.of(client, position, bytes, CallRules.newest());
     }
 }

@@ -32,6 +32,7 @@ class VersionsTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation") // They must keep their meaning.
     void theShortFormsOfTheStableApiMeanLevel1(@TempDir Path directory) throws IOException {
         assertThat(new ClusterConfig(
                                 first.clusterId(),

@@ -289,8 +289,7 @@ class LifecycleTest {
         FakeProtocol protocol = new FakeProtocol(event -> event instanceof Event.Started
                 ? List.of(new Effect.Execute(
                         new SequenceNumber(1),
-                        List.of(new Operation(new ClientId(0), new SequenceNumber(1), Bytes.EMPTY)
-                                .withRules(CallRules.newest()))))
+                        List.of(Operation.of(new ClientId(0), new SequenceNumber(1), Bytes.EMPTY, CallRules.newest()))))
                 : List.of());
         ReplicatedService service = new ReplicatedService() {
             @Override

@@ -51,8 +51,8 @@ class WhyItStoppedTest {
     void aReplicaRunsUntilItSaysThatItWasRemoved() throws IOException {
         CompletableFuture<Void> executes = new CompletableFuture<>();
         CompletableFuture<Void> mayReturn = new CompletableFuture<>();
-        Effect execute = new Effect.Execute(
-                ONE, List.of(new Operation(new ClientId(0), ONE, Bytes.EMPTY).withRules(CallRules.newest())));
+        Effect execute =
+                new Effect.Execute(ONE, List.of(Operation.of(new ClientId(0), ONE, Bytes.EMPTY, CallRules.newest())));
         FakeProtocol protocol = new FakeProtocol(event -> event instanceof Event.Started
                 ? List.of(execute)
                 : event instanceof Event.Received ? List.of(removalOf(new ReplicaId(4))) : List.of());

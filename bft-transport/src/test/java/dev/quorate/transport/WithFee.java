@@ -15,9 +15,8 @@ public final class WithFee implements ReplicatedService {
     @Override
     public byte[] execute(Operation operation) {
         counter.execute(operation);
-        return counter.execute(
-                new Operation(operation.client(), operation.sequenceNumber(), Bytes.wrap(Counter.add(-1)))
-                        .withRules(operation.rules()));
+        return counter.execute(Operation.of(
+                operation.client(), operation.sequenceNumber(), Bytes.wrap(Counter.add(-1)), operation.rules()));
     }
 
     @Override

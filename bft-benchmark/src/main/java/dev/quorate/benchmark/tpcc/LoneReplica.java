@@ -90,9 +90,8 @@ final class LoneReplica implements BftClient {
     public CompletableFuture<byte[]> invoke(byte[] call) {
         Bytes seed = Bytes.wrap(
                 ByteBuffer.allocate(Digest.LENGTH).putLong(at.value()).array());
-        Operation operation = new Operation(
-                        CLIENT, at, Bytes.wrap(call), new AgreedValues(time, seed, Bytes.EMPTY), index)
-                .withRules(RULES)
+        Operation operation = Operation.of(CLIENT, at, Bytes.wrap(call), RULES)
+                .inBatch(new AgreedValues(time, seed, Bytes.EMPTY), index)
                 .withServiceVersion(serviceVersion);
         CompletableFuture<byte[]> result = metered(() -> {
             byte[] reply = service.execute(operation);

@@ -167,8 +167,7 @@ final class Replay {
 
     private NamedCall named(Request request, SequenceNumber at) {
         return request.isForService()
-                ? service.named(
-                        new Operation(request.client(), at, request.operation()).withRules(CallRules.of(config)), false)
+                ? service.named(Operation.of(request.client(), at, request.operation(), CallRules.of(config)), false)
                 : new NamedCall(at, request.client(), request.kind().name(), false);
     }
 

@@ -154,8 +154,7 @@ public final class Receipt {
                 .toList();
         Statement statement = Statement.decode(content.statement());
         Origin origin = statement.origin();
-        Operation sent =
-                new Operation(statement.client(), origin.position(), content.call()).withRules(CallRules.newest());
+        Operation sent = Operation.of(statement.client(), origin.position(), content.call(), CallRules.newest());
         return new ExecutedCall(
                 content.epoch(),
                 signers,

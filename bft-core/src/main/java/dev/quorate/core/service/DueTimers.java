@@ -88,6 +88,6 @@ public final class DueTimers {
     private static Operation operation(
             Timer timer, SequenceNumber at, AgreedValues agreed, CallRules rules, int fired) {
         AgreedValues unpredicted = new AgreedValues(agreed.time(), agreed.seed(), Bytes.EMPTY);
-        return new Operation(timer.client(), at, timer.key(), unpredicted, -1 - fired).withRules(rules);
+        return Operation.of(timer.client(), at, timer.key(), rules).inBatch(unpredicted, -1 - fired);
     }
 }

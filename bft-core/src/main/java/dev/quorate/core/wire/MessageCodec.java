@@ -377,6 +377,7 @@ final class MessageCodec {
         return new Inspect(new ClientId(sender), wire.getNonce(), wire.getFigures());
     }
 
+    @SuppressWarnings("deprecation") // The first releases send only these components.
     private static Inspection inspection(int sender, Wire.Inspection wire) {
         ReplicaId replica = new ReplicaId(sender);
         ReplicaStatus plain = new ReplicaStatus(

@@ -137,8 +137,8 @@ class DamagedServiceTest {
             }
             throw new IllegalStateException("a bug");
         };
-        Operation operation = new Operation(new ClientId(0), AT.next(), KEY)
-                .withRules(new CallRules(Versions.newestLevel(), Limits.defaults()));
+        Operation operation =
+                Operation.of(new ClientId(0), AT.next(), KEY, new CallRules(Versions.newestLevel(), Limits.defaults()));
 
         assertThatIllegalStateException()
                 .isThrownBy(() -> answersTo(new Effect.Execute(AT.next(), List.of(operation))))

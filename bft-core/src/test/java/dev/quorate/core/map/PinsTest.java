@@ -54,7 +54,7 @@ class PinsTest {
         at = at.next();
         map.afterOperation(at);
         try {
-            map.transact(new Operation(new ClientId(0), at, Bytes.EMPTY).withRules(rules), state -> {
+            map.transact(Operation.of(new ClientId(0), at, Bytes.EMPTY, rules), state -> {
                 body.accept(state);
                 return new byte[0];
             });

@@ -105,7 +105,7 @@ class ContainedCallsTest {
 
     private Result call(CallRules rules, Function<StateMap, byte[]> script) {
         service.script = script;
-        Operation operation = new Operation(new ClientId(0), FIRST, Bytes.EMPTY).withRules(rules);
+        Operation operation = Operation.of(new ClientId(0), FIRST, Bytes.EMPTY, rules);
         return runner.execute(new Effect.Execute(FIRST, List.of(operation)), early -> {})
                 .results()
                 .get(0);

@@ -91,7 +91,7 @@ class MapTimersTest {
         position = position.next();
         AgreedValues agreed = new AgreedValues(Instant.ofEpochMilli(millis), Bytes.EMPTY, Bytes.EMPTY);
         List<Operation> operations = Arrays.stream(calls)
-                .map(call -> new Operation(caller, position, bytes(call), agreed, 0).withRules(rules))
+                .map(call -> Operation.of(caller, position, bytes(call), rules).inBatch(agreed, 0))
                 .toList();
         return runner.execute(
                 new Effect.Execute(
@@ -291,7 +291,7 @@ class MapTimersTest {
 
     @Test
     void anEarlierLevelRefusesATimer() {
-        Operation call = new Operation(SETTER, position, bytes("a 1")).withRules(new CallRules(3, Limits.defaults()));
+        Operation call = Operation.of(SETTER, position, bytes("a 1"), new CallRules(3, Limits.defaults()));
         assertThatThrownBy(() -> service.execute(call)).hasMessageContaining("level 4");
     }
 

@@ -291,7 +291,7 @@ class LevelsTest {
                 return new byte[0];
             }
         };
-        timed.execute(new Operation(request.client(), AT, bytes).withRules(CallRules.FIRST));
+        timed.execute(Operation.of(request.client(), AT, bytes, CallRules.FIRST));
         List<String> facts = new ArrayList<>(List.of(
                 "request RECEIPT: " + Digest.sha256(seal(request).frame()).toHex(),
                 "statement: " + Answer.whole(stated).digest().toHex(),
@@ -389,8 +389,7 @@ class LevelsTest {
 
         ServiceRunner runner = new ServiceRunner(new Filling(), CallRules.FIRST, 0);
         runner.execute(
-                new Effect.Execute(
-                        AT, List.of(new Operation(new ClientId(1), AT, Bytes.EMPTY).withRules(CallRules.FIRST))),
+                new Effect.Execute(AT, List.of(Operation.of(new ClientId(1), AT, Bytes.EMPTY, CallRules.FIRST))),
                 first -> {});
         ServiceRunner.PendingSnapshot snapshot =
                 runner.takeSnapshot(new Effect.TakeSnapshot(AT, Bookkeeping.of(head, sessions)));

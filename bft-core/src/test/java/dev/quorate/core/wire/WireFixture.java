@@ -286,6 +286,7 @@ final class WireFixture {
         return CLUSTER.replicaSealer(replica).seal(message).signed();
     }
 
+    @SuppressWarnings("deprecation") // The other components do not matter here.
     static ReplicaStatus status(int replica) {
         return new ReplicaStatus(
                 replica(replica),

@@ -292,6 +292,7 @@ final class WireGenerators {
                 .filter(prepare -> !prepare.view().primary(N).equals(prepare.replica()));
     }
 
+    @SuppressWarnings("deprecation") // The other components do not matter here.
     private static Arbitrary<Inspection> inspections() {
         Arbitrary<Integer> counts = Arbitraries.integers().greaterOrEqual(0);
         Arbitrary<long[]> numbers = Arbitraries.longs()

@@ -1,10 +1,12 @@
 package dev.quorate.sample.counter;
 
+import dev.quorate.core.Administrators;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.Epoch;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
@@ -17,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Four replicas of {@link Counter} and a client, all in this process: the whole of Quorate on one page. In earnest each
@@ -46,7 +49,12 @@ public final class CounterExample {
                         scheme.name(),
                         members,
                         List.of(admitted),
-                        Limits.defaults())
+                        Limits.defaults(),
+                        false,
+                        Optional.empty(),
+                        Administrators.NONE,
+                        Epoch.FIRST,
+                        Versions.FIRST)
                 .withVersions(Versions.newest());
         // end::cluster[]
 

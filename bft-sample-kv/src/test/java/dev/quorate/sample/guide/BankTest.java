@@ -30,8 +30,8 @@ class BankTest {
 
     private String execute(String text) throws Exception {
         Bytes bytes = Bytes.wrap(text.getBytes(UTF_8));
-        Operation operation = new Operation(new ClientId(0), new SequenceNumber(++position), bytes);
-        return new String(bank.execute(operation.withRules(CallRules.newest())), UTF_8);
+        Operation operation = Operation.of(new ClientId(0), new SequenceNumber(++position), bytes, CallRules.newest());
+        return new String(bank.execute(operation), UTF_8);
     }
 
     @Test

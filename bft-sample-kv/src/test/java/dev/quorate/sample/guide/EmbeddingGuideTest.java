@@ -4,12 +4,14 @@ import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.Administrators;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.Epoch;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
@@ -34,6 +36,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
@@ -57,7 +60,12 @@ class EmbeddingGuideTest {
                         SCHEME.name(),
                         List.of(replica),
                         List.of(new ClientInfo(new ClientId(0), SCHEME.publicKey(clientKey))),
-                        Limits.defaults())
+                        Limits.defaults(),
+                        false,
+                        Optional.empty(),
+                        Administrators.NONE,
+                        Epoch.FIRST,
+                        Versions.FIRST)
                 .withVersions(Versions.newest());
     }
 
@@ -118,7 +126,11 @@ class EmbeddingGuideTest {
                         slow.replicas(),
                         slow.clients(),
                         slow.limits(),
-                        true)
+                        true,
+                        Optional.empty(),
+                        Administrators.NONE,
+                        Epoch.FIRST,
+                        Versions.FIRST)
                 .withVersions(Versions.newest());
         try (Replica replica = Replica.builder()
                         .cluster(cluster)
@@ -160,8 +172,8 @@ class EmbeddingGuideTest {
     }
 
     private static Operation operation(String account) {
-        return new Operation(new ClientId(0), new SequenceNumber(1), Bytes.wrap(Embedding.deposit(account, 7)))
-                .withRules(CallRules.newest());
+        return Operation.of(
+                new ClientId(0), new SequenceNumber(1), Bytes.wrap(Embedding.deposit(account, 7)), CallRules.newest());
     }
 
     private static byte[] written(Ledger ledger) throws IOException {

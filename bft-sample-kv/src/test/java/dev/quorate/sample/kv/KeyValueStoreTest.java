@@ -71,9 +71,8 @@ class KeyValueStoreTest {
     @Test
     void theClustersQuotaReplacesTheStoresOwn() throws Exception {
         Put put = new Put(Bytes.fromHex("01"), Bytes.wrap(new byte[1000]));
-        Operation operation = new Operation(
-                        new ClientId(0), new SequenceNumber(2), Bytes.wrap(OperationFormat.encode(put)))
-                .withRules(CallRules.newest());
+        Operation operation = Operation.of(
+                new ClientId(0), new SequenceNumber(2), Bytes.wrap(OperationFormat.encode(put)), CallRules.newest());
         Operation raised =
                 operation.withRules(new CallRules(3, Limits.defaults().with(Limit.QUOTA_MIB, 1)));
 
@@ -88,9 +87,8 @@ class KeyValueStoreTest {
         BftClient local = new BftClient() {
             @Override
             public CompletableFuture<byte[]> invoke(byte[] operation) {
-                return CompletableFuture.completedFuture(
-                        store.execute(new Operation(new ClientId(0), new SequenceNumber(1), Bytes.wrap(operation))
-                                .withRules(CallRules.newest())));
+                return CompletableFuture.completedFuture(store.execute(Operation.of(
+                        new ClientId(0), new SequenceNumber(1), Bytes.wrap(operation), CallRules.newest())));
             }
 
             @Override
@@ -126,18 +124,18 @@ class KeyValueStoreTest {
     }
 
     private Optional<String> methodOf(byte[] operation) {
-        return store.methodOf(new Operation(new ClientId(0), SequenceNumber.ZERO, Bytes.wrap(operation))
-                .withRules(CallRules.newest()));
+        return store.methodOf(
+                Operation.of(new ClientId(0), SequenceNumber.ZERO, Bytes.wrap(operation), CallRules.newest()));
     }
 
     @Test
     void aCallPastItsBudgetIsRefusedWithTheReason() throws Exception {
         execute(store, new Put(Bytes.fromHex("01"), Bytes.wrap(new byte[100])));
-        Operation get = new Operation(
-                        new ClientId(0),
-                        new SequenceNumber(2),
-                        Bytes.wrap(OperationFormat.encode(new Get(Bytes.fromHex("01")))))
-                .withRules(new CallRules(3, Limits.defaults().with(Limit.MAX_CALL_READ_BYTES, 50)));
+        Operation get = Operation.of(
+                new ClientId(0),
+                new SequenceNumber(2),
+                Bytes.wrap(OperationFormat.encode(new Get(Bytes.fromHex("01")))),
+                new CallRules(3, Limits.defaults().with(Limit.MAX_CALL_READ_BYTES, 50)));
 
         assertThatThrownBy(() -> store.execute(get))
                 .isInstanceOf(OperationRefusedException.class)
@@ -391,9 +389,11 @@ class KeyValueStoreTest {
     }
 
     private void executeAt(long at, KvOperation operation) {
-        store.execute(
-                new Operation(new ClientId(0), new SequenceNumber(at), Bytes.copyOf(OperationFormat.encode(operation)))
-                        .withRules(CallRules.newest()));
+        store.execute(Operation.of(
+                new ClientId(0),
+                new SequenceNumber(at),
+                Bytes.copyOf(OperationFormat.encode(operation)),
+                CallRules.newest()));
     }
 
     private void assertRead(Bytes key, Optional<Bytes> value, long stamp) throws FormatException {
@@ -418,7 +418,7 @@ class KeyValueStoreTest {
     }
 
     private static Operation operation(byte[] bytes) {
-        return new Operation(new ClientId(0), new SequenceNumber(1), Bytes.copyOf(bytes)).withRules(CallRules.newest());
+        return Operation.of(new ClientId(0), new SequenceNumber(1), Bytes.copyOf(bytes), CallRules.newest());
     }
 
     private static KvResult execute(KeyValueStore store, KvOperation operation) throws FormatException {

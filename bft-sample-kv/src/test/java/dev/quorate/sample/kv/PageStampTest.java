@@ -121,7 +121,10 @@ class PageStampTest {
     }
 
     private Operation operation(KvOperation operation) {
-        return new Operation(new ClientId(0), new SequenceNumber(at), Bytes.wrap(OperationFormat.encode(operation)))
-                .withRules(CallRules.newest());
+        return Operation.of(
+                new ClientId(0),
+                new SequenceNumber(at),
+                Bytes.wrap(OperationFormat.encode(operation)),
+                CallRules.newest());
     }
 }

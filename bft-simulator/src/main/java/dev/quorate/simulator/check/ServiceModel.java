@@ -94,8 +94,7 @@ public final class ServiceModel implements DeterministicModel<Bytes> {
         } catch (IOException e) {
             throw new UncheckedIOException("the service cannot restore its own snapshot", e);
         }
-        Operation operation =
-                new Operation(invocation.client(), SequenceNumber.ZERO, invocation.operation()).withRules(rules);
+        Operation operation = Operation.of(invocation.client(), SequenceNumber.ZERO, invocation.operation(), rules);
         Result result = runner.execute(new Effect.Execute(SequenceNumber.ZERO, List.of(operation)), first -> {})
                 .results()
                 .get(0);

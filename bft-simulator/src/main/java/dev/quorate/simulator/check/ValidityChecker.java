@@ -1,5 +1,6 @@
 package dev.quorate.simulator.check;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Operation;
 import dev.quorate.core.message.RequestId;
@@ -51,7 +52,7 @@ public final class ValidityChecker implements Checker {
             RequestId request = executed.requests().get(i);
             Bytes operation = submitted.get(request);
             if (operation != null) {
-                expected.add(new Operation(request.client(), executed.sequenceNumber(), operation));
+                expected.add(Operation.of(request.client(), executed.sequenceNumber(), operation, CallRules.FIRST));
             } else if (correctClients.contains(request.client())) {
                 return Optional.of(Invariant.VALIDITY.violated(
                         where(executed) + " executed " + request + ", which its client, a correct one, had not signed"

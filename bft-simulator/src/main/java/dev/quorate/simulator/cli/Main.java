@@ -1,8 +1,7 @@
 package dev.quorate.simulator.cli;
-import picocli.CommandLine.IVersionProvider;
-import dev.quorate.core.runtime.Release;
 
 import dev.quorate.core.Protocol;
+import dev.quorate.core.runtime.Release;
 import dev.quorate.simulator.Reduction;
 import dev.quorate.simulator.Shrinker;
 import dev.quorate.simulator.Simulation;
@@ -26,6 +25,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;

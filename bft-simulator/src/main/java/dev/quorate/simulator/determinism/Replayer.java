@@ -151,9 +151,8 @@ final class Replayer {
     private Operation operation(Timer timer, Instant time, int fired) {
         Bytes seed = Bytes.wrap(
                 ByteBuffer.allocate(Long.BYTES).putLong(position.value()).array());
-        return new Operation(
-                        timer.client(), position, timer.key(), new AgreedValues(time, seed, Bytes.EMPTY), -1 - fired)
-                .withRules(rules)
+        return Operation.of(timer.client(), position, timer.key(), rules)
+                .inBatch(new AgreedValues(time, seed, Bytes.EMPTY), -1 - fired)
                 .withServiceVersion(service.newestServiceVersion());
     }
 

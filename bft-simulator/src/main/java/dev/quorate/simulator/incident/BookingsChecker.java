@@ -31,8 +31,7 @@ final class BookingsChecker implements Checker {
     @Override
     public Optional<Violation> observe(Observation observation) {
         if (observation instanceof Observation.Invoked call) {
-            Operation sent =
-                    new Operation(call.client(), SequenceNumber.ZERO, call.operation()).withRules(CallRules.newest());
+            Operation sent = Operation.of(call.client(), SequenceNumber.ZERO, call.operation(), CallRules.newest());
             calls.put(
                     new Ticket(call.client(), call.session(), call.ticket()),
                     Optional.of(KeyedCalls.withoutKey(sent))

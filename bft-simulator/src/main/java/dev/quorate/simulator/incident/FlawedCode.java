@@ -3,6 +3,7 @@ package dev.quorate.simulator.incident;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.quorate.core.AgreedValues;
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyedCalls;
 import dev.quorate.core.MapService;
@@ -255,7 +256,10 @@ public final class FlawedCode {
             state.put(booking, Bytes.wrap(new byte[runs]));
             Bytes addition = bytes(isFlawed && splits ? "add x 1000" : "add x 10");
             AgreedValues agreed = new AgreedValues(operation.time(), Bytes.EMPTY, Bytes.EMPTY);
-            byte[] sum = onRegisters(new Operation(operation.client(), at, addition, agreed, 0), state);
+            byte[] sum = onRegisters(
+                    Operation.of(operation.client(), at, addition, CallRules.FIRST)
+                            .inBatch(agreed, 0),
+                    state);
             return ("run " + runs + ", x " + new String(sum, US_ASCII)).getBytes(US_ASCII);
         }
 

@@ -1,9 +1,11 @@
 package dev.quorate.simulator.node;
 
+import dev.quorate.core.Administrators;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.Epoch;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
@@ -88,7 +90,10 @@ public record Members(ClusterConfig config, List<Identity> replicas, List<Identi
                         clientInfos,
                         Limits.defaults(),
                         fastReads,
-                        protocol == Protocol.MINBFT ? Optional.of(usigs(replicas)) : Optional.empty())
+                        protocol == Protocol.MINBFT ? Optional.of(usigs(replicas)) : Optional.empty(),
+                        Administrators.NONE,
+                        Epoch.FIRST,
+                        Versions.FIRST)
                 .withVersions(Versions.newest());
         // The constructor makes level 1, which lacks the limits of later levels.
         config = config.withLimits(limits).withVersions(Versions.newest());

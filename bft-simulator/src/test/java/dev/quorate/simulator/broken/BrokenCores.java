@@ -1,10 +1,13 @@
 package dev.quorate.simulator.broken;
 
+import dev.quorate.core.Administrators;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Epoch;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.Versions;
 import dev.quorate.core.client.protocol.ClientProtocol;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Complaint;
@@ -401,7 +404,12 @@ public final class BrokenCores {
                         config.signatureScheme(),
                         config.replicas().subList(0, 3),
                         config.clients(),
-                        config.limits());
+                        config.limits(),
+                        false,
+                        Optional.empty(),
+                        Administrators.NONE,
+                        Epoch.FIRST,
+                        Versions.FIRST);
                 ClientId id = right.id();
                 return new ClientCore(
                         id, right.validator(), new ClientProtocol(small, id, session, right.sealer()), right.sealer());

@@ -5,8 +5,10 @@ import static dev.quorate.simulator.check.Observations.run;
 import static dev.quorate.simulator.check.Observations.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.Administrators;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Epoch;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
@@ -18,6 +20,7 @@ import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -142,7 +145,12 @@ class BoundedMemoryCheckerTest {
                         List.of(
                                 new ClusterConfig.ClientInfo(new ClientId(0), newKey()),
                                 new ClusterConfig.ClientInfo(new ClientId(1), newKey())),
-                        limits)
+                        limits,
+                        false,
+                        Optional.empty(),
+                        Administrators.NONE,
+                        Epoch.FIRST,
+                        Versions.FIRST)
                 .withVersions(Versions.newest());
     }
 

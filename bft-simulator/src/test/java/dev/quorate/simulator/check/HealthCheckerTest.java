@@ -31,6 +31,7 @@ final class HealthCheckerTest {
             .config();
     private static final List<Peer> ALL = new Places(CONFIG).all();
 
+    @SuppressWarnings("deprecation") // The other components do not matter here.
     private static HealthChecker.Report report(ReplicaHealth health, int... working) {
         ReplicaId self = new ReplicaId(0);
         List<ReplicaId> peers = Arrays.stream(working).mapToObj(ReplicaId::new).toList();

@@ -1,5 +1,6 @@
 package dev.quorate.simulator.check;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicaId;
@@ -30,14 +31,14 @@ final class Observations {
 
     static Observation.Executed executed(int replica, long s, RequestId... requests) {
         List<Operation> operations = Arrays.stream(requests)
-                .map(r -> new Operation(r.client(), new SequenceNumber(s), bytes(r.toString())))
+                .map(r -> Operation.of(r.client(), new SequenceNumber(s), bytes(r.toString()), CallRules.FIRST))
                 .toList();
         return new Observation.Executed(
                 s, new ReplicaId(replica), new SequenceNumber(s), List.of(requests), OperationsDigest.of(operations));
     }
 
     static Observation.Executed executedOther(int replica, long s, String operation, RequestId request) {
-        Operation altered = new Operation(request.client(), new SequenceNumber(s), bytes(operation));
+        Operation altered = Operation.of(request.client(), new SequenceNumber(s), bytes(operation), CallRules.FIRST);
         return new Observation.Executed(
                 s,
                 new ReplicaId(replica),

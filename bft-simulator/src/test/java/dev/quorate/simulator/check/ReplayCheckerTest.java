@@ -3,6 +3,7 @@ package dev.quorate.simulator.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.AgreedValues;
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
@@ -75,7 +76,8 @@ class ReplayCheckerTest {
     private ReplayCheckerTest executed(long at, String name, List<Result> results) {
         SequenceNumber position = new SequenceNumber(at);
         AgreedValues agreed = new AgreedValues(Instant.ofEpochSecond(at), Bytes.EMPTY, Bytes.EMPTY);
-        Operation operation = new Operation(new ClientId(0), position, Observations.bytes(name), agreed, 0);
+        Operation operation = Operation.of(new ClientId(0), position, Observations.bytes(name), CallRules.FIRST)
+                .inBatch(agreed, 0);
         List<Operation> given = List.of(operation);
         run.add(new Observation.Executed(
                 run.size(),

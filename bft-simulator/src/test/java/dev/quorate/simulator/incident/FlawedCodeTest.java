@@ -2,6 +2,7 @@ package dev.quorate.simulator.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
@@ -34,7 +35,7 @@ class FlawedCodeTest {
                 .orElseThrow();
 
         for (int at = 1; at <= 3; at++) {
-            timers.fire(new Operation(Incident.CULPRIT, new SequenceNumber(at), Bytes.EMPTY));
+            timers.fire(Operation.of(Incident.CULPRIT, new SequenceNumber(at), Bytes.EMPTY, CallRules.FIRST));
         }
 
         assertThat(calls).containsExactly("fire", "onRefused", "fire");

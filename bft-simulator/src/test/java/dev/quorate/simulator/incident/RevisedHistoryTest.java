@@ -3,6 +3,7 @@ package dev.quorate.simulator.incident;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Decision;
@@ -35,7 +36,7 @@ final class RevisedHistoryTest {
     private static final Result TOLD = Result.ok(Bytes.wrap("ok".getBytes(US_ASCII)));
 
     private static Observation.Executed batch(List<Result> results) {
-        List<Operation> given = List.of(new Operation(CLIENT, AT, CALL));
+        List<Operation> given = List.of(Operation.of(CLIENT, AT, CALL, CallRules.FIRST));
         return new Observation.Executed(
                 0, new ReplicaId(1), AT, List.of(REQUEST), OperationsDigest.of(given), given, results);
     }

@@ -2,6 +2,7 @@ package dev.quorate.simulator.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
@@ -161,7 +162,7 @@ final class Disaster {
         public void restore(SnapshotReader in) throws IOException {
             service.restore(in);
             Bytes get = Bytes.wrap("get x".getBytes(StandardCharsets.US_ASCII));
-            byte[] sum = service.read(new Operation(new ClientId(0), SequenceNumber.ZERO, get))
+            byte[] sum = service.read(Operation.of(new ClientId(0), SequenceNumber.ZERO, get, CallRules.FIRST))
                     .value();
             atCheckpoint = Long.parseLong(new String(sum, StandardCharsets.US_ASCII));
         }

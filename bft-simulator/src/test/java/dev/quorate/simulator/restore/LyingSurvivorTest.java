@@ -3,6 +3,7 @@ package dev.quorate.simulator.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
@@ -254,8 +255,11 @@ class LyingSurvivorTest {
     /** Its service has a register that no replica had, so only a stored state gives the signed root. */
     private static long checkpointOfRecovery(ClusterFolder folder, List<Path> backups) throws IOException {
         SimService service = new SimService();
-        service.execute(new Operation(
-                new ClientId(0), SequenceNumber.ZERO, Bytes.wrap("add y 1".getBytes(StandardCharsets.US_ASCII))));
+        service.execute(Operation.of(
+                new ClientId(0),
+                SequenceNumber.ZERO,
+                Bytes.wrap("add y 1".getBytes(StandardCharsets.US_ASCII)),
+                CallRules.FIRST));
         try (Recovery recovery = Recovery.of(folder, backups, service, step -> {})) {
             recovery.propose(Decision.Terms.NONE);
             return recovery.checkpoint().value();

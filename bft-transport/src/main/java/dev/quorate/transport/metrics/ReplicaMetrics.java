@@ -25,6 +25,7 @@ import java.util.Map;
  * @param usig the USIG's metrics
  * @param disk the store's disk usage
  */
+@SuppressWarnings("InlineMeSuggester") // Its annotation would be one more dependency.
 public record ReplicaMetrics(
         Map<RejectionReason, Long> rejections,
         long framesReceived,
@@ -46,7 +47,12 @@ public record ReplicaMetrics(
         rejections = Collections.unmodifiableMap(new EnumMap<>(rejections));
     }
 
-    /** Creates the metrics of a replica without a store. */
+    /**
+     * Creates the metrics of a replica without a store.
+     *
+     * @deprecated For the same, pass {@link DiskMetrics#NONE} to the canonical constructor.
+     */
+    @Deprecated(since = "1.0")
     public ReplicaMetrics(
             Map<RejectionReason, Long> rejections,
             long framesReceived,
@@ -82,7 +88,12 @@ public record ReplicaMetrics(
                 DiskMetrics.NONE);
     }
 
-    /** Creates the metrics of a replica with neither a store nor a USIG. */
+    /**
+     * Creates the metrics of a replica with neither a store nor a USIG.
+     *
+     * @deprecated For the same, pass {@link UsigMetrics#NONE} and {@link DiskMetrics#NONE} to the canonical constructor.
+     */
+    @Deprecated(since = "1.0")
     public ReplicaMetrics(
             Map<RejectionReason, Long> rejections,
             long framesReceived,

@@ -1,5 +1,4 @@
 package dev.quorate.monitor;
-import dev.quorate.core.runtime.Release;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterHealth;
@@ -11,6 +10,7 @@ import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.runtime.Release;
 import dev.quorate.core.storage.DiskUse;
 import dev.quorate.transport.NettyRuntime;
 import dev.quorate.transport.metrics.ReplicaMetrics;
@@ -18,12 +18,9 @@ import dev.quorate.usig.UsigBudget;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
@@ -33,8 +30,6 @@ import java.util.function.ToDoubleFunction;
 final class StatusMeters {
     /** For this long, one status serves all meters, so that those of a scrape agree with each other. */
     private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-    
 
     private final MeterRegistry registry;
     private final Replica replica;

@@ -60,6 +60,7 @@ final class ScriptedCluster implements BftClient {
         return answers;
     }
 
+    @SuppressWarnings("deprecation") // The other components do not matter here.
     private ReplicaStatus status(ReplicaId id, ReplicaHealth own) {
         SequenceNumber at = new SequenceNumber(own == ReplicaHealth.CATCHING_UP ? 400 * looks : 100_000 + 100 * looks);
         List<ReplicaId> peers =

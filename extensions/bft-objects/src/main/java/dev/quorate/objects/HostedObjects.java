@@ -439,9 +439,11 @@ final class HostedObjects {
 
     /** The call that an operation makes, with or without a key; empty if it is refused. */
     Optional<Call> call(Bytes operation) {
-        Operation sent = new Operation(
-                        new ClientId(0), SequenceNumber.ZERO.next(), SimulatedCalls.withoutClient(operation))
-                .withRules(CallRules.newest());
+        Operation sent = Operation.of(
+                new ClientId(0),
+                SequenceNumber.ZERO.next(),
+                SimulatedCalls.withoutClient(operation),
+                CallRules.newest());
         try {
             return Optional.of(methods.find(KeyedCalls.withoutKey(sent).bytes(), sent.rules())
                     .read());

@@ -1,6 +1,7 @@
 package dev.quorate.objects;
 
 import dev.quorate.core.AgreedValues;
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Operation;
 import dev.quorate.core.map.FailedAssertionException;
@@ -159,12 +160,12 @@ public final class JournalReplay implements Closeable {
     /** A call that was overruled, or whose arguments were never read, has run no method. */
     private void apply(JournalEntry entry, CallInputs inputs) throws Exception {
         host.follow(entry);
-        Operation operation = host.asServiceSees(new Operation(
-                entry.client(),
-                entry.position(),
-                entry.isTimer() ? timerKey(entry) : entry.operation(),
-                new AgreedValues(entry.time(), Bytes.EMPTY, inputs.prediction()),
-                inputs.index()));
+        Operation operation = host.asServiceSees(Operation.of(
+                        entry.client(),
+                        entry.position(),
+                        entry.isTimer() ? timerKey(entry) : entry.operation(),
+                        CallRules.FIRST)
+                .inBatch(new AgreedValues(entry.time(), Bytes.EMPTY, inputs.prediction()), inputs.index()));
         if (entry.isTimer()) {
             if (!service.timers().isDue(operation)) {
                 throw stopped(describe(entry) + " fired, but this code has no such timer due", null);

@@ -270,7 +270,8 @@ public final class LocalClient implements BftClient {
     }
 
     private Operation operation(Bytes bytes, Bytes prediction) {
-        return host.asServiceSees(new Operation(self, host.position, bytes, agreed(host.position, prediction), 0));
+        return host.asServiceSees(Operation.of(self, host.position, bytes, CallRules.FIRST)
+                .inBatch(agreed(host.position, prediction), 0));
     }
 
     static <T> CompletableFuture<T> answer(Callable<T> question) {

@@ -2,6 +2,7 @@ package dev.quorate.objects;
 
 import dev.quorate.core.AgreedValues;
 import dev.quorate.core.BftClient;
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicaId;
@@ -96,7 +97,10 @@ final class SimulatedCalls {
         byte[] seed = new byte[Long.BYTES];
         sent.random().nextBytes(seed);
         AgreedValues agreed = new AgreedValues(sent.time(), Bytes.wrap(seed), sent.prediction());
-        return named(new Operation(client, sent.sequenceNumber(), call, agreed, index), sent);
+        return named(
+                Operation.of(client, sent.sequenceNumber(), call, CallRules.FIRST)
+                        .inBatch(agreed, index),
+                sent);
     }
 
     private Operation named(Operation call, Operation sent) {

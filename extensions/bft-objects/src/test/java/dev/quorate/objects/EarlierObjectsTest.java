@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clusters of objects that earlier releases wrote open whole. Each sample has four PBFT replicas. */
+@SuppressWarnings("deprecation") // Toolbox.service() must keep opening these stores.
 class EarlierObjectsTest {
     private static final int REPLICAS = 4;
     private static final long LAST_FENCING = 6;

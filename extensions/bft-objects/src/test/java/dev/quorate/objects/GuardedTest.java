@@ -3,6 +3,7 @@ package dev.quorate.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.Operation;
@@ -160,6 +161,6 @@ class GuardedTest {
     }
 
     private Optional<String> methodOf(byte[] call) {
-        return service.methodOf(new Operation(OWNER, SequenceNumber.ZERO, Bytes.wrap(call)));
+        return service.methodOf(Operation.of(OWNER, SequenceNumber.ZERO, Bytes.wrap(call), CallRules.FIRST));
     }
 }

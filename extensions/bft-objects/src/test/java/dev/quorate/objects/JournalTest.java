@@ -433,7 +433,7 @@ class JournalTest {
         SequenceNumber at = new SequenceNumber(3);
         BftClient refused = new CallKey("k")
                 .on(new SimulatedCalls.Direct(call -> LocalClient.answer(() -> service.answerRefused(
-                        new Operation(new ClientId(1), at, Bytes.wrap(call)).withRules(CallRules.newest()), refusal))));
+                        Operation.of(new ClientId(1), at, Bytes.wrap(call), CallRules.newest()), refusal))));
         runs(refused, file("a"));
         runs(refused, file("a"));
         TimerSource timers = service.timerSource().orElseThrow();
@@ -498,8 +498,8 @@ class JournalTest {
 
     private static Operation seeded(String seed) {
         AgreedValues agreed = new AgreedValues(Instant.EPOCH, Bytes.fromHex(seed), Bytes.fromHex("07"));
-        return new Operation(new ClientId(0), SequenceNumber.ZERO, Bytes.wrap(file("a")), agreed, 3)
-                .withRules(CallRules.newest());
+        return Operation.of(new ClientId(0), SequenceNumber.ZERO, Bytes.wrap(file("a")), CallRules.newest())
+                .inBatch(agreed, 3);
     }
 
     @Test

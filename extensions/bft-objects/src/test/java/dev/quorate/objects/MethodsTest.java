@@ -9,6 +9,7 @@ import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.ObjectFormat;
 import dev.quorate.objects.evolution.KnownAs;
 import dev.quorate.objects.tools.Toolbox;
+import dev.quorate.objects.tools.ToolboxRules;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -114,7 +115,8 @@ class MethodsTest {
         assertThat(refusal(Arrays.copyOf(call, call.length - 1))).isEqualTo("these are not the arguments of " + method);
         assertThat(refusal(Arrays.copyOf(call, call.length + 1)))
                 .isEqualTo("the arguments of " + method + " are written in another way");
-        assertThatThrownBy(LocalClient.of(Toolbox.service()).invoke(new byte[9])::join)
+        assertThatThrownBy(LocalClient.of(Toolbox.service(ToolboxRules.forExistingCluster()))
+                        .invoke(new byte[9])::join)
                 .hasMessageContaining("They have Counters, Leases, Maps, perhaps");
     }
 

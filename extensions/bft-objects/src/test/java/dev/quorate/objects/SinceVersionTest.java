@@ -100,7 +100,7 @@ class SinceVersionTest {
     }
 
     private static Operation operation(byte[] bytes) {
-        return new Operation(new ClientId(0), new SequenceNumber(1), Bytes.wrap(bytes));
+        return Operation.of(new ClientId(0), new SequenceNumber(1), Bytes.wrap(bytes), CallRules.FIRST);
     }
 
     private static Bytes state(ObjectService service, int version) throws IOException {

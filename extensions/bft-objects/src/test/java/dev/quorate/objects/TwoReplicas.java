@@ -104,7 +104,8 @@ public final class TwoReplicas implements BftClient {
         AgreedValues agreed = new AgreedValues(now, Bytes.copyOf(new byte[] {(byte) position}), prediction);
         Effect.Execute execute = new Effect.Execute(
                 new SequenceNumber(position),
-                List.of(new Operation(caller, new SequenceNumber(position), bytes, agreed, 0).withRules(rules)));
+                List.of(Operation.of(caller, new SequenceNumber(position), bytes, rules)
+                        .inBatch(agreed, 0)));
         Result result = steadyRunner.execute(execute, portion -> {}).results().get(0);
         Result other = new ServiceRunner(restored, rules, 0)
                 .execute(execute, portion -> {})

@@ -1,8 +1,8 @@
 package dev.quorate.operator;
-import dev.quorate.core.runtime.Release;
 
 import dev.quorate.core.HostNames;
 import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.runtime.Release;
 import dev.quorate.operator.backup.BackupCommand;
 import dev.quorate.operator.backup.DumpBackupCommand;
 import dev.quorate.operator.backup.RecoverCommand;

@@ -8,6 +8,7 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
+import dev.quorate.core.Versions;
 import dev.quorate.core.runtime.Library;
 import dev.quorate.junit.Ports;
 import dev.quorate.monitor.ReplicaEndpoint;
@@ -167,7 +168,8 @@ class LibraryVersionsTest {
                 dir,
                 ClusterFolder.Choices.of(Protocol.PBFT).withLimits(Patience.limits()),
                 List.of(Ports.address()),
-                1);
+                1,
+                Versions.FIRST);
         List<String> command = new ArrayList<>(List.of(Programs.JAVA, "-XX:TieredStopAtLevel=1"));
         command.addAll(List.of(options));
         command.addAll(List.of(

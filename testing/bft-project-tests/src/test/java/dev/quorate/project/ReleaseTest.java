@@ -1,5 +1,4 @@
 package dev.quorate.project;
-import java.util.jar.JarFile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -26,8 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ReleaseTest {
     private static final String VERSION = "9.9.9";
     private static final String HOME = "https://example.org/quorate";
- private static final String PASSPHRASE = "of the release test";
- private static final String COMMAND = "mvn -Prelease -DskipTests deploy";
+    private static final String PASSPHRASE = "of the release test";
+    private static final String COMMAND = "mvn -Prelease -DskipTests deploy";
     private static final Set<String> UNPUBLISHED =
             Set.of("bft-test-support", "bft-project-tests", "bft-simulated-app", "bft-benchmark", "starter");
     private static final Set<String> WITHOUT_JARS = Set.of("quorate", "bft-bom");
@@ -62,7 +62,16 @@ class ReleaseTest {
         copyAsRelease();
         Files.createDirectory(dir.resolve("gpg"));
         try {
-            run("gpg", "--batch", "--passphrase", PASSPHRASE, "--quick-generate-key", "Release test", "ed25519", "sign", "1d");
+            run(
+                    "gpg",
+                    "--batch",
+                    "--passphrase",
+                    PASSPHRASE,
+                    "--quick-generate-key",
+                    "Release test",
+                    "ed25519",
+                    "sign",
+                    "1d");
             run("gpgconf", "--kill", "gpg-agent"); // So that it remembers no passphrase.
             // The build that runs this test has compiled the tests already.
             run((COMMAND + " -Dmaven.test.skip").split(" "));
@@ -109,15 +118,18 @@ class ReleaseTest {
         assertThat(pom).contains("<parent>");
         String sbom = base + "-cyclonedx.json";
         run("gpg", "--verify", sbom + ".asc", sbom);
-        assertThat(Path.of(sbom)).content().contains("pkg:maven/org.bouncycastle/bcprov-jdk18on@", HOME)
-.doesNotContain(HOME + "/");
+        assertThat(Path.of(sbom))
+                .content()
+                .contains("pkg:maven/org.bouncycastle/bcprov-jdk18on@", HOME)
+                .doesNotContain(HOME + "/");
         assertThat(published)
                 .as("what %s needs", name)
                 .containsAll(Sources.groups("<artifactId>(bft-[a-z-]+)</artifactId>(?!\\s*<scope>test)", pom));
         assertThat(entries(base + ".jar")).anyMatch(entry -> entry.matches("dev/quorate/.*\\.class"));
         assertThat(entries(base + ".jar")).contains("META-INF/LICENSE");
         try (JarFile jar = new JarFile(base + ".jar")) {
-            assertThat(jar.getManifest().getMainAttributes().getValue("Implementation-Version")).isEqualTo(VERSION);
+            assertThat(jar.getManifest().getMainAttributes().getValue("Implementation-Version"))
+                    .isEqualTo(VERSION);
         }
         assertThat(entries(base + "-sources.jar")).anyMatch(entry -> entry.matches("dev/quorate/.*\\.java"));
         assertThat(entries(base + "-javadoc.jar")).anyMatch(entry -> entry.matches(".*dev/quorate/.*\\.html"));
@@ -161,7 +173,8 @@ class ReleaseTest {
         String version = Sources.groups("<version>(.+)</version>", Sources.read(Sources.ROOT.resolve("pom.xml")))
                 .get(0);
         String url = "<url>" + HOME + "</url>";
-        return pom.replace(">" + version + "<", ">" + VERSION + "<").replaceFirst("(<scm[^>]*>)\\s*</scm>", url + "$1" + url + "</scm>");
+        return pom.replace(">" + version + "<", ">" + VERSION + "<")
+                .replaceFirst("(<scm[^>]*>)\\s*</scm>", url + "$1" + url + "</scm>");
     }
 
     private void run(String... command) throws IOException, InterruptedException {
@@ -169,7 +182,7 @@ class ReleaseTest {
                 new ProcessBuilder(command).directory(dir.resolve("project").toFile());
         builder.environment().put("GNUPGHOME", dir.resolve("gpg").toString());
         builder.environment().put("MAVEN_GPG_PASSPHRASE", PASSPHRASE);
- Programs.run(builder);
+        Programs.run(builder);
     }
 
     private static List<String> entries(String jar) throws IOException {

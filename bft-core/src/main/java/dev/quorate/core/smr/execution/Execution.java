@@ -279,8 +279,8 @@ public final class Execution {
                         if (!isRefused.test(request, at)) {
                             checkpointRequests.onOperation(at);
                         }
-                        Operation call = new Operation(id.client(), at, request.operation(), agreed, operations.size())
-                                .withRules(rules);
+                        Operation call = Operation.of(id.client(), at, request.operation(), rules)
+                                .inBatch(agreed, operations.size());
                         operations.add(request.kind() == Request.Kind.RECEIPT ? call.withReceipt(origin -> {}) : call);
                     } else {
                         answered.put(fresh.size(), answer(request, at));

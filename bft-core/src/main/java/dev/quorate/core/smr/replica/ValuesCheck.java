@@ -1,5 +1,6 @@
 package dev.quorate.core.smr.replica;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
@@ -149,7 +150,7 @@ public final class ValuesCheck {
     /** What a service has to know to predict: some requests are not for it. */
     static List<Operation> forService(SequenceNumber at, Stream<Request> requests) {
         return requests.filter(Request::isForService)
-                .map(request -> new Operation(request.client(), at, request.operation()))
+                .map(request -> Operation.of(request.client(), at, request.operation(), CallRules.FIRST))
                 .toList();
     }
 }

@@ -143,6 +143,7 @@ final class SomeMessage {
         };
     }
 
+    @SuppressWarnings("deprecation") // The other components do not matter here.
     private static ReplicaStatus status() {
         return new ReplicaStatus(
                 REPLICA, View.ZERO, REPLICA, ONE, ONE, ONE, 0, List.of(), 0, 0, 0, Optional.empty(), Optional.empty());

@@ -1,6 +1,6 @@
 package dev.quorate.sample.kv.cli;
-import dev.quorate.core.runtime.Release;
 
+import dev.quorate.core.runtime.Release;
 import dev.quorate.operator.OperatorCommand;
 import dev.quorate.operator.cli.CommandGroups;
 import dev.quorate.operator.cli.CommandGroups.Group;

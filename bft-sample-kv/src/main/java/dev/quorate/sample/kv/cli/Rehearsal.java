@@ -3,6 +3,7 @@ package dev.quorate.sample.kv.cli;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
+import dev.quorate.core.Versions;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.sample.kv.KvLimits;
 import dev.quorate.sample.kv.cli.local.FreePorts;
@@ -28,7 +29,8 @@ public final class Rehearsal {
         List<String> addresses = FreePorts.find(REPLICAS).stream()
                 .map(port -> "127.0.0.1:" + port)
                 .toList();
-        ClusterFolder folder = ClusterFolder.create(path, ClusterFolder.Choices.of(Protocol.PBFT), addresses, 1);
+        ClusterFolder folder =
+                ClusterFolder.create(path, ClusterFolder.Choices.of(Protocol.PBFT), addresses, 1, Versions.FIRST);
         List<Replica> replicas = new ArrayList<>();
         for (int id = 0; id < REPLICAS; id++) {
             replicas.add(folder.start(id, KeyValueStore.onMap(KvLimits.DEFAULT_STORE_BYTES)));

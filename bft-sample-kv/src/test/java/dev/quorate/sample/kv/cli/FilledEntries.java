@@ -2,6 +2,7 @@ package dev.quorate.sample.kv.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Operation;
 import dev.quorate.core.SequenceNumber;
@@ -50,7 +51,7 @@ record FilledEntries(int mib) {
 
     private static KvResult execute(KeyValueStore store, KvOperation operation) throws FormatException {
         Bytes bytes = Bytes.wrap(OperationFormat.encode(operation));
-        return ResultFormat.decode(
-                Bytes.wrap(store.execute(new Operation(new ClientId(0), new SequenceNumber(1), bytes))));
+        return ResultFormat.decode(Bytes.wrap(
+                store.execute(Operation.of(new ClientId(0), new SequenceNumber(1), bytes, CallRules.FIRST))));
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.sample.kv.legacy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReadResult;
@@ -165,7 +166,8 @@ class MigrationTest {
             })
     void aNewCodeAloneIsStillInvalid(String hex) throws Exception {
         KeyValueStore store = new KeyValueStore();
-        byte[] result = store.execute(new Operation(new ClientId(0), new SequenceNumber(1), Bytes.fromHex(hex)));
+        byte[] result = store.execute(
+                Operation.of(new ClientId(0), new SequenceNumber(1), Bytes.fromHex(hex), CallRules.FIRST));
 
         assertThat(ResultFormat.decode(Bytes.wrap(result)))
                 .isEqualTo(new KvResult.Refused(KvResult.Reason.INVALID_OPERATION));
@@ -193,7 +195,11 @@ class MigrationTest {
     }
 
     private Operation operation(KvOperation operation) {
-        return new Operation(new ClientId(0), new SequenceNumber(at), Bytes.wrap(OperationFormat.encode(operation)));
+        return Operation.of(
+                new ClientId(0),
+                new SequenceNumber(at),
+                Bytes.wrap(OperationFormat.encode(operation)),
+                CallRules.FIRST);
     }
 
     private KvResult execute(KeyValueStore store, KvOperation operation) throws FormatException {

@@ -33,6 +33,7 @@ import static dev.quorate.simulator.check.local.Messages.viewChange;
 import static dev.quorate.simulator.check.local.Messages.wish;
 
 import dev.quorate.core.AgreedValues;
+import dev.quorate.core.CallRules;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
@@ -241,7 +242,9 @@ final class CommonInvariantsTest {
         learnsOfCommit(at, batch);
         replica.executes(at, batch)
                 .applies(new Effect.Execute(
-                        at(at), List.of(new Operation(Script.CLIENT, at(at), Bytes.EMPTY, agreed, 0))));
+                        at(at),
+                        List.of(Operation.of(Script.CLIENT, at(at), Bytes.EMPTY, CallRules.FIRST)
+                                .inBatch(agreed, 0))));
     }
 
     @Test

@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import dev.quorate.core.AgreedValues;
 import dev.quorate.core.CallKey.Outcome.Kind;
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Operation;
 import dev.quorate.core.SequenceNumber;
@@ -85,10 +86,12 @@ public final class ChainedEntries {
     }
 
     private static Operation operation(Map<String, Object> shown) {
-        return new Operation(
+        return Operation.of(
                         new ClientId(Integer.parseInt((String) shown.get("client"))),
                         new SequenceNumber(Long.parseLong((String) shown.get("position"))),
                         Bytes.EMPTY,
+                        CallRules.FIRST)
+                .inBatch(
                         new AgreedValues(Instant.parse((String) shown.get("time")), Bytes.EMPTY, Bytes.EMPTY),
                         (Boolean) shown.get("timer") ? -1 : 0)
                 .withServiceVersion(Integer.parseInt((String) shown.get("serviceVersion")))

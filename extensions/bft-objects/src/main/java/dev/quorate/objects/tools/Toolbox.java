@@ -18,11 +18,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Ready-made replicated objects, identified by name and created on first use. The replicas run {@link #service}, and each client
+ * Ready-made replicated objects, identified by name and created on first use. The replicas run {@link #service(ToolboxRules)}, and each client
  * has a toolbox:
  *
  * <pre>{@code
- * Replica.builder().service(Toolbox.service()). ...
+ * Replica.builder().service(Toolbox.service(ToolboxRules.forNewCluster())). ...
  *
  * Toolbox tools = Toolbox.of(client, "worker-7");
  * long invoice = tools.counters().add("invoices", 1);
@@ -53,7 +53,12 @@ public final class Toolbox {
     /**
      * Creates the service that the replicas run, with {@link ToolboxRules#forExistingCluster}: all clients share all names. Add
      * objects of your own with {@link ObjectService#and}.
+     *
+     * @deprecated It silently selects the rules of the first Toolbox. For the same, pass {@link ToolboxRules#forExistingCluster},
+     *     which a cluster that has run with this method must keep.
      */
+    @Deprecated(since = "1.0")
+    @SuppressWarnings("InlineMeSuggester") // Its annotation would be one more dependency.
     public static ObjectService service() {
         return service(ToolboxRules.forExistingCluster());
     }

@@ -27,8 +27,10 @@ class ClosingClientTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
     @RegisterExtension
-    final TestCluster cluster =
-            TestCluster.of(Toolbox::service).replicas(1).clients(2).build();
+    final TestCluster cluster = TestCluster.of(() -> Toolbox.service(ToolboxRules.forExistingCluster()))
+            .replicas(1)
+            .clients(2)
+            .build();
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private volatile UnaryOperator<CompletableFuture<byte[]>> answers = answer -> answer;

@@ -113,7 +113,9 @@ class HostileCallsTest {
     /** The first calls of the simulator's own choice are those of the earlier release, and then the move. */
     @Test
     void replicasAgreeOnAnyCalls() {
-        ObjectSimulation.of(Toolbox::service).inOneJvm().requireHolds(2);
+        ObjectSimulation.of(() -> Toolbox.service(ToolboxRules.forExistingCluster()))
+                .inOneJvm()
+                .requireHolds(2);
     }
 
     @Test
@@ -126,7 +128,9 @@ class HostileCallsTest {
     @Test
     @Tag("long")
     void replicasAgreeInMinBft() {
-        ObjectSimulation.of(Toolbox::service).protocol(Protocol.MINBFT).requireHolds(4);
+        ObjectSimulation.of(() -> Toolbox.service(ToolboxRules.forExistingCluster()))
+                .protocol(Protocol.MINBFT)
+                .requireHolds(4);
     }
 
     private static ObjectService moved() {

@@ -137,7 +137,7 @@ class MoveTest {
     void untilTheMoveTheStateHasOnlyTheEarlierObjects() throws Exception {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (SnapshotWriter out = new SnapshotWriter(bytes)) {
-            Toolbox.service().snapshot(out);
+            Toolbox.service(ToolboxRules.forExistingCluster()).snapshot(out);
         }
 
         assertThat(HexFormat.of().formatHex(Digest.sha256(bytes.toByteArray()).toArray()))

@@ -28,8 +28,9 @@ class RealClientsTest {
     private static final int CLIENTS = 20;
 
     @RegisterExtension
-    final TestCluster cluster =
-            TestCluster.of(Toolbox::service).clients(CLIENTS + 1).build();
+    final TestCluster cluster = TestCluster.of(() -> Toolbox.service(ToolboxRules.forExistingCluster()))
+            .clients(CLIENTS + 1)
+            .build();
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
@@ -120,7 +121,7 @@ class RealClientsTest {
 
     @Test
     void aLeaseOutlastsItsHolderByTheMarginOfItsCluster() throws Exception {
-        try (TestCluster minBft = TestCluster.of(Toolbox::service)
+        try (TestCluster minBft = TestCluster.of(() -> Toolbox.service(ToolboxRules.forExistingCluster()))
                 .protocol(Protocol.MINBFT)
                 .limit(Limit.MAX_CLOCK_SKEW, 2000)
                 .limit(Limit.MAX_RESULT_BYTES, 50_000)

@@ -78,8 +78,7 @@ final class ReceiptInJournal {
                     && inputs.receipt()
                             .equals(Optional.of(CallInputs.receiptDigest(receipt.call(), result.unsafeArray())));
         }
-        Operation sent = new Operation(stated.client(), stated.origin().position(), receipt.call())
-                .withRules(CallRules.newest());
+        Operation sent = Operation.of(stated.client(), stated.origin().position(), receipt.call(), CallRules.newest());
         return KeyedCalls.withoutKey(sent).bytes().equals(entry.content().operation())
                 && result.equals(entry.content().value());
     }

@@ -39,7 +39,8 @@ class VersionPreflightTest {
                 temporary.resolve("cluster"),
                 new ClusterFolder.Choices(Protocol.MINBFT, Limits.defaults(), false, "ed25519", Map.of()),
                 List.of("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"),
-                1);
+                1,
+                Versions.FIRST);
         ClusterConfig made = folder.config();
         List<UsigIdentity> usigs = made.usig().orElseThrow().identities().stream()
                 .map(usig -> new UsigIdentity("pretend", 0, usig.key(), Bytes.EMPTY))
@@ -58,6 +59,7 @@ class VersionPreflightTest {
                 .hasMessageContainingAll("replica 2 runs up to level 1", "new code first");
     }
 
+    @SuppressWarnings("deprecation") // The other components do not matter here.
     private static ReplicaStatus ofTheFirstRelease(ReplicaId id) {
         return new ReplicaStatus(
                 id,

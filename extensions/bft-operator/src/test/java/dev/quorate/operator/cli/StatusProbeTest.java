@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Test;
 
 class StatusProbeTest {
     private static final ReplicaId FAR = new ReplicaId(0);
+
+    @SuppressWarnings("deprecation") // The other components do not matter here.
     private static final ReplicaStatus STATUS = new ReplicaStatus(
             FAR,
             View.ZERO,

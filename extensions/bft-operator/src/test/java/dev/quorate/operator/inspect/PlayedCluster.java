@@ -2,6 +2,7 @@ package dev.quorate.operator.inspect;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quorate.core.Administrators;
 import dev.quorate.core.AgreedValues;
 import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
@@ -11,6 +12,7 @@ import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Decision;
+import dev.quorate.core.Epoch;
 import dev.quorate.core.Identity;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.Operation;
@@ -87,7 +89,12 @@ final class PlayedCluster extends ClientView {
                         SignatureScheme.DEFAULT,
                         replicas,
                         List.of(new ClientInfo(CLIENT, newKey())),
-                        Patience.limits())
+                        Patience.limits(),
+                        false,
+                        Optional.empty(),
+                        Administrators.NONE,
+                        Epoch.FIRST,
+                        Versions.FIRST)
                 .withVersions(new Versions(level, 0));
         epochs.add(
                 protocol == Protocol.PBFT
@@ -131,9 +138,13 @@ final class PlayedCluster extends ClientView {
         advance(Duration.ofSeconds(1));
         position++;
         AgreedValues agreed = new AgreedValues(now, text("seed " + position), Bytes.EMPTY);
-        Operation operation = new Operation(CLIENT, new SequenceNumber(position), Bytes.copyOf(call), agreed, 0)
-                .withRules(new CallRules(
-                        cluster().versions().level(), CallRules.newest().limits()))
+        Operation operation = Operation.of(
+                        CLIENT,
+                        new SequenceNumber(position),
+                        Bytes.copyOf(call),
+                        new CallRules(
+                                cluster().versions().level(), CallRules.newest().limits()))
+                .inBatch(agreed, 0)
                 .withReceipt(origin -> {});
         log.add(operation);
         return operation;

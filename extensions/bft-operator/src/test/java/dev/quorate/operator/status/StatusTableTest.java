@@ -2,8 +2,10 @@ package dev.quorate.operator.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.Administrators;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.Epoch;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaHealth;
@@ -40,7 +42,12 @@ class StatusTableTest {
                 SignatureScheme.DEFAULT,
                 replicas,
                 List.of(),
-                Limits.defaults());
+                Limits.defaults(),
+                false,
+                Optional.empty(),
+                Administrators.NONE,
+                Epoch.FIRST,
+                Versions.FIRST);
     }
 
     private static ReplicaStatus accusing(int replica, int... accused) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ClusterFolder.Choices;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.Versions;
 import dev.quorate.project.story.Machine.Build;
 import dev.quorate.sample.kv.cli.Main;
 import dev.quorate.testing.Patience;
@@ -54,7 +55,11 @@ class LossyNetworkTest {
         List<String> addresses =
                 IntStream.range(0, n).mapToObj(network::address).toList();
         ClusterFolder.create(
-                world.resolve("cluster"), Choices.of(protocol).withLimits(Patience.limits()), addresses, 1);
+                world.resolve("cluster"),
+                Choices.of(protocol).withLimits(Patience.limits()),
+                addresses,
+                1,
+                Versions.FIRST);
         List<Process> replicas = new ArrayList<>();
         for (int id = 0; id < n; id++) {
             Machine site = addMachine("replica-" + id);

@@ -80,8 +80,7 @@ public final class TamperedReplica extends ForwardingService {
     @Override
     public byte[] execute(Operation operation) throws Exception {
         if (mustAlter.getAndSet(false)) {
-            super.execute(new Operation(operation.client(), operation.sequenceNumber(), FORGERY)
-                    .withRules(operation.rules()));
+            super.execute(Operation.of(operation.client(), operation.sequenceNumber(), FORGERY, operation.rules()));
         }
         return liesTo(operation) ? LIE.toArray() : super.execute(operation);
     }
