@@ -109,6 +109,7 @@
     <!-- Ends a module's tests, and so a hang in a jqwik property, which has no timeout. -->
     <test.seconds>3600</test.seconds>
 
+    <!-- Later versions need Java 21. -->
     <errorprone.version>2.42.0</errorprone.version>
     <palantir-java-format.version>2.90.0</palantir-java-format.version>
   </properties>

@@ -11,6 +11,7 @@ updates:
       # pom.xml says why these stay behind.
       - dependency-name: com.google.protobuf:*
         update-types: [version-update:semver-major, version-update:semver-minor]
+      - dependency-name: com.google.errorprone:*
       - dependency-name: org.codehaus.plexus:plexus-compiler-javac-errorprone
   - package-ecosystem: github-actions
     directory: /

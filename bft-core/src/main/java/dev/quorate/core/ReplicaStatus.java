@@ -242,8 +242,8 @@ public record ReplicaStatus(
     }
 
     /**
-     * Creates the status of a replica in the first epoch that does not assess its own health. It is ready unless these values
-     * contradict that.
+     * Creates the status of a replica in the first epoch that does not assess its own health. Its health is the first that
+     * applies of: rejoining; repairing, if its map is damaged; catching up, if {@code stable} is after {@code executed}; and ready.
      *
      * @deprecated It guesses the health. Pass that to the canonical constructor, with the first epoch, {@link
      *     SupportedVersions#FIRST}, the connected replicas as working peers, no trouble and {@link Details#NONE}.

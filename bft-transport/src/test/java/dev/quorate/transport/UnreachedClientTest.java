@@ -4,21 +4,18 @@ import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.core.Administrators;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ConfigException;
-import dev.quorate.core.Epoch;
 import dev.quorate.core.Identity;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.Versions;
 import dev.quorate.core.client.Failures;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.SignatureScheme;
@@ -29,7 +26,6 @@ import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
@@ -55,20 +51,11 @@ class UnreachedClientTest {
         return ClusterKeys.of(cluster);
     }
 
+    @SuppressWarnings("deprecation") // That constructor drops the limits that level 1 lacks.
     private static ClusterConfig changed(
             ClusterConfig config, List<ReplicaInfo> replicas, List<ClientInfo> clients, Limits limits) {
         return new ClusterConfig(
-                        config.clusterId(),
-                        config.protocol(),
-                        config.signatureScheme(),
-                        replicas,
-                        clients,
-                        limits,
-                        false,
-                        Optional.empty(),
-                        Administrators.NONE,
-                        Epoch.FIRST,
-                        Versions.FIRST)
+                        config.clusterId(), config.protocol(), config.signatureScheme(), replicas, clients, limits)
                 .withAdministrators(config.administrators())
                 .withVersions(config.versions());
     }

@@ -118,20 +118,7 @@ class EmbeddingGuideTest {
 
     @Test
     void theExchangeWorksWithFastReads() throws Exception {
-        ClusterConfig slow = cluster();
-        ClusterConfig cluster = new ClusterConfig(
-                        slow.clusterId(),
-                        slow.protocol(),
-                        slow.signatureScheme(),
-                        slow.replicas(),
-                        slow.clients(),
-                        slow.limits(),
-                        true,
-                        Optional.empty(),
-                        Administrators.NONE,
-                        Epoch.FIRST,
-                        Versions.FIRST)
-                .withVersions(Versions.newest());
+        ClusterConfig cluster = cluster().toBuilder().fastReads(true).build();
         try (Replica replica = Replica.builder()
                         .cluster(cluster)
                         .identity(new Identity(replicaKey))

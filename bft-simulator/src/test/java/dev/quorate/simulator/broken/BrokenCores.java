@@ -1,13 +1,10 @@
 package dev.quorate.simulator.broken;
 
-import dev.quorate.core.Administrators;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.Epoch;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicatedService;
-import dev.quorate.core.Versions;
 import dev.quorate.core.client.protocol.ClientProtocol;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Complaint;
@@ -392,6 +389,7 @@ public final class BrokenCores {
     }
 
     /** Clients that believe the first replica that answers. */
+    @SuppressWarnings("deprecation") // That constructor drops the limits that level 1 lacks.
     public static CoreFactory credulousClients() {
         return new CoreFactory() {
             @Override
@@ -404,12 +402,7 @@ public final class BrokenCores {
                         config.signatureScheme(),
                         config.replicas().subList(0, 3),
                         config.clients(),
-                        config.limits(),
-                        false,
-                        Optional.empty(),
-                        Administrators.NONE,
-                        Epoch.FIRST,
-                        Versions.FIRST);
+                        config.limits());
                 ClientId id = right.id();
                 return new ClientCore(
                         id, right.validator(), new ClientProtocol(small, id, session, right.sealer()), right.sealer());

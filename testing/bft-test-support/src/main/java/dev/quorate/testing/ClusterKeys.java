@@ -1,13 +1,11 @@
 package dev.quorate.testing;
 
-import dev.quorate.core.Administrators;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ClusterFolder;
-import dev.quorate.core.Epoch;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
@@ -51,6 +49,7 @@ public final class ClusterKeys {
     }
 
     /** A new PBFT cluster that exists only in memory, with ports that are free now. */
+    @SuppressWarnings("deprecation") // That constructor drops the limits that level 1 lacks.
     public static ClusterKeys of(int replicas, int clients, Limits limits) {
         List<Identity> replicaKeys = newIdentities(replicas);
         List<Identity> clientKeys = newIdentities(clients);
@@ -69,12 +68,7 @@ public final class ClusterKeys {
                         SignatureScheme.DEFAULT,
                         replicaInfos,
                         clientInfos,
-                        limits,
-                        false,
-                        Optional.empty(),
-                        Administrators.NONE,
-                        Epoch.FIRST,
-                        Versions.FIRST)
+                        limits)
                 .withVersions(Versions.newest());
         return new ClusterKeys(config, replicaKeys, clientKeys);
     }
