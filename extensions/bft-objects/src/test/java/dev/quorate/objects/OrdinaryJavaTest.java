@@ -168,7 +168,7 @@ class OrdinaryJavaTest {
     void aStoredCollectionInAHelperIsRefusedWithTheRemedy() {
         assertThatThrownBy(() -> ObjectService.of(Bank.class, WithHelper::new))
                 .hasMessageContaining("must be a field of WithHelper")
-                .hasMessageNotContaining("transient");
+                .hasMessageContaining("pass it to the helper's constructor, and make this field transient");
     }
 
     interface Query {
