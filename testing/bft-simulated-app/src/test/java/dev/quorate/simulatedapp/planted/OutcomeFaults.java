@@ -58,7 +58,7 @@ final class OutcomeFaults {
                     "an operation is cut short",
                     new Edit(
                             "smr/execution/Execution",
-                            "at, [[request.operation()]], agreed",
+                            "at, [[request.operation()]], rules",
                             "request.operation().first(1)"),
                     pbft()),
             new PlantedFault(
