@@ -2,6 +2,7 @@ package dev.quorate.benchmark.tpcc;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
+import dev.quorate.core.receipt.Receipt;
 import dev.quorate.core.runtime.ClientView;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.operator.cli.CliException;
@@ -30,7 +31,21 @@ final class Terminals implements AutoCloseable {
         BftClient keyed = new ClientView(client) {
             @Override
             public CompletableFuture<byte[]> invoke(byte[] operation) {
-                return new CallKey(UUID.randomUUID().toString()).on(client).invoke(operation);
+                return withNewKey().invoke(operation);
+            }
+
+            @Override
+            public CompletableFuture<Receipt> invokeWithReceipt(byte[] operation) {
+                return withNewKey().invokeWithReceipt(operation);
+            }
+
+            @Override
+            public CompletableFuture<Receipt> readWithReceipt(byte[] operation) {
+                return client.readWithReceipt(operation);
+            }
+
+            private BftClient withNewKey() {
+                return new CallKey(UUID.randomUUID().toString()).on(client);
             }
         };
         OrderEntry database = ObjectClient.of(OrderEntry.class, keyed);
