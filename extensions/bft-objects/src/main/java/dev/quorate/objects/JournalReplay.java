@@ -1,7 +1,6 @@
 package dev.quorate.objects;
 
 import dev.quorate.core.AgreedValues;
-import dev.quorate.core.CallRules;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Operation;
 import dev.quorate.core.map.FailedAssertionException;
@@ -164,7 +163,7 @@ public final class JournalReplay implements Closeable {
                         entry.client(),
                         entry.position(),
                         entry.isTimer() ? timerKey(entry) : entry.operation(),
-                        CallRules.FIRST)
+                        host.rules)
                 .inBatch(new AgreedValues(entry.time(), Bytes.EMPTY, inputs.prediction()), inputs.index()));
         if (entry.isTimer()) {
             if (!service.timers().isDue(operation)) {

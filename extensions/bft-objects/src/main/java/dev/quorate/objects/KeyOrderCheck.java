@@ -95,7 +95,7 @@ final class KeyOrderCheck<K> {
         private final List<K> taken = new ArrayList<>();
         private final Set<String> streamOperations = new HashSet<>();
 
-        /** The written keys that the scan has not passed. It would have found those that it has, unless their write was undone. */
+        /** The written keys that the scan has not passed. A key that it passed without finding it was rolled back. */
         private final NavigableMap<Bytes, K> left = new TreeMap<>();
 
         private final Bytes start;
@@ -181,7 +181,7 @@ final class KeyOrderCheck<K> {
                             .map(key -> "missed " + key + ", which the natural order would have given it"));
         }
 
-        /** A call that reads while a record's leading components match drops its last entry. */
+        /** A {@code takeWhile} or a loop over a record's leading components reads one entry too many, and discards it. */
         private boolean mayHaveLookedAhead() {
             return !hasEnded && !taken.isEmpty() && !(taken.get(0) instanceof Comparable) && uses(LOOKING_AHEAD);
         }

@@ -215,8 +215,8 @@ public final class LocalClient implements BftClient {
     }
 
     /**
-     * Returns the traps that the calls so far have met, such as a stored order of keys that differs from their natural order. Each
-     * is also logged once.
+     * Returns a remark for each collection whose stored order of keys, unlike their natural order, has decided which entries a call
+     * got. Each remark is also logged once.
      */
     public List<String> remarks() {
         synchronized (host) {
@@ -270,8 +270,8 @@ public final class LocalClient implements BftClient {
     }
 
     private Operation operation(Bytes bytes, Bytes prediction) {
-        return host.asServiceSees(Operation.of(self, host.position, bytes, CallRules.FIRST)
-                .inBatch(agreed(host.position, prediction), 0));
+        return host.asServiceSees(
+                Operation.of(self, host.position, bytes, host.rules).inBatch(agreed(host.position, prediction), 0));
     }
 
     static <T> CompletableFuture<T> answer(Callable<T> question) {

@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks code that reads the machine's clock or randomness only for a log or a metric. This is for readers only: with or without it,
- * an {@link ObjectSimulation} fails just if a result or a state differs.
+ * Marks code that reads the machine's clock or randomness only for a log or a metric. It is documentation only:
+ * {@link ObjectSimulation} ignores it, and compares results and states.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

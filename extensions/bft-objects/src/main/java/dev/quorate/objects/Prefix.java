@@ -21,7 +21,7 @@ import java.util.Optional;
 public final class Prefix<K> {
     private final Bytes bytes;
 
-    /** The class of the keys, if it is known. */
+    /** The class of the keys, or {@code Void} if it is unknown. */
     private final Class<?> type;
 
     Prefix(Bytes bytes) {
@@ -35,7 +35,7 @@ public final class Prefix<K> {
 
     /**
      * Creates a prefix of the given leading components. An {@code int} may stand for a {@code long}. To reach into a component that
-     * is a record, end with a prefix of that: {@code Prefix.of(Line.class, Prefix.of(Order.class, warehouse))}.
+     * is a record, end with a prefix of that record: {@code Prefix.of(Line.class, Prefix.of(Order.class, warehouse))}.
      *
      * @throws UnfitException unless the values have the types of the first components, and leave out at least one
      */

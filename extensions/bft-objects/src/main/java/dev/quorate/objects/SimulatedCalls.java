@@ -2,7 +2,6 @@ package dev.quorate.objects;
 
 import dev.quorate.core.AgreedValues;
 import dev.quorate.core.BftClient;
-import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicaId;
@@ -98,9 +97,7 @@ final class SimulatedCalls {
         sent.random().nextBytes(seed);
         AgreedValues agreed = new AgreedValues(sent.time(), Bytes.wrap(seed), sent.prediction());
         return named(
-                Operation.of(client, sent.sequenceNumber(), call, CallRules.FIRST)
-                        .inBatch(agreed, index),
-                sent);
+                Operation.of(client, sent.sequenceNumber(), call, sent.rules()).inBatch(agreed, index), sent);
     }
 
     private Operation named(Operation call, Operation sent) {

@@ -23,9 +23,9 @@ abstract class StoredCollection<K, V> {
 
     final Table<K, V> table() {
         if (table == null) {
-            throw new IllegalStateException(
-                    "a " + getClass().getSimpleName() + " works only as a final field of the"
-                            + " replicated class itself, which may pass it to a helper, and not in the constructor. In a unit test, use LocalClient");
+            throw new IllegalStateException("a " + getClass().getSimpleName()
+                    + " must be a final field of the replicated class itself, which may pass it to a helper."
+                    + " It works only during a call, not in the constructor. In a unit test, use LocalClient");
         }
         return table;
     }

@@ -54,8 +54,8 @@ public final class Toolbox {
      * Creates the service that the replicas run, with {@link ToolboxRules#forExistingCluster}: all clients share all names. Add
      * objects of your own with {@link ObjectService#and}.
      *
-     * @deprecated It silently selects the rules of the first Toolbox. For the same, pass {@link ToolboxRules#forExistingCluster},
-     *     which a cluster that has run with this method must keep.
+     * @deprecated It silently selects the rules of the first Toolbox. Pass {@link ToolboxRules#forExistingCluster} instead.
+     *     A cluster that has run with this method must keep those rules.
      */
     @Deprecated(since = "1.0")
     @SuppressWarnings("InlineMeSuggester") // Its annotation would be one more dependency.
