@@ -64,7 +64,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <netty.version>4.2.22.Final</netty.version>
     <corretto-crypto.version>2.5.0</corretto-crypto.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <!-- Compiled against 4.37, the generated code calls a method that older versions lack: see LibraryVersionsTest. -->
     <protobuf.version>4.36.2</protobuf.version>
     <!-- Generated code refuses a protobuf-java that is older than its protoc, and frameworks choose older ones. -->
