@@ -76,18 +76,23 @@ final class ViewTimeout {
         return (timeoutMillis << doublings) + millisForUis();
     }
 
-    /** The timeout in status intervals: at least two, since the first may end as soon as a request arrives. */
+    /** The timeout in status intervals. */
     long ticks() {
-        return Math.max(2, (millis() + intervalMillis - 1) / intervalMillis);
+        return ticksOf(millis(), intervalMillis);
     }
 
     /** The same without doublings and UIs. */
     long configuredTicks() {
-        return Math.max(2, (timeoutMillis + intervalMillis - 1) / intervalMillis);
+        return ticksOf(timeoutMillis, intervalMillis);
     }
 
     static long longestTicks(Limits limits) {
-        return Math.max(2L, limits.ticks(Limit.VIEW_TIMEOUT)) << MAX_DOUBLINGS;
+        return ticksOf(limits.get(Limit.VIEW_TIMEOUT), limits.get(Limit.STATUS_INTERVAL)) << MAX_DOUBLINGS;
+    }
+
+    /** At least two, since the first interval may end as soon as a request arrives. */
+    private static long ticksOf(long millis, long intervalMillis) {
+        return Math.max(2, (millis + intervalMillis - 1) / intervalMillis);
     }
 
     /** A status interval has passed. */
