@@ -7,8 +7,10 @@ import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -18,6 +20,7 @@ import picocli.CommandLine.Spec;
 /** The USIG's process. */
 @Command(
         name = "usig-isolated",
+        versionProvider = Main.Version.class,
         subcommands = {InitCommand.class, RenewCommand.class, ServeCommand.class},
         description = {
             "A USIG (trusted counter) for one replica, running in a separate process.",
@@ -36,6 +39,12 @@ public final class Main implements Runnable {
             scope = ScopeType.INHERIT,
             description = "Show this help and exit.")
     private boolean unusedHelp; // Instantiated only by picocli.
+
+    @Option(
+            names = {"-V", "--version"},
+            versionHelp = true,
+            description = "Print the version and exit.")
+    private boolean unusedVersion;
 
     public static void main(String[] args) {
         System.exit(run(utf8(FileDescriptor.out), utf8(FileDescriptor.err), args));
@@ -66,5 +75,14 @@ public final class Main implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "Missing command: init, renew or serve");
+    }
+
+    /** This program runs from its own jar, so the manifest is Quorate's. */
+    static final class Version implements IVersionProvider {
+        @Override
+        public String[] getVersion() {
+            String release = Main.class.getPackage().getImplementationVersion();
+            return new String[] {"usig-isolated " + Objects.requireNonNullElse(release, "unknown")};
+        }
     }
 }

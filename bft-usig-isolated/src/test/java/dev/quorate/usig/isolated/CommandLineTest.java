@@ -41,6 +41,15 @@ class CommandLineTest {
         assertThat(generationAfter("renew", option, "5")).isEqualTo(5);
     }
 
+    @Test
+    void itPrintsItsVersion() {
+        StringWriter out = new StringWriter();
+        PrintWriter writer = new PrintWriter(out, true);
+
+        assertThat(Main.run(writer, writer, "--version")).isZero();
+        assertThat(out.toString()).matches("usig-isolated \\S+\\R");
+    }
+
     private long generationAfter(String command, String option, String value) {
         StringWriter out = new StringWriter();
         PrintWriter writer = new PrintWriter(out, true);
