@@ -111,7 +111,7 @@ public final class Decision {
         byte[] bytes = signed.configuration().toArray();
         Matcher text = TEXT.matcher(new String(bytes, StandardCharsets.ISO_8859_1));
         if (!text.lookingAt()) {
-            throw new IllegalArgumentException("not a decision of this release");
+            throw new IllegalArgumentException("unknown decision format: check the file, or upgrade Quorate");
         }
         this.signed = signed;
         endsEveryCall = text.group().startsWith("quorate-decision 2");

@@ -23,10 +23,10 @@ final class Faults {
     /** By process, because a replica that is killed and started again is no longer paused. */
     private final Set<ReplicaProcess> paused = ConcurrentHashMap.newKeySet();
 
-    private final Set<ReplicaProcess> lying = ConcurrentHashMap.newKeySet();
+    private final Set<ReplicaProcess> toldToLie = ConcurrentHashMap.newKeySet();
 
     /** The replicas whose last answer differed from the accepted balance. */
-    private final Set<ReplicaProcess> liars = ConcurrentHashMap.newKeySet();
+    private final Set<ReplicaProcess> caughtLying = ConcurrentHashMap.newKeySet();
 
     private volatile boolean isEnabled;
 
@@ -56,15 +56,15 @@ final class Faults {
 
     /** A second liar would exceed what the cluster tolerates, and could get the honest replicas marked. */
     private boolean areAllHonest() {
-        return Stream.concat(lying.stream(), liars.stream()).noneMatch(ReplicaProcess::isAlive);
+        return Stream.concat(toldToLie.stream(), caughtLying.stream()).noneMatch(ReplicaProcess::isAlive);
     }
 
     /** Notes whether a replica's answer differed from the accepted one. */
     void onAnswer(ReplicaId id, boolean isFalse) {
         if (isFalse) {
-            liars.add(cluster.replica(id));
+            caughtLying.add(cluster.replica(id));
         } else {
-            liars.remove(cluster.replica(id));
+            caughtLying.remove(cluster.replica(id));
         }
     }
 
@@ -77,7 +77,7 @@ final class Faults {
         if (cluster.replica(id) != null && !runs(id)) {
             conditions.add("killed");
         }
-        if (runs(id) && liars.contains(cluster.replica(id))) {
+        if (runs(id) && caughtLying.contains(cluster.replica(id))) {
             conditions.add("liar");
         }
         if (isPaused(id)) {
@@ -103,7 +103,7 @@ final class Faults {
     }
 
     private boolean isLying(ReplicaId id) {
-        return lying.contains(cluster.replica(id));
+        return toldToLie.contains(cluster.replica(id));
     }
 
     private synchronized void order(ReplicaId id, Order order) {
@@ -114,9 +114,9 @@ final class Faults {
             throw new IllegalStateException(id + " is not running", e);
         }
         if (order == Order.LIE) {
-            lying.add(process);
+            toldToLie.add(process);
         } else if (order == Order.TELL_THE_TRUTH) {
-            lying.remove(process);
+            toldToLie.remove(process);
         }
     }
 
