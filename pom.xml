@@ -774,7 +774,7 @@
         <version>3.11.2</version>
         <configuration>
           <quiet>true</quiet>
-          <doclint>none</doclint>
+          <doclint>all,-missing</doclint>
           <!-- On the module path, an automatic module does not see all of the JDK. -->
           <legacyMode>true</legacyMode>
           <notimestamp>true</notimestamp>

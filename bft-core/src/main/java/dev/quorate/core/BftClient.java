@@ -87,6 +87,7 @@ public interface BftClient extends AutoCloseable {
      * @param replica the replica's {@linkplain ClusterConfig.ReplicaInfo#number number} in {@link #cluster()}
      * @throws IllegalArgumentException if there is no such replica
      * @throws UnsupportedOperationException on another view, such as that of a {@link CallKey}: make that view from this one
+     * @since 1.0
      */
     default BftClient readingFrom(int replica) {
         throw new UnsupportedOperationException("this client cannot read from one replica");
@@ -222,6 +223,7 @@ public interface BftClient extends AutoCloseable {
      * ignored, so a wrapper must forward this method.
      *
      * @return a task that unregisters the action
+     * @since 1.0
      */
     default Runnable beforeClose(Runnable action) {
         return () -> {};

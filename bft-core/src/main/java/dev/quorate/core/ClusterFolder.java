@@ -147,8 +147,8 @@ public record ClusterFolder(Path path) {
      * @param addresses {@code host:port} of each replica
      * @param clients how many clients to create keys for; about 4,000 at most
      * @throws ConfigException if an address or an option is invalid, or the directory already holds a cluster
-     * @deprecated It silently selects level 1. For the same, pass {@link Versions#FIRST}; a new cluster should get {@link
-     *     Versions#newest}.
+     * @deprecated It silently selects level 1. To keep this behaviour, pass {@link Versions#FIRST}; a new cluster should get
+     *     {@link Versions#newest}.
      */
     @Deprecated(since = "1.0")
     @SuppressWarnings("InlineMeSuggester") // Its annotation would be one more dependency.

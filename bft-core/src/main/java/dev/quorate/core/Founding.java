@@ -75,7 +75,11 @@ public final class Founding {
         return this;
     }
 
-    /** Says whether the replicas keep their maps in RocksDB, which allows a larger {@code keyedCallMib}. The default is false. */
+    /**
+     * Says whether the replicas keep their maps in RocksDB, which allows a larger {@code keyedCallMib}. The default is false.
+     *
+     * @since 1.0
+     */
     public Founding mapOnDisk(boolean isOnDisk) {
         isMapOnDisk = isOnDisk;
         return this;

@@ -32,7 +32,7 @@ public final class Operation {
     /**
      * Creates an operation for testing a service, with {@link Instant#EPOCH} as its agreed time.
      *
-     * @deprecated It silently selects level 1. For the same, pass {@link CallRules#FIRST} to {@link #of}.
+     * @deprecated It silently selects level 1. To keep this behaviour, pass {@link CallRules#FIRST} to {@link #of}.
      */
     @Deprecated(since = "1.0")
     public Operation(ClientId client, SequenceNumber sequenceNumber, Bytes bytes) {
@@ -44,8 +44,8 @@ public final class Operation {
      *
      * @param agreed the batch's agreed values
      * @param index see {@link #index}
-     * @deprecated It silently selects level 1. For the same, pass {@link CallRules#FIRST} to {@link #of}, and call {@link
-     *     #inBatch}.
+     * @deprecated It silently selects level 1. To keep this behaviour, pass {@link CallRules#FIRST} to {@link #of}, and call
+     *     {@link #inBatch}.
      */
     @Deprecated(since = "1.0")
     public Operation(ClientId client, SequenceNumber sequenceNumber, Bytes bytes, AgreedValues agreed, int index) {

@@ -158,6 +158,8 @@ public interface Replica extends AutoCloseable {
         /**
          * Sets the clients that may {@linkplain BftClient#readingFrom read from this replica alone}. Their calls of {@link
          * ReplicatedService#read} can slow or stop this replica, so list only your own. Default: none.
+         *
+         * @since 1.0
          */
         public Builder localReaders(Set<ClientId> clients) {
             this.localReaders = Set.copyOf(clients);

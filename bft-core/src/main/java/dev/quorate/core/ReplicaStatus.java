@@ -140,7 +140,7 @@ public record ReplicaStatus(
     /**
      * Creates the status of a replica that reports no details.
      *
-     * @deprecated For the same, pass {@link Details#NONE} to the canonical constructor.
+     * @deprecated To keep this behaviour, pass {@link Details#NONE} to the canonical constructor.
      */
     @Deprecated(since = "1.0")
     public ReplicaStatus(
@@ -193,7 +193,7 @@ public record ReplicaStatus(
     /**
      * Creates the status of a replica that reports no trouble.
      *
-     * @deprecated For the same, pass no trouble and {@link Details#NONE} to the canonical constructor.
+     * @deprecated To keep this behaviour, pass no trouble and {@link Details#NONE} to the canonical constructor.
      */
     @Deprecated(since = "1.0")
     public ReplicaStatus(

@@ -12,7 +12,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
-/** Signs with an {@link ExternalKey}, and blocks meanwhile. Thread-safe. For internal use only. */
+/**
+ * Signs with an {@link ExternalKey}, and blocks meanwhile. Thread-safe. For internal use only.
+ *
+ * @hidden
+ */
 public final class ExternalSigner implements Signer {
     /** How many handshakes may wait for one key, each on a thread. More fail at once. */
     public static final int MAX_HANDSHAKES = 16;

@@ -20,6 +20,8 @@ import java.util.stream.Stream;
  *
  * <p>Nothing is deleted once the directory has gained any other file, such as a store, because somebody may rely on the keys
  * then.
+ *
+ * @hidden
  */
 public final class FolderAttempt implements Closeable {
     private static final String SUFFIX = ".unfinished";

@@ -6,6 +6,8 @@ import java.nio.charset.StandardCharsets;
 /**
  * The bytes that are signed in place of a long message, because hardware modules limit their input. Every other signed message
  * starts with a different tag, so none can pass for a prehash. For internal use only.
+ *
+ * @hidden
  */
 public final class Prehash {
     /** The longest message that is signed whole. */

@@ -8,6 +8,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Quorate's own schedulers, needed because the application can saturate the common pool or block the timer of
  * {@code CompletableFuture}. For internal use only.
+ *
+ * @hidden
  */
 public final class Schedulers {
     private Schedulers() {}

@@ -21,6 +21,8 @@ import java.util.stream.Stream;
  *
  * <p>The process holds a lock on a marker in the directory. The marker is named after the directory, so a directory that somebody
  * has renamed or copied is no longer a scratch.
+ *
+ * @hidden
  */
 public final class Scratch implements Closeable {
     /** Five digits leave room for a socket's path. A name that is taken adds a digit. */

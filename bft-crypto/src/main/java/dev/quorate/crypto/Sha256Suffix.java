@@ -10,6 +10,7 @@ import org.bouncycastle.crypto.digests.SHA256Digest;
  *
  * @param omittedBytes the length of the hidden part, in whole blocks of 64 bytes
  * @param state the intermediate hash value after that part (FIPS 180-4, section 6.2.2)
+ * @hidden
  */
 public record Sha256Suffix(int omittedBytes, Digest state, Bytes suffix) {
     private static final int BLOCK_BYTES = 64;

@@ -106,7 +106,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     /**
      * Opens the store and the USIG, and recovers the replica's epoch, records and states.
      *
-     * @throws ConfigException if the setup does not fit the cluster
+     * @throws dev.quorate.core.ConfigException if the setup does not fit the cluster
      * @throws IOException if the store or the USIG cannot be opened; the message says what to do
      */
     public static ReplicaLifecycle open(ReplicaSetup setup, Platform platform) throws IOException {
@@ -252,7 +252,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
      * Leaves the epoch that has ended, and enters the next one. The previous core must no longer be used.
      *
      * @return false if the replica is not a member of the next epoch
-     * @throws ConfigException if the replica lacks the key, USIG or code that the next epoch requires
+     * @throws dev.quorate.core.ConfigException if the replica lacks the key, USIG or code that the next epoch requires
      */
     public boolean nextEpoch(Effect.EndEpoch end) throws IOException {
         membership = membership.after(end.handover());

@@ -50,7 +50,7 @@ public record ReplicaMetrics(
     /**
      * Creates the metrics of a replica without a store.
      *
-     * @deprecated For the same, pass {@link DiskMetrics#NONE} to the canonical constructor.
+     * @deprecated To keep this behaviour, pass {@link DiskMetrics#NONE} to the canonical constructor.
      */
     @Deprecated(since = "1.0")
     public ReplicaMetrics(
@@ -91,7 +91,8 @@ public record ReplicaMetrics(
     /**
      * Creates the metrics of a replica with neither a store nor a USIG.
      *
-     * @deprecated For the same, pass {@link UsigMetrics#NONE} and {@link DiskMetrics#NONE} to the canonical constructor.
+     * @deprecated To keep this behaviour, pass {@link UsigMetrics#NONE} and {@link DiskMetrics#NONE} to the canonical
+     *     constructor.
      */
     @Deprecated(since = "1.0")
     public ReplicaMetrics(

@@ -93,7 +93,7 @@ public final class Entries<K, V> {
      * Starts watching keys, if the collection's {@link WatchRule} allows it. The watch sees every call made after this method
      * returns, so start it before reading the current entries.
      *
-     * @throws InvocationException if the watch is refused, or the cluster does not answer
+     * @throws dev.quorate.core.InvocationException if the watch is refused, or the cluster does not answer
      */
     public Watch<K, V> watch(BftClient client, Span<K> span) throws InterruptedException {
         return Blocking.get(watchAsync(client, span));

@@ -217,6 +217,8 @@ public final class LocalClient implements BftClient {
     /**
      * Returns a remark for each collection whose stored order of keys, unlike their natural order, has decided which entries a call
      * got. Each remark is also logged once.
+     *
+     * @since 1.0
      */
     public List<String> remarks() {
         synchronized (host) {

@@ -107,12 +107,20 @@ public final class StoredMap<K, V> extends StoredCollection<K, V> {
         return table().keys(span);
     }
 
-    /** Returns the keys of {@link #entries(Prefix, Span)}. */
+    /**
+     * Returns the keys of {@link #entries(Prefix, Span)}.
+     *
+     * @since 1.0
+     */
     public Stream<K> keys(Prefix<K> prefix, Span<K> span) {
         return table().keys(prefix, span, false);
     }
 
-    /** Returns the values of {@link #entries(Prefix, Span)}. */
+    /**
+     * Returns the values of {@link #entries(Prefix, Span)}.
+     *
+     * @since 1.0
+     */
     public Stream<V> values(Prefix<K> prefix, Span<K> span) {
         return entries(prefix, span).map(Map.Entry::getValue);
     }
