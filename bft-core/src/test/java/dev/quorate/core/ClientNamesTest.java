@@ -16,7 +16,7 @@ class ClientNamesTest {
     private static final ClientId FIRST = new ClientId(0);
 
     private final ClusterConfig unnamed =
-            TestCluster.of(Protocol.PBFT, 4, 2, Limits.defaults()).config();
+            ConfigAndKeys.of(Protocol.PBFT, 4, 2, Limits.defaults()).config();
     private final ClusterConfig named = name(unnamed, 0, "alpha");
 
     @TempDir

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class ClusterChangeTest {
-    private final TestCluster keys = TestCluster.of(Protocol.PBFT, 8, 3, Limits.defaults());
+    private final ConfigAndKeys keys = ConfigAndKeys.of(Protocol.PBFT, 8, 3, Limits.defaults());
     private final ClusterConfig four = first(4);
 
     /** The first {@code n} of the replicas that there are keys for. */

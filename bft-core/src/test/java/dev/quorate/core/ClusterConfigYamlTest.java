@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClusterConfigYamlTest {
     /** Sets no limits, not even the budget of a new cluster, so that tests can insert their own. */
     private static final ClusterConfig CONFIG =
-            TestCluster.of(Protocol.PBFT, 4, 2, Limits.defaults()).config().withLimits(Limits.defaults());
+            ConfigAndKeys.of(Protocol.PBFT, 4, 2, Limits.defaults()).config().withLimits(Limits.defaults());
 
     private static final String GOOD = CONFIG.toYaml().replace("\nlimits:\n", "\nlimits: {}\n");
 
@@ -32,7 +32,7 @@ class ClusterConfigYamlTest {
     void whatIsWrittenReadsAsTheSame() {
         assertThat(parse(GOOD)).isEqualTo(CONFIG);
         for (int level = 1; level <= Versions.newestLevel(); level++) {
-            ClusterConfig created = TestCluster.pbft(4).atLevel(level).config();
+            ClusterConfig created = ConfigAndKeys.pbft(4).atLevel(level).config();
             assertThat(parse(created.toYaml())).isEqualTo(created);
         }
     }
@@ -59,8 +59,9 @@ class ClusterConfigYamlTest {
             int value = limit.defaultValue() == limit.max() ? limit.min() : Math.max(1, limit.defaultValue() * 2);
             limits = limits.with(limit, value);
         }
-        ClusterConfig config =
-                TestCluster.of(Protocol.PBFT, 3, 0, Limits.defaults()).config().withLimits(limits);
+        ClusterConfig config = ConfigAndKeys.of(Protocol.PBFT, 3, 0, Limits.defaults())
+                .config()
+                .withLimits(limits);
 
         assertThat(config.limits().changed()).hasSize(Limit.values().length);
         assertThat(parse(config.toYaml())).isEqualTo(config);
@@ -99,7 +100,7 @@ class ClusterConfigYamlTest {
     @Test
     void theLargestClusterSurvivesTheRoundTrip() {
         ClusterConfig config =
-                TestCluster.of(Protocol.PBFT, 100, 2000, Limits.defaults()).config();
+                ConfigAndKeys.of(Protocol.PBFT, 100, 2000, Limits.defaults()).config();
 
         assertThat(parse(config.toYaml())).isEqualTo(config);
         assertThat(config.f()).isEqualTo(33);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ClusterHealthTest {
-    private static final ClusterConfig CONFIG = TestCluster.pbft(4).config();
+    private static final ClusterConfig CONFIG = ConfigAndKeys.pbft(4).config();
     private static final SequenceNumber ZERO = SequenceNumber.ZERO;
 
     private final Map<ReplicaId, ReplicaStatus> answers = new TreeMap<>();

@@ -33,7 +33,7 @@ class ConfigurationSizeTest {
     }
 
     private static ClusterConfig withClients(int count) {
-        return TestCluster.pbft(4).config().toBuilder()
+        return ConfigAndKeys.pbft(4).config().toBuilder()
                 .clients(CLIENTS.subList(0, count))
                 .build();
     }

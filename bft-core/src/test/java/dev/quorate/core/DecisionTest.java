@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class DecisionTest {
-    private final TestCluster keys =
-            TestCluster.of(Protocol.PBFT, 4, 2, Limits.defaults()).atLevel(3);
+    private final ConfigAndKeys keys =
+            ConfigAndKeys.of(Protocol.PBFT, 4, 2, Limits.defaults()).atLevel(3);
     private final ClusterConfig config = keys.config();
     private final Bytes next =
             SignedChange.of(config, ClusterChange.of(config).next(), List.of()).configuration();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class IdentityTest {
-    private static final Identity KNOWN = TestCluster.pbft(4).replica(0);
+    private static final Identity KNOWN = ConfigAndKeys.pbft(4).replica(0);
 
     @TempDir
     private Path directory;

@@ -71,7 +71,7 @@ class KeepableTest {
     @EnumSource(Protocol.class)
     @DisplayName("The defaults do for any number of replicas")
     void theDefaultsDoForAnyNumberOfReplicas(Protocol protocol) {
-        ClusterConfig largest = TestCluster.of(protocol, ClusterConfig.MAX_REPLICAS, 0, Limits.defaults())
+        ClusterConfig largest = ConfigAndKeys.of(protocol, ClusterConfig.MAX_REPLICAS, 0, Limits.defaults())
                 .config();
         assertThat(largest.n()).isEqualTo(100);
     }
@@ -88,7 +88,7 @@ class KeepableTest {
     @CsvSource({"4, 256", "13, 64", "31, 32", "100, 4"})
     @DisplayName("The largest NEW-VIEW is not longer than it is taken to be, and not much shorter")
     void theLargestNewView(int n, int window) {
-        TestCluster keys = TestCluster.of(Protocol.PBFT, n, 0, limits(window));
+        ConfigAndKeys keys = ConfigAndKeys.of(Protocol.PBFT, n, 0, limits(window));
         NewView largest = largest(n, window, keys.config().sizes().voteSignatureBytes());
         int length = keys.replicaSealer(1).seal(largest).frame().length();
         assertThat(length)
@@ -109,7 +109,7 @@ class KeepableTest {
             @ForAll @IntRange(min = 1, max = ClusterConfig.MAX_REPLICAS) int n,
             @ForAll @IntRange(min = 2, max = 6) int window) {
         Limits limits = Limits.defaults().with(Limit.WINDOW, window).with(Limit.CHECKPOINT_INTERVAL, 1);
-        TestCluster keys = TestCluster.of(protocol, n, 0, limits);
+        ConfigAndKeys keys = ConfigAndKeys.of(protocol, n, 0, limits);
         ReplicaId sender = new ReplicaId(n - 1);
         MessageValidator validator =
                 new MessageValidator(keys.config(), message -> Optional.empty(), TestUsigs.VERIFIER);
@@ -130,7 +130,7 @@ class KeepableTest {
     @CsvSource({"PBFT, 4", "PBFT, 100", "MINBFT, 3", "MINBFT, 31", "MINBFT, 100"})
     @DisplayName("How an epoch ended is told to everybody, and fits into a cell, whatever USIGs the replicas have")
     void howAnEpochEndedFits(Protocol protocol, int n) {
-        TestCluster keys = TestCluster.of(protocol, n, 0, Limits.defaults());
+        ConfigAndKeys keys = ConfigAndKeys.of(protocol, n, 0, Limits.defaults());
         UsigIdentity largest = new UsigIdentity(
                 "a".repeat(64),
                 UniqueIdentifier.MAX_EPOCH,
@@ -166,8 +166,8 @@ class KeepableTest {
     @Test
     @DisplayName("The longest message with a UI can be repeated in the next epoch, where its counter is still taken")
     void theLongestMessagesWithAUiCanBeRepeated() {
-        TestCluster keys = TestCluster.of(Protocol.MINBFT, ClusterConfig.MAX_REPLICAS, 0, Limits.defaults());
-        TestCluster renewed = keys.renewedAt(new SequenceNumber(256));
+        ConfigAndKeys keys = ConfigAndKeys.of(Protocol.MINBFT, ClusterConfig.MAX_REPLICAS, 0, Limits.defaults());
+        ConfigAndKeys renewed = keys.renewedAt(new SequenceNumber(256));
         MessageValidator validator =
                 new MessageValidator(renewed.config(), message -> Optional.empty(), TestUsigs.VERIFIER);
         ReplicaId last = new ReplicaId(ClusterConfig.MAX_REPLICAS - 1);
@@ -194,7 +194,7 @@ class KeepableTest {
                 .with(Limit.MAX_OPERATION_BYTES, 1)
                 .with(Limit.MAX_BATCH_REQUESTS, 1)
                 .with(Limit.MAX_BATCH_BYTES, 1);
-        TestCluster keys = TestCluster.of(Protocol.MINBFT, n, 0, smallest);
+        ConfigAndKeys keys = ConfigAndKeys.of(Protocol.MINBFT, n, 0, smallest);
         ReplicaId primary = new ReplicaId(0);
         SequenceNumber at = new SequenceNumber(FAR);
         Stable stable = new Stable(
@@ -238,7 +238,7 @@ class KeepableTest {
                 .hasMessageContainingAll("31 replicas", "NEW-VIEW", "lower window to 40");
         assertThatThrownBy(() -> config(1, limits(1 << 21))).isInstanceOf(IllegalArgumentException.class);
         // Those of MinBFT name what everybody has.
-        assertThat(TestCluster.of(Protocol.MINBFT, 31, 0, limits(1 << 14))
+        assertThat(ConfigAndKeys.of(Protocol.MINBFT, 31, 0, limits(1 << 14))
                         .config()
                         .n())
                 .isEqualTo(31);
@@ -259,7 +259,7 @@ class KeepableTest {
     }
 
     private static ClusterConfig config(int n, Limits limits) {
-        return TestCluster.of(Protocol.PBFT, n, 0, limits).config();
+        return ConfigAndKeys.of(Protocol.PBFT, n, 0, limits).config();
     }
 
     private static List<StreamPosition> streams(Protocol protocol, int n) {
@@ -379,7 +379,7 @@ class KeepableTest {
     @ParameterizedTest
     @CsvSource({"4, 64", "7, 64", "10, 32", "13, 4", "31, 1"})
     void votesShareSignaturesOnlyAsFarAsNoMessageOutgrowsThoseOfLevel6(int n, int votes) {
-        TestCluster keys = TestCluster.of(Protocol.PBFT, n, 0, Limits.defaults());
+        ConfigAndKeys keys = ConfigAndKeys.of(Protocol.PBFT, n, 0, Limits.defaults());
 
         assertThat(keys.config().sizes().votesPerSignature()).isEqualTo(votes);
         assertThat(keys.config().maxMessageBytes())

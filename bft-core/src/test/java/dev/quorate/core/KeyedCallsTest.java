@@ -218,7 +218,7 @@ class KeyedCallsTest {
 
     /** It learns the cluster's configuration with its first answer. */
     private final class Client implements BftClient {
-        private final ClusterConfig first = TestCluster.pbft(4).config().withVersions(new Versions(2, 0));
+        private final ClusterConfig first = ConfigAndKeys.pbft(4).config().withVersions(new Versions(2, 0));
         private ClusterConfig known = first;
         /** Answers arrive when this future completes. */
         private CompletableFuture<?> network = CompletableFuture.completedFuture(null);

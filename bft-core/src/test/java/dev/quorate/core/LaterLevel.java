@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /** Writes the raise that the next release would write. The cluster must have no administrators, so that its replicas sign. */
-public record LaterLevel(TestCluster keys, ClusterConfig inForce) {
+public record LaterLevel(ConfigAndKeys keys, ClusterConfig inForce) {
     public static final int LEVEL = Versions.newestLevel() + 1;
 
     public String text() {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Long reconfigurations and cards may be signed by their digest. */
 class PrehashedDocumentsTest {
-    private final TestCluster keys = TestCluster.pbft(4);
+    private final ConfigAndKeys keys = ConfigAndKeys.pbft(4);
     private final ClusterConfig fifth = keys.atLevel(5).config();
     private final ClusterConfig sixth = keys.atLevel(6).config();
     private final RecordingSigner signer = new RecordingSigner(keys.replica(0));

@@ -18,10 +18,10 @@ class ProtocolChangeTest {
     private static final Map<String, String> SETTINGS = Map.of("counter", "synced");
 
     private final ClusterConfig pbft =
-            TestCluster.of(Protocol.PBFT, 4, 1, Limits.defaults()).config();
+            ConfigAndKeys.of(Protocol.PBFT, 4, 1, Limits.defaults()).config();
     private final ClusterConfig minbft =
-            TestCluster.of(Protocol.MINBFT, 4, 1, Limits.defaults()).config();
-    private final PublicKey newKey = TestCluster.of(Protocol.PBFT, 5, 0, Limits.defaults())
+            ConfigAndKeys.of(Protocol.MINBFT, 4, 1, Limits.defaults()).config();
+    private final PublicKey newKey = ConfigAndKeys.of(Protocol.PBFT, 5, 0, Limits.defaults())
             .config()
             .replica(new ReplicaId(4))
             .key();

@@ -14,7 +14,7 @@ class RecordedRecoveriesTest {
 
     private static final SequenceNumber AT = new SequenceNumber(64);
     private final ClusterConfig old =
-            ClusterChange.of(TestCluster.pbft(4).atLevel(5).config()).next();
+            ClusterChange.of(ConfigAndKeys.pbft(4).atLevel(5).config()).next();
     private final ClusterConfig raised = ClusterChange.of(old).raiseLevel().next();
     private final ClusterConfig recovered = with(raised, raised.recoveries().with(1, AT));
 

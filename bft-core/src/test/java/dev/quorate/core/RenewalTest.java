@@ -24,7 +24,7 @@ class RenewalTest {
     private static final ReplicaId SECOND = new ReplicaId(1);
 
     private static ClusterConfig config(Protocol protocol) {
-        return TestCluster.of(protocol, 4, 1, Limits.defaults()).config();
+        return ConfigAndKeys.of(protocol, 4, 1, Limits.defaults()).config();
     }
 
     private static Bytes usig(int replica, long epoch) {
@@ -127,7 +127,7 @@ class RenewalTest {
     @EnumSource
     void aChangeThatWasSignedBeforeARenewalStillCounts(Protocol protocol) {
         ClusterConfig before = config(protocol);
-        TestCluster keys = TestCluster.of(protocol, 4, 1, Limits.defaults());
+        ConfigAndKeys keys = ConfigAndKeys.of(protocol, 4, 1, Limits.defaults());
         ClusterConfig change =
                 ClusterChange.of(before).limit(Limit.PIPELINE_DEPTH, 3).next();
         SignedChange signed =

@@ -14,7 +14,7 @@ class RevokedClientsTest {
     private static final ClientId LAST = new ClientId(1);
 
     private final ClusterConfig first =
-            TestCluster.of(Protocol.PBFT, 4, 2, Limits.defaults()).config();
+            ConfigAndKeys.of(Protocol.PBFT, 4, 2, Limits.defaults()).config();
     private final PublicKey key = first.clientNumbered(1).orElseThrow().key();
 
     private ClusterConfig afterRevocation(Versions versions) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What a configuration says about trusted counters, and what is wrong with it. */
 class UsigYamlTest {
     private static final ClusterConfig PBFT =
-            TestCluster.of(Protocol.PBFT, 4, 2, Limits.defaults()).config();
+            ConfigAndKeys.of(Protocol.PBFT, 4, 2, Limits.defaults()).config();
     private static final ClusterConfig MINBFT = minbft(Map.of("counter", "synced"));
     private static final String GOOD = MINBFT.toYaml();
 

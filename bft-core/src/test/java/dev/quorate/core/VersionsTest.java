@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class VersionsTest {
     private final ClusterConfig first =
-            TestCluster.of(Protocol.PBFT, 4, 2, Limits.defaults()).config().withVersions(Versions.FIRST);
+            ConfigAndKeys.of(Protocol.PBFT, 4, 2, Limits.defaults()).config().withVersions(Versions.FIRST);
     private final ClusterConfig second = first.withVersions(new Versions(2, 0));
 
     @Test
@@ -70,7 +70,7 @@ class VersionsTest {
         ClusterConfig rotated = ClusterChange.of(next)
                 .clientKey(
                         client,
-                        TestCluster.of(Protocol.PBFT, 4, 3, Limits.defaults())
+                        ConfigAndKeys.of(Protocol.PBFT, 4, 3, Limits.defaults())
                                 .config()
                                 .clients()
                                 .get(2)
@@ -115,7 +115,7 @@ class VersionsTest {
         ClusterConfig base = ClusterChange.of(second).next();
         ClientId client = new ClientId(0);
         ReplicaId replica = new ReplicaId(0);
-        PublicKey key = TestCluster.of(Protocol.PBFT, 4, 3, Limits.defaults())
+        PublicKey key = ConfigAndKeys.of(Protocol.PBFT, 4, 3, Limits.defaults())
                 .config()
                 .clients()
                 .get(2)

@@ -2,7 +2,7 @@ package dev.quorate.core.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.TestCluster;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Versions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +21,7 @@ class NamedLevelsTest {
 
     @Test
     void theSharedClusterRunsTheNewestLevel() {
-        assertThat(TestCluster.pbft(4).config().versions()).isEqualTo(Versions.newest());
+        assertThat(ConfigAndKeys.pbft(4).config().versions()).isEqualTo(Versions.newest());
     }
 
     @Test
@@ -36,7 +36,7 @@ class NamedLevelsTest {
             }
         }
         assertThat(unnamed)
-                .as("Use TestCluster or TestOperations, or name the level in the same statement")
+                .as("Use ConfigAndKeys or TestOperations, or name the level in the same statement")
                 .isEmpty();
     }
 }

@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.core.Administrators;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.InvalidBackupException;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.Restore;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Prepare;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LyingHeadTest {
     private static final SortedMap<String, Bytes> NO_FILES = new TreeMap<>();
 
-    private final TestCluster keys = TestCluster.of(Protocol.PBFT, 4, 1, Limits.defaults());
+    private final ConfigAndKeys keys = ConfigAndKeys.of(Protocol.PBFT, 4, 1, Limits.defaults());
     private final Prover cluster = new Prover(keys, Prover.numbered(1));
     private final SignedState state = SignedState.of(cluster, text("fields"), Prover.numbered(1));
 

@@ -3,10 +3,10 @@ package dev.quorate.core.backup;
 import static dev.quorate.core.proof.Prover.text;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.map.NodeId;
 import dev.quorate.core.map.SealedMap;
 import dev.quorate.core.message.StableCertificate;
@@ -30,7 +30,7 @@ record SignedState(Prover cluster, StateImage image, SealedMap map) {
     }
 
     static Prover cluster(Protocol protocol, int n, Limits limits) {
-        TestCluster keys = TestCluster.of(protocol, n, 1, limits);
+        ConfigAndKeys keys = ConfigAndKeys.of(protocol, n, 1, limits);
         return new Prover(keys, Prover.numbered(1));
     }
 

@@ -3,12 +3,12 @@ package dev.quorate.core.client;
 import static dev.quorate.core.Unsigned.handover;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.RejectionReason;
-import dev.quorate.core.TestCluster;
 import org.junit.jupiter.api.Test;
 
 class ClientRulesTest {
-    private final ClientRules rules = new ClientRules(TestCluster.pbft(4).config());
+    private final ClientRules rules = new ClientRules(ConfigAndKeys.pbft(4).config());
 
     @Test
     void aClientAcceptsAHandoverOnlyWithAQuorum() {

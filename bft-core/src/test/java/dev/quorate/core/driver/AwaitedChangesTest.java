@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Result;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class AwaitedChangesTest {
     private static final ClientEffect OK = new ClientEffect.Complete(1, Result.ok(Bytes.EMPTY));
 
-    private final TestCluster keys = TestCluster.of(Protocol.PBFT, 4, 3, Limits.defaults());
+    private final ConfigAndKeys keys = ConfigAndKeys.of(Protocol.PBFT, 4, 3, Limits.defaults());
     private final List<ClientEffect> outcomes = new ArrayList<>();
     private final AwaitedChanges changes = new AwaitedChanges(outcomes::add);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterHealth;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
@@ -18,7 +19,6 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 class MemoryClusterTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
-    private final TestCluster keys = TestCluster.of(
+    private final ConfigAndKeys keys = ConfigAndKeys.of(
             Protocol.PBFT,
             4,
             1,

@@ -10,6 +10,7 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
@@ -20,7 +21,6 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
@@ -77,7 +77,7 @@ class ReplicaDriverTest {
     private static final Effect REPORT = new Effect.Report(new Notice.Committed(View.ZERO, ONE, Digest.sha256()));
     private static final Peer PEER = new Peer.OfReplica(new ReplicaId(1));
 
-    private final TestCluster keys = TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults());
+    private final ConfigAndKeys keys = ConfigAndKeys.of(Protocol.MINBFT, 3, 1, Limits.defaults());
     private final Verified<Commit> commit =
             keys.replicaSealer(0).seal(new Commit(new ReplicaId(0), View.ZERO, ONE, Digest.sha256()));
     private final Effect broadcast = new Effect.Broadcast(commit);

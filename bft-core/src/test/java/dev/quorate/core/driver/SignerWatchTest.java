@@ -2,10 +2,10 @@ package dev.quorate.core.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RecordingSigner;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Digest;
@@ -27,7 +27,7 @@ class SignerWatchTest {
     private long now;
 
     private void begin(Protocol protocol, int n, int level) {
-        TestCluster keys = TestCluster.of(protocol, n, 0, Limits.defaults()).atLevel(level);
+        ConfigAndKeys keys = ConfigAndKeys.of(protocol, n, 0, Limits.defaults()).atLevel(level);
         sealer = new Sealer(keys.config(), 0, new RecordingSigner(keys.replica(0)), Optional.empty());
         watch = new SignerWatch(
                 keys.config(),

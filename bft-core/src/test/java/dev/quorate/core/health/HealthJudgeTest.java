@@ -13,10 +13,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.health.HealthJudge.Verdict;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 
 /** Replica 0 of four judges itself. The grace period is five seconds. */
 class HealthJudgeTest {
-    private static final ClusterConfig CONFIG = TestCluster.pbft(4).config();
+    private static final ClusterConfig CONFIG = ConfigAndKeys.pbft(4).config();
     private static final long SECOND = 1_000_000_000;
 
     private long now = -3 * SECOND;
@@ -198,7 +198,7 @@ class HealthJudgeTest {
 
     @Test
     void aRemovedMemberDoesNotCountInTheNextEpoch() {
-        ClusterConfig five = TestCluster.pbft(5).config();
+        ClusterConfig five = ConfigAndKeys.pbft(5).config();
         judge.enter(five);
         peersReport(0, 0);
 
@@ -209,7 +209,7 @@ class HealthJudgeTest {
 
     @Test
     void aVerdictOfTheLastEpochNamesThePeersByTheirNewIds() {
-        ClusterConfig five = TestCluster.pbft(5).config();
+        ClusterConfig five = ConfigAndKeys.pbft(5).config();
         ClusterConfig four = ClusterChange.of(five).removeReplica(id(1)).next();
         judge.enter(five);
         next(0, 0, 0);

@@ -3,12 +3,12 @@ package dev.quorate.core.legacy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.Signed;
@@ -28,7 +28,7 @@ class EarlierStartsTest {
     private static final ReplicaId PRIMARY = new ReplicaId(0);
     private static final SequenceNumber LATER = new SequenceNumber(20);
 
-    private final ClusterConfig config = TestCluster.of(
+    private final ClusterConfig config = ConfigAndKeys.of(
                     Protocol.MINBFT,
                     3,
                     1,

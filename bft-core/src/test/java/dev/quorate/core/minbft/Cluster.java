@@ -1,13 +1,13 @@
 package dev.quorate.core.minbft;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.Versions;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
@@ -79,7 +79,7 @@ final class Cluster {
 
     static Keys keys(Limits limits, int replicas, int level) {
         Limits small = limits.with(Limit.CHECKPOINT_INTERVAL, INTERVAL).with(Limit.WINDOW, WINDOW);
-        return new Keys(TestCluster.of(Protocol.MINBFT, replicas, 1, small).atLevel(level));
+        return new Keys(ConfigAndKeys.of(Protocol.MINBFT, replicas, 1, small).atLevel(level));
     }
 
     Cluster(MinBftParts rules, Keys keys, Collection<Integer> correct) {

@@ -2,8 +2,8 @@ package dev.quorate.core.minbft;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Identity;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
@@ -14,9 +14,9 @@ import dev.quorate.usig.Usig;
 
 /** The keys and trusted counters of a cluster of MinBFT with one client. */
 final class Keys {
-    private final TestCluster cluster;
+    private final ConfigAndKeys cluster;
 
-    Keys(TestCluster cluster) {
+    Keys(ConfigAndKeys cluster) {
         this.cluster = cluster;
     }
 

@@ -12,12 +12,12 @@ import static dev.quorate.core.Unsigned.handover;
 import static dev.quorate.core.Unsigned.quoted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Beginning;
@@ -52,7 +52,7 @@ class MinBftRulesTest {
     private static final UniqueIdentifier FIFTH = new UniqueIdentifier(0, 5, Bytes.EMPTY);
 
     private final MinBftRules rules = new MinBftRules(
-            TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults()).config());
+            ConfigAndKeys.of(Protocol.MINBFT, 3, 1, Limits.defaults()).config());
 
     @Test
     void nothingOfPbftIsPermitted() {

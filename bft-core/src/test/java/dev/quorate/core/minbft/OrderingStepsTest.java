@@ -8,9 +8,9 @@ import static dev.quorate.core.Unsigned.OTHER;
 import static dev.quorate.core.Unsigned.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.LaterLevel;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
@@ -167,7 +167,8 @@ final class OrderingStepsTest extends Solo {
     @Test
     void aReplicaHaltsOnceARaiseToAnUnknownLevelIsCommitted() {
         start(2, 5);
-        LaterLevel later = new LaterLevel(TestCluster.of(Protocol.MINBFT, 5, 1, cluster.first.limits()), cluster.first);
+        LaterLevel later =
+                new LaterLevel(ConfigAndKeys.of(Protocol.MINBFT, 5, 1, cluster.first.limits()), cluster.first);
         Verified<Request> raise = later.request(later.signed(later.text()), 1);
         Verified<MinPrepare> prepare =
                 prepare(0, 1, Batches.of(List.of(raise), Cluster.START, Bytes.EMPTY, Bytes.EMPTY));

@@ -5,10 +5,10 @@ import static dev.quorate.core.ReplicaHealth.REPAIRING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterHealth;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaHealth;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.driver.TestStore;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.smr.Event;
@@ -51,7 +51,7 @@ final class OwnGapTest extends History {
 
     @Test
     void theProbesOfItsPeersAllowNoStop() {
-        TestCluster keys = TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults());
+        ConfigAndKeys keys = ConfigAndKeys.of(Protocol.MINBFT, 3, 1, Limits.defaults());
         cluster = new Cluster(rules, new Keys(keys), List.of(0, 1, 2));
         assertThatReplica2Becomes(READY);
         assertThatProbesAllowAStop(true, true, true);

@@ -83,7 +83,7 @@ final class PassingOverTest extends History {
     }
 
     @ParameterizedTest
-    @MethodSource("dev.quorate.core.TestCluster#oldestAndNewestLevel")
+    @MethodSource("dev.quorate.core.ConfigAndKeys#oldestAndNewestLevel")
     void theEpochEndsIfItsRejoinWasPassedOver(int atLevel) {
         level = atLevel;
         begin(3);
@@ -106,7 +106,7 @@ final class PassingOverTest extends History {
 
     /** With a slow USIG, the null batches up to the next checkpoint take longer than a request may wait. A marker replaces them all. */
     @ParameterizedTest
-    @MethodSource("dev.quorate.core.TestCluster#oldestAndNewestLevel")
+    @MethodSource("dev.quorate.core.ConfigAndKeys#oldestAndNewestLevel")
     void aRequestDoesNotWaitForTheNullBatchesOfAThirdView(int atLevel) {
         level = atLevel;
         begin(3);

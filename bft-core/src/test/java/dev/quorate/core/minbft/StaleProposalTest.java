@@ -2,10 +2,10 @@ package dev.quorate.core.minbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Batches;
@@ -20,7 +20,7 @@ final class StaleProposalTest extends History {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aLateProposalOfAnEarlierViewCausesNoViewChange(boolean hasTimers) {
-        Keys keys = new Keys(TestCluster.of(Protocol.MINBFT, 5, 1, Limits.defaults()));
+        Keys keys = new Keys(ConfigAndKeys.of(Protocol.MINBFT, 5, 1, Limits.defaults()));
         cluster = new Cluster(rules, keys, List.of(1, 2, 3, 4));
         cluster.machines().forEach(machine -> machine.handle(new Event.Started(Bytes.EMPTY, hasTimers)));
         var late = List.of(
@@ -63,7 +63,7 @@ final class StaleProposalTest extends History {
     }
 
     private void takeOverAProposal(boolean hasTimers) {
-        Keys keys = new Keys(TestCluster.of(Protocol.MINBFT, 5, 1, Limits.defaults()));
+        Keys keys = new Keys(ConfigAndKeys.of(Protocol.MINBFT, 5, 1, Limits.defaults()));
         cluster = new Cluster(rules, keys, List.of(2));
         self().handle(new Event.Started(Bytes.EMPTY, hasTimers));
         tell(prepare(0, 1, batch(1)));
@@ -74,7 +74,7 @@ final class StaleProposalTest extends History {
 
     @Test
     void aBackupInsistsOnAProposalThatItKnowsOnlyFromAVote() {
-        cluster = new Cluster(rules, new Keys(TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults())), List.of(2));
+        cluster = new Cluster(rules, new Keys(ConfigAndKeys.of(Protocol.MINBFT, 3, 1, Limits.defaults())), List.of(2));
         self().handle(new Event.Started(Bytes.EMPTY, true));
         prepare(0, 1, batch(1)); // A gap in the primary's stream.
         tell(commit(1, prepare(0, 2, batch(2))));

@@ -1,9 +1,9 @@
 package dev.quorate.core.minbft;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Beginning;
@@ -41,7 +41,7 @@ abstract class StreamParts extends TestParts {
     final Streams streams;
 
     StreamParts() {
-        use(TestCluster.of(Protocol.MINBFT, 3, 1, LIMITS), rules);
+        use(ConfigAndKeys.of(Protocol.MINBFT, 3, 1, LIMITS), rules);
         Beginning first = new Beginning(View.ZERO, seq(0), List.of());
         streams = new Streams(
                 parts, rules, view -> Optional.of(first).filter(any -> view.equals(View.ZERO)), new Streams.Handler() {

@@ -3,13 +3,13 @@ package dev.quorate.core.minbft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.Unsigned;
 import dev.quorate.core.UsigConfig;
@@ -45,7 +45,7 @@ class StreamStartsTest {
     private static final SequenceNumber FOUR = new SequenceNumber(4);
     private static final SequenceNumber EIGHT = new SequenceNumber(8);
 
-    private final ClusterConfig config = TestCluster.of(
+    private final ClusterConfig config = ConfigAndKeys.of(
                     Protocol.MINBFT,
                     5,
                     1,
@@ -288,7 +288,7 @@ class StreamStartsTest {
 
     @Test
     void aClusterWithoutUsigsWritesNoStarts() {
-        StreamStarts ofPbft = new StreamStarts(TestCluster.pbft(5).config(), WEAK);
+        StreamStarts ofPbft = new StreamStarts(ConfigAndKeys.pbft(5).config(), WEAK);
 
         ofPbft.execute(certificate(FOUR, 20, 20, 20));
 

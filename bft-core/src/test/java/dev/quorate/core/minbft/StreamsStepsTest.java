@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Renewal;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.Unsigned;
 import dev.quorate.core.View;
@@ -379,7 +379,7 @@ final class StreamsStepsTest extends StreamParts {
 
     @Test
     void r3TheNextEpochGetsNoStreamOfARemovedReplicaAndTheOthersUnderTheirNewIds() {
-        ClusterConfig four = TestCluster.of(Protocol.MINBFT, 4, 1, SMALL).config();
+        ClusterConfig four = ConfigAndKeys.of(Protocol.MINBFT, 4, 1, SMALL).config();
         start();
         List.of(past(0), past(2)).forEach(streams::accept);
 

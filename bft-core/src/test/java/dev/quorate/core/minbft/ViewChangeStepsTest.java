@@ -322,7 +322,7 @@ final class ViewChangeStepsTest extends Solo {
     }
 
     @ParameterizedTest
-    @MethodSource("dev.quorate.core.TestCluster#oldestAndNewestLevel")
+    @MethodSource("dev.quorate.core.ConfigAndKeys#oldestAndNewestLevel")
     void ifViewsKeepChangingWithoutACheckpointTheThirdPrimaryOrdersOne(int atLevel) {
         level = atLevel;
         start(1, 3);

@@ -2,10 +2,10 @@ package dev.quorate.core.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.pbft.LoopbackCluster.Agreed;
@@ -21,7 +21,7 @@ class AgreedValuesTest {
     private static final int SKEW = Limit.MAX_CLOCK_SKEW.defaultValue();
     private static final long DAY = 24 * 3_600_000;
 
-    private final TestCluster keys = TestCluster.of(
+    private final ConfigAndKeys keys = ConfigAndKeys.of(
             Protocol.PBFT,
             4,
             4,

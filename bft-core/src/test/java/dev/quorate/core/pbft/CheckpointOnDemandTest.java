@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SignedChange;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
@@ -50,7 +50,7 @@ final class CheckpointOnDemandTest {
     private final List<String> proposals = new ArrayList<>();
 
     private Limits limits = LIMITS;
-    private TestCluster keys;
+    private ConfigAndKeys keys;
     private LoopbackCluster cluster;
     private int[] all;
 
@@ -60,7 +60,7 @@ final class CheckpointOnDemandTest {
 
     private void begin(Protocol protocol, int level) {
         int n = protocol == Protocol.PBFT ? 4 : 3;
-        keys = TestCluster.of(protocol, n, 2, limits).atLevel(level);
+        keys = ConfigAndKeys.of(protocol, n, 2, limits).atLevel(level);
         cluster = new LoopbackCluster(keys);
         all = IntStream.range(0, n).toArray();
         cluster.listen((from, message) -> {

@@ -2,10 +2,10 @@ package dev.quorate.core.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Request;
@@ -80,7 +80,7 @@ class CheckpointRequestTest extends FourReplicas {
     @Test
     void aClientGetsOneFillInThreeStatusIntervalsAndTheRestingPrimaryIsNotBlamed() {
         LoopbackCluster idle = new LoopbackCluster(
-                TestCluster.of(Protocol.PBFT, 4, 4, Limits.defaults().with(Limit.VIEW_TIMEOUT, 100)));
+                ConfigAndKeys.of(Protocol.PBFT, 4, 4, Limits.defaults().with(Limit.VIEW_TIMEOUT, 100)));
         for (int round = 0; round < 5; round++) {
             idle.request(0, "write", 0, 1, 2, 3);
             idle.drain();

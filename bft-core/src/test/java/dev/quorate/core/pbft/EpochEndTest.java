@@ -12,13 +12,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.LaterLevel;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SignedChange;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
@@ -48,7 +48,7 @@ class EpochEndTest {
     private static final Limits LIMITS =
             Limits.defaults().with(Limit.CHECKPOINT_INTERVAL, 2).with(Limit.WINDOW, 4);
 
-    private TestCluster keys;
+    private ConfigAndKeys keys;
     private ClusterConfig next;
     private Steps backup;
 
@@ -57,7 +57,7 @@ class EpochEndTest {
     }
 
     private void useLevel(int level) {
-        keys = TestCluster.of(Protocol.PBFT, 4, 4, LIMITS, true).atLevel(level);
+        keys = ConfigAndKeys.of(Protocol.PBFT, 4, 4, LIMITS, true).atLevel(level);
         next = ClusterChange.of(keys.config()).limit(Limit.PIPELINE_DEPTH, 3).next();
         backup = Steps.of(1, keys);
     }
@@ -65,7 +65,7 @@ class EpochEndTest {
     private Steps primaryWith(Limits limits) {
         return Steps.of(
                 0,
-                TestCluster.of(Protocol.PBFT, 4, 4, limits, true)
+                ConfigAndKeys.of(Protocol.PBFT, 4, 4, limits, true)
                         .at(keys.config().versions()));
     }
 
@@ -175,7 +175,7 @@ class EpochEndTest {
     }
 
     @ParameterizedTest
-    @MethodSource("dev.quorate.core.TestCluster#oldestAndNewestLevel")
+    @MethodSource("dev.quorate.core.ConfigAndKeys#oldestAndNewestLevel")
     void theEpochEndsWithACertificateThatNamesTheNextConfiguration(int level) {
         useLevel(level);
         order(1, batch(change(1))).whatever();
@@ -210,7 +210,7 @@ class EpochEndTest {
 
     /** With one at a time, a busy cluster took longer than its clients waited. */
     @ParameterizedTest
-    @MethodSource("dev.quorate.core.TestCluster#oldestAndNewestLevel")
+    @MethodSource("dev.quorate.core.ConfigAndKeys#oldestAndNewestLevel")
     void thePrimaryFillsUpTheEpochAtOnceHoweverLongProposalsTake(int level) {
         useLevel(level);
         Steps primary = primaryWith(LIMITS.with(Limit.CHECKPOINT_INTERVAL, 8).with(Limit.WINDOW, 16));

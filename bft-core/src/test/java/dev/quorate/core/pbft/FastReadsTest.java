@@ -5,12 +5,12 @@ import static dev.quorate.core.pbft.Steps.seq;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Read;
@@ -91,7 +91,7 @@ class FastReadsTest {
                 .with(Limit.SESSIONS_PER_CLIENT, 1)
                 .with(Limit.REQUESTS_PER_SESSION, 4);
         Steps small = Steps.withFastReads(1, limits);
-        int around = TestCluster.pbft(4)
+        int around = ConfigAndKeys.pbft(4)
                         .clientSealer(0)
                         .seal(new Read(id(0, 1), Bytes.wrap(new byte[1000])))
                         .frame()
@@ -116,7 +116,7 @@ class FastReadsTest {
     @Test
     void belowLevel3ARepeatedReadRunsAgain() {
         Steps old =
-                Steps.of(1, TestCluster.of(Protocol.PBFT, 4, 4, LIMITS, true).atLevel(2));
+                Steps.of(1, ConfigAndKeys.of(Protocol.PBFT, 4, 4, LIMITS, true).atLevel(2));
         Event done = new Event.ReadDone(id(0, 1), seq(0), Result.ok(bytes("v")));
         for (int round = 0; round < 2; round++) {
             old.on(read(0, 1)).reads(id(0, 1), "get").nothingElse();
@@ -181,7 +181,7 @@ class FastReadsTest {
     @DisplayName(
             "H9, L6 a client short of replies gets them although the primary leaves out a replica that left the view")
     void l6AReplicaThatWasLeftOutGetsToAnswer() {
-        LoopbackCluster cluster = new LoopbackCluster(TestCluster.of(Protocol.PBFT, 4, 4, Limits.defaults(), true));
+        LoopbackCluster cluster = new LoopbackCluster(ConfigAndKeys.of(Protocol.PBFT, 4, 4, Limits.defaults(), true));
         // The faulty primary 0 leaves out 1, whose channel to it breaks: it wants to leave, and nobody else does.
         cluster.lose((from, to, message) -> from == 0 && to == 1);
         cluster.deliverDisconnect(1, 0);

@@ -1,13 +1,13 @@
 package dev.quorate.core.pbft;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.TestCluster;
 
 /** A cluster of PBFT with fast reads, K = 4 and L = 8, and a client that works with it. */
 abstract class FourReplicas {
-    final TestCluster keys = TestCluster.of(
+    final ConfigAndKeys keys = ConfigAndKeys.of(
             Protocol.PBFT,
             4,
             4,

@@ -2,12 +2,12 @@ package dev.quorate.core.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.Versions;
 import dev.quorate.core.View;
@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 final class HandoverWithStreamsTest {
     private int level = Versions.newestLevel();
-    private TestCluster keys;
+    private ConfigAndKeys keys;
     private LoopbackCluster cluster;
     private List<StreamPosition> streams = List.of(StreamPosition.FIRST);
 
@@ -110,7 +110,7 @@ final class HandoverWithStreamsTest {
 
     /** Replica 2 is late, too, and replica 1 begins a view with it and the faulty one. */
     @ParameterizedTest
-    @MethodSource("dev.quorate.core.TestCluster#oldestAndNewestLevel")
+    @MethodSource("dev.quorate.core.ConfigAndKeys#oldestAndNewestLevel")
     void aPrimaryGoesOnFromAStoreInWhichItsNewViewQuotesTheCertificate(int atLevel) {
         level = atLevel;
         Verified<Stable> kept = stableOf(endEpoch(Protocol.PBFT, 4));
@@ -151,7 +151,7 @@ final class HandoverWithStreamsTest {
     }
 
     private Verified<Handover> endEpoch(Protocol protocol, int n) {
-        keys = TestCluster.of(
+        keys = ConfigAndKeys.of(
                         protocol,
                         n,
                         1,

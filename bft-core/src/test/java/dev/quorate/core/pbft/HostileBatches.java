@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SignedChange;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.UsigConfig;
 import dev.quorate.core.View;
@@ -65,12 +65,12 @@ final class HostileBatches {
     private static final Pattern NUMBER = Pattern.compile("(?m)(?<=^[^#\\n]{0,99}: )\\d+\\b");
 
     private final Random random;
-    private final TestCluster keys;
+    private final ConfigAndKeys keys;
     private final ClusterConfig config;
     /** The CHECKPOINTs of the correct replica, which is the last one. */
     private final List<Checkpoint> checkpoints;
 
-    HostileBatches(Random random, TestCluster keys, List<Checkpoint> checkpoints) {
+    HostileBatches(Random random, ConfigAndKeys keys, List<Checkpoint> checkpoints) {
         this.random = random;
         this.keys = keys;
         this.config = keys.config();

@@ -3,10 +3,10 @@ package dev.quorate.core.pbft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.NewView;
@@ -123,7 +123,7 @@ class LateOrLostTest {
 
     @Test
     void aLostNewViewIsRepeatedOnlyByThoseWhoRepeatProposals() {
-        LoopbackCluster cluster = new LoopbackCluster(TestCluster.of(Protocol.PBFT, 7, 1, Steps.SMALL));
+        LoopbackCluster cluster = new LoopbackCluster(ConfigAndKeys.of(Protocol.PBFT, 7, 1, Steps.SMALL));
         Set<Integer> senders = new TreeSet<>();
         cluster.lose((from, to, message) -> {
             boolean isLost = to == 2 && message instanceof NewView;

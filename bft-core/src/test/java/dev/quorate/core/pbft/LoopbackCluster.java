@@ -2,12 +2,12 @@ package dev.quorate.core.pbft;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.View;
 import dev.quorate.core.driver.TestStore;
@@ -54,7 +54,7 @@ public final class LoopbackCluster {
 
     private record InFlight(int from, int to, Verified<? extends Message> message) {}
 
-    private final TestCluster keys;
+    private final ConfigAndKeys keys;
     private final List<LoopbackReplica> replicas = new ArrayList<>();
     private final Deque<InFlight> network = new ArrayDeque<>();
     private final TreeSet<Integer> cutOff = new TreeSet<>();
@@ -75,12 +75,12 @@ public final class LoopbackCluster {
     /** An operation, and what was agreed on for it. */
     public record Agreed(String operation, long millis, long random, String prediction) {}
 
-    public LoopbackCluster(TestCluster cluster) {
+    public LoopbackCluster(ConfigAndKeys cluster) {
         this(cluster, false);
     }
 
     /** @param predicts whether the replicas' services predict: what {@link #predict} says */
-    public LoopbackCluster(TestCluster keys, boolean predicts) {
+    public LoopbackCluster(ConfigAndKeys keys, boolean predicts) {
         this.keys = keys;
         ClusterConfig config = keys.config();
         this.clocks = new long[config.n()];

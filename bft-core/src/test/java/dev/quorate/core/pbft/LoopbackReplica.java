@@ -2,10 +2,10 @@ package dev.quorate.core.pbft;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.driver.SteppedReplica;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.StatePart;
@@ -30,7 +30,7 @@ final class LoopbackReplica extends SteppedReplica {
     /** Whether every part of a state that it sends is wrong. */
     boolean corrupts;
 
-    LoopbackReplica(LoopbackCluster cluster, TestCluster keys, int number, boolean predicts) {
+    LoopbackReplica(LoopbackCluster cluster, ConfigAndKeys keys, int number, boolean predicts) {
         super(keys.config(), number, keys.replica(number), cluster::elapsedMillis);
         this.cluster = cluster;
         this.number = number;

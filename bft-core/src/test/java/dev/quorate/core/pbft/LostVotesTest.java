@@ -2,7 +2,7 @@ package dev.quorate.core.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.TestCluster;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.smr.Notice;
 import org.junit.jupiter.api.Test;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
  * that it is committed, so the votes have to come again.
  */
 class LostVotesTest {
-    private final LoopbackCluster cluster = new LoopbackCluster(TestCluster.pbft(4));
+    private final LoopbackCluster cluster = new LoopbackCluster(ConfigAndKeys.pbft(4));
 
     /** The primary answered each STATUS with what it had not committed only. It was suspected in the end. */
     @Test

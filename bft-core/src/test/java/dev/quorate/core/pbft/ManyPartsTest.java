@@ -3,13 +3,13 @@ package dev.quorate.core.pbft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.CallRules;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotPart;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.Signed;
@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 class ManyPartsTest {
     private static final int PARTS = 66_000;
 
-    private final TestCluster keys = TestCluster.pbft(4);
+    private final ConfigAndKeys keys = ConfigAndKeys.pbft(4);
     private final List<Sealer> sealers =
             IntStream.range(0, 4).mapToObj(keys::replicaSealer).toList();
     private final MessageValidator validator = new MessageValidator(keys.config(), new PbftRules(keys.config()));

@@ -5,8 +5,8 @@ import static dev.quorate.core.pbft.Steps.prePrepare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Collected;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limits;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.wire.Verified;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ManyProposalsTest {
     private static final int VARIANTS = 300;
-    private static final TestCluster CLUSTER = TestCluster.pbft(4);
+    private static final ConfigAndKeys CLUSTER = ConfigAndKeys.pbft(4);
 
     @Test
     @DisplayName("P9 of many batches for one position one is kept")

@@ -2,13 +2,13 @@ package dev.quorate.core.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Message;
@@ -39,7 +39,7 @@ class NewViewRulesTest {
     private static final Digest B = Digest.sha256(new byte[] {2});
     private static final Digest NULL = Batches.nullBatch().digest();
 
-    private final TestCluster cluster = TestCluster.of(
+    private final ConfigAndKeys cluster = ConfigAndKeys.of(
             Protocol.PBFT,
             4,
             1,

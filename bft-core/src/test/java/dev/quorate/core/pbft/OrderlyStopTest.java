@@ -2,9 +2,9 @@ package dev.quorate.core.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.ReqCheckpoint;
 import dev.quorate.core.smr.Notice;
@@ -70,9 +70,9 @@ class OrderlyStopTest extends FourReplicas {
 
     /** Otherwise a faulty replica could hold up all requests, and the primary would be blamed. K = 64, P = 8. A marker gets to K in one step. */
     @ParameterizedTest
-    @MethodSource("dev.quorate.core.TestCluster#oldestAndNewestLevel")
+    @MethodSource("dev.quorate.core.ConfigAndKeys#oldestAndNewestLevel")
     void requestsGoBeforeNullBatchesAlsoWhenThePipelineIsShallow(int level) {
-        LoopbackCluster busy = new LoopbackCluster(TestCluster.pbft(4).atLevel(level));
+        LoopbackCluster busy = new LoopbackCluster(ConfigAndKeys.pbft(4).atLevel(level));
         for (long second = 0; second < 4; second++) { // Each takes longer than the first, which lowers the depth to 1.
             busy.request(0, "slow", 0, 1, 2, 3);
             busy.drain();

@@ -151,7 +151,7 @@ class PbftRejoinTest extends FourReplicas {
      * forgotten in a restart what was committed. The next view is that of replica 1, which cannot begin it.
      */
     @ParameterizedTest
-    @MethodSource("dev.quorate.core.TestCluster#oldestAndNewestLevel")
+    @MethodSource("dev.quorate.core.ConfigAndKeys#oldestAndNewestLevel")
     @DisplayName("C5 the epoch ends although the last batch is missing somewhere, and the next primary is the one that"
             + " rejoins")
     void c5TheLastBatchOfTheEpochIsMissing(int level) {

@@ -11,9 +11,9 @@ import static dev.quorate.core.pbft.Steps.prepare;
 import static dev.quorate.core.pbft.Steps.seq;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Checkpoint;
@@ -46,7 +46,7 @@ class PbftRulesTest {
     private static final View NEXT = new View(1);
     private static final Batch BATCH = Batches.nullBatch();
 
-    private final PbftRules rules = new PbftRules(TestCluster.pbft(4).config());
+    private final PbftRules rules = new PbftRules(ConfigAndKeys.pbft(4).config());
 
     @Test
     void g5AStableProvesACheckpoint() {

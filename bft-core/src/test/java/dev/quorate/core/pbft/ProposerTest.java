@@ -13,12 +13,12 @@ import static dev.quorate.core.pbft.ViewMessages.stable;
 import static dev.quorate.core.pbft.ViewMessages.wish;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Rejoin;
@@ -41,8 +41,9 @@ class ProposerTest {
     private static final Limits LIMITS = SMALL.with(Limit.PIPELINE_DEPTH, 2).with(Limit.MAX_BATCH_REQUESTS, 1);
 
     private Steps primary = Steps.replica(0, LIMITS);
-    private final Verified<Rejoin> rejoin =
-            TestCluster.pbft(4).replicaSealer(3).seal(new Rejoin(new ReplicaId(3), 1, 0, ROOT.toBytes(), Bytes.EMPTY));
+    private final Verified<Rejoin> rejoin = ConfigAndKeys.pbft(4)
+            .replicaSealer(3)
+            .seal(new Rejoin(new ReplicaId(3), 1, 0, ROOT.toBytes(), Bytes.EMPTY));
 
     private static List<Long> proposed(Steps step) {
         return step.sent(PrePrepare.class).stream()
@@ -115,7 +116,7 @@ class ProposerTest {
 
     @Test
     void c6ARejoinIsProposedOnceAndNullBatchesFollowUpToTheEndBelowLevel3() {
-        primary = Steps.of(0, TestCluster.of(Protocol.PBFT, 4, 4, LIMITS).atLevel(2));
+        primary = Steps.of(0, ConfigAndKeys.of(Protocol.PBFT, 4, 4, LIMITS).atLevel(2));
         Batch batch = Batches.of(rejoin);
         assertThat(primary.on(rejoin).sent(PrePrepare.class)).containsExactly(prePrepare(0, 1, batch));
         primary.drained().nothingElse();
@@ -139,7 +140,7 @@ class ProposerTest {
 
     @Test
     void aReplicaThatStopsGetsNullBatchesUpToTheNextCheckpointBelowLevel3() {
-        primary = Steps.of(0, TestCluster.of(Protocol.PBFT, 4, 4, LIMITS).atLevel(2));
+        primary = Steps.of(0, ConfigAndKeys.of(Protocol.PBFT, 4, 4, LIMITS).atLevel(2));
         primary.on(stopsAt(3)).nothingElse();
         primary.on(stopsAt(0)).nothingElse();
 

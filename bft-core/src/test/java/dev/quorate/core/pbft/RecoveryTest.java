@@ -21,8 +21,8 @@ import static dev.quorate.core.pbft.ViewMessages.viewChange;
 import static dev.quorate.core.pbft.ViewMessages.wish;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.RejectionReason;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.FetchBatch;
@@ -150,7 +150,7 @@ class RecoveryTest {
 
     @Test
     void aReplicaThatHasLostRecordsUsesNoneOfTheRestButItsStableCheckpoint() {
-        TestCluster keys = TestCluster.pbft(4);
+        ConfigAndKeys keys = ConfigAndKeys.pbft(4);
         List<Verified<? extends Message>> rest = List.of(
                 keys.replicaSealer(2).seal(viewChange(2, 1)),
                 keys.replicaSealer(2).seal(stable(2, 4, ROOT)));

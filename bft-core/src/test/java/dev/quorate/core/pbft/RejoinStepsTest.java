@@ -9,10 +9,10 @@ import static dev.quorate.core.pbft.Steps.prepare;
 import static dev.quorate.core.pbft.Steps.seq;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Checkpoint;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 class RejoinStepsTest {
     private static final long END = 64;
 
-    private final TestCluster keys = TestCluster.pbft(4);
+    private final ConfigAndKeys keys = ConfigAndKeys.pbft(4);
     private final Steps replica = Steps.replica(1, Limits.defaults());
     private Rejoin rejoin;
 

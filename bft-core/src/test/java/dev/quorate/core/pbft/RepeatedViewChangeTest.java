@@ -2,10 +2,10 @@ package dev.quorate.core.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.ViewChange;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class RepeatedViewChangeTest {
     @Test
     void twoOfSevenThatHaveLeftBecomeQuiet() {
-        TestCluster keys = TestCluster.of(Protocol.PBFT, 7, 1, Limits.defaults(), false);
+        ConfigAndKeys keys = ConfigAndKeys.of(Protocol.PBFT, 7, 1, Limits.defaults(), false);
         LoopbackCluster cluster = new LoopbackCluster(keys);
         for (int to = 1; to <= 2; to++) {
             for (int from = 4; from <= 6; from++) {
@@ -40,7 +40,7 @@ final class RepeatedViewChangeTest {
 
     @Test
     void aViewChangeCompletesThoughAllFirstCopiesAreLost() {
-        TestCluster keys = TestCluster.of(Protocol.PBFT, 4, 1, Limits.defaults(), false);
+        ConfigAndKeys keys = ConfigAndKeys.of(Protocol.PBFT, 4, 1, Limits.defaults(), false);
         LoopbackCluster cluster = new LoopbackCluster(keys);
         cluster.cutOff(0);
         cluster.lose((from, to, message) -> to == 1 || message instanceof ViewChange);
@@ -55,7 +55,7 @@ final class RepeatedViewChangeTest {
     /** Its STATUS draws the repetition, and has become rare by then. */
     @Test
     void aPrimaryThatHasGatheredForLongGetsALostViewChangeInTime() {
-        LoopbackCluster cluster = new LoopbackCluster(TestCluster.of(Protocol.PBFT, 4, 1, Limits.defaults(), false));
+        LoopbackCluster cluster = new LoopbackCluster(ConfigAndKeys.of(Protocol.PBFT, 4, 1, Limits.defaults(), false));
         cluster.cutOff(0);
         cluster.cutOff(3);
         cluster.lose((from, to, message) -> message instanceof ViewChange);

@@ -5,13 +5,13 @@ import static dev.quorate.core.pbft.Steps.batch;
 import static dev.quorate.core.pbft.Steps.prePrepare;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RecordingSigner;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.*;
 import dev.quorate.core.message.Batch;
@@ -44,11 +44,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A backup with an external key. */
 class SharedVotesTest {
-    private static final TestCluster KEYS = TestCluster.of(Protocol.PBFT, 4, 4, Limits.defaults());
+    private static final ConfigAndKeys KEYS = ConfigAndKeys.of(Protocol.PBFT, 4, 4, Limits.defaults());
 
     private final RecordingSigner signer = new RecordingSigner(KEYS.replica(2));
 
-    private Steps inARoundWithProposals(TestCluster keys, int proposals) {
+    private Steps inARoundWithProposals(ConfigAndKeys keys, int proposals) {
         Steps backup = Steps.signingWith(2, keys, signer).gathering();
         for (int at = 1; at <= proposals; at++) {
             backup.after(prePrepare(0, at, batch(backup.request(0, at, "x"))));
@@ -56,7 +56,7 @@ class SharedVotesTest {
         return backup;
     }
 
-    private static List<Validation> validate(List<Effect.Broadcast> votes, TestCluster keys) {
+    private static List<Validation> validate(List<Effect.Broadcast> votes, ConfigAndKeys keys) {
         MessageValidator validator = new MessageValidator(keys.config(), new PbftRules(keys.config()));
         return votes.stream()
                 .map(vote -> validator.validate(vote.message().frame(), new Peer.OfReplica(new ReplicaId(2))))

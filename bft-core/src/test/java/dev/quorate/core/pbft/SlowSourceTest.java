@@ -2,11 +2,11 @@ package dev.quorate.core.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Committed;
@@ -40,7 +40,7 @@ class SlowSourceTest {
 
     private static final ReplicaId SLOW = new ReplicaId(3);
 
-    private final TestCluster keys = TestCluster.of(
+    private final ConfigAndKeys keys = ConfigAndKeys.of(
             Protocol.PBFT,
             4,
             4,

@@ -2,10 +2,10 @@ package dev.quorate.core.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.MessageType;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** A replica that the others left behind gets the state from them. K = 4, L = 8. */
 class StateTransferTest {
-    private final TestCluster keys = TestCluster.of(
+    private final ConfigAndKeys keys = ConfigAndKeys.of(
             Protocol.PBFT,
             4,
             4,

@@ -3,13 +3,13 @@ package dev.quorate.core.pbft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Batch;
@@ -64,43 +64,43 @@ final class Steps {
     static final Limits SMALL =
             Limits.defaults().with(Limit.CHECKPOINT_INTERVAL, 4).with(Limit.WINDOW, 8);
 
-    private final TestCluster cluster;
+    private final ConfigAndKeys cluster;
     private final ReplicaId self;
     private final PbftReplica replica;
     private Deque<Effect> effects = new ArrayDeque<>();
     private long clockMillis;
     private boolean gathers;
 
-    private Steps(int id, TestCluster cluster, boolean predicts) {
+    private Steps(int id, ConfigAndKeys cluster, boolean predicts) {
         this(id, cluster, predicts, InstantLinks.pbft());
     }
 
-    private Steps(int id, TestCluster cluster, boolean predicts, PbftParts made) {
+    private Steps(int id, ConfigAndKeys cluster, boolean predicts, PbftParts made) {
         this(id, cluster, predicts, made, cluster.replicaSealer(id));
     }
 
-    private Steps(int id, TestCluster cluster, boolean predicts, PbftParts made, Sealer sealer) {
+    private Steps(int id, ConfigAndKeys cluster, boolean predicts, PbftParts made, Sealer sealer) {
         this.cluster = cluster;
         this.self = new ReplicaId(id);
         this.replica = new PbftReplica(cluster.config(), self, sealer, predicts, made);
     }
 
     static Steps replica(int id, Limits limits) {
-        return new Steps(id, TestCluster.of(Protocol.PBFT, 4, 4, limits), false);
+        return new Steps(id, ConfigAndKeys.of(Protocol.PBFT, 4, 4, limits), false);
     }
 
     /** A replica that probes its links before it repeats anything, and knows no client yet. */
     static Steps withProbes(int id) {
-        return new Steps(id, TestCluster.of(Protocol.PBFT, 4, 4, Limits.defaults()), false, new PbftParts());
+        return new Steps(id, ConfigAndKeys.of(Protocol.PBFT, 4, 4, Limits.defaults()), false, new PbftParts());
     }
 
-    static Steps signingWith(int id, TestCluster cluster, Signer signer) {
+    static Steps signingWith(int id, ConfigAndKeys cluster, Signer signer) {
         return new Steps(
                 id, cluster, false, InstantLinks.pbft(), new Sealer(cluster.config(), id, signer, Optional.empty()));
     }
 
     static Steps oneOfThree(int id) {
-        return new Steps(id, TestCluster.of(Protocol.PBFT, 3, 4, SMALL), false);
+        return new Steps(id, ConfigAndKeys.of(Protocol.PBFT, 3, 4, SMALL), false);
     }
 
     /** A replica with a service that predicts. */
@@ -109,15 +109,15 @@ final class Steps {
     }
 
     static Steps predicting(int id, Limits limits) {
-        return new Steps(id, TestCluster.of(Protocol.PBFT, 4, 4, limits), true);
+        return new Steps(id, ConfigAndKeys.of(Protocol.PBFT, 4, 4, limits), true);
     }
 
     /** A replica of a cluster with fast reads. */
     static Steps withFastReads(int id, Limits limits) {
-        return new Steps(id, TestCluster.of(Protocol.PBFT, 4, 4, limits, true), false);
+        return new Steps(id, ConfigAndKeys.of(Protocol.PBFT, 4, 4, limits, true), false);
     }
 
-    static Steps of(int id, TestCluster cluster) {
+    static Steps of(int id, ConfigAndKeys cluster) {
         return new Steps(id, cluster, false);
     }
 

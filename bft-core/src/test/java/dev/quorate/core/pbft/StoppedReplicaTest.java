@@ -2,10 +2,10 @@ package dev.quorate.core.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.smr.Notice;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +18,7 @@ class StoppedReplicaTest {
     @Test
     void itAsksAsSoonAsItHearsOfTheOthers() {
         Limits limits = Limits.defaults().with(Limit.CHECKPOINT_INTERVAL, 4).with(Limit.WINDOW, 8);
-        LoopbackCluster cluster = new LoopbackCluster(TestCluster.of(Protocol.PBFT, 4, 1, limits));
+        LoopbackCluster cluster = new LoopbackCluster(ConfigAndKeys.of(Protocol.PBFT, 4, 1, limits));
         cluster.cutOff(3);
         for (int i = 0; i < 20; i++) {
             cluster.request(0, "before", 0);

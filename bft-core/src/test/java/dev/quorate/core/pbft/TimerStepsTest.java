@@ -9,10 +9,10 @@ import static dev.quorate.core.pbft.Steps.seq;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.map.ChangedKeys;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.PrePrepare;
@@ -177,7 +177,7 @@ class TimerStepsTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 4})
     void pulsesAndRequestsForReceiptsAreValidFromLevel4On(int level) {
-        TestCluster keys = TestCluster.pbft(4).atLevel(level);
+        ConfigAndKeys keys = ConfigAndKeys.pbft(4).atLevel(level);
         MessageValidator validator = new MessageValidator(keys.config(), message -> Optional.empty());
         Request request = new Request(new RequestId(new ClientId(0), 1, 1), bytes("call"), Request.Kind.RECEIPT);
         for (Batch batch : List.of(pulse(1, 5), batch(keys.clientSealer(0).seal(request)))) {

@@ -2,12 +2,12 @@ package dev.quorate.core.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
@@ -62,7 +62,7 @@ class ValidBatchesExecuteTest {
     /** The real replica's, in this epoch. */
     private final List<Checkpoint> checkpoints = new ArrayList<>();
 
-    private TestCluster keys;
+    private ConfigAndKeys keys;
     private LoopbackCluster cluster;
 
     static Stream<Arguments> runs() {
@@ -101,7 +101,7 @@ class ValidBatchesExecuteTest {
     }
 
     private void begin(Protocol protocol) {
-        keys = TestCluster.of(protocol, REAL + 1, 2, LIMITS);
+        keys = ConfigAndKeys.of(protocol, REAL + 1, 2, LIMITS);
         cluster = new LoopbackCluster(keys);
         IntStream.range(0, REAL).forEach(cluster::cutOff);
         cluster.listen((from, message) -> {

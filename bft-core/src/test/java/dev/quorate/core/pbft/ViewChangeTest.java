@@ -2,11 +2,11 @@ package dev.quorate.core.pbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.MessageType;
@@ -21,7 +21,7 @@ class ViewChangeTest {
     /** Long enough for a request to lose patience with its primary. */
     private static final int PATIENCE = 11;
 
-    private final TestCluster keys = TestCluster.of(
+    private final ConfigAndKeys keys = ConfigAndKeys.of(
             Protocol.PBFT,
             4,
             4,
@@ -158,7 +158,7 @@ class ViewChangeTest {
     @Test
     @DisplayName("V1 views whose primaries are dead are skipped")
     void v1DeadPrimariesAreSkipped() {
-        TestCluster seven = TestCluster.of(Protocol.PBFT, 7, 4, Limits.defaults());
+        ConfigAndKeys seven = ConfigAndKeys.of(Protocol.PBFT, 7, 4, Limits.defaults());
         LoopbackCluster large = new LoopbackCluster(seven);
         large.cutOff(1);
         large.cutOff(0);

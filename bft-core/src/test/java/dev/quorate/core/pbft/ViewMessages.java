@@ -5,9 +5,9 @@ import static dev.quorate.core.pbft.Steps.prePrepare;
 import static dev.quorate.core.pbft.Steps.prepare;
 import static dev.quorate.core.pbft.Steps.seq;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
 
 /** The messages of view changes among the four replicas of {@link Steps}. */
 final class ViewMessages {
-    private static final TestCluster CLUSTER = TestCluster.pbft(4);
+    private static final ConfigAndKeys CLUSTER = ConfigAndKeys.pbft(4);
 
     private ViewMessages() {}
 

@@ -9,9 +9,9 @@ import static dev.quorate.core.pbft.ViewMessages.viewChange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.PrePrepare;
@@ -50,7 +50,7 @@ class VotesAndRepeatsTest {
     @ParameterizedTest
     @CsvSource({"1, true", "4, false"})
     void aProposalBindsOnlyAPrimaryThatIsAQuorumByItself(int replicas, boolean binds) {
-        TestCluster cluster = TestCluster.of(Protocol.PBFT, replicas, 4, Steps.SMALL);
+        ConfigAndKeys cluster = ConfigAndKeys.of(Protocol.PBFT, replicas, 4, Steps.SMALL);
         PbftReplica primary =
                 new PbftReplica(cluster.config(), new ReplicaId(0), cluster.replicaSealer(0), false, new PbftParts());
         Request request = new Request(new RequestId(new ClientId(0), 1, 1), Bytes.EMPTY);

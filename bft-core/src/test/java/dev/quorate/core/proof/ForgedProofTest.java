@@ -16,6 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.Limits;
 import dev.quorate.core.ProofQuery;
@@ -24,7 +25,6 @@ import dev.quorate.core.ProvenEntries;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.StateProof;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.map.Node;
 import dev.quorate.core.map.SealedMap;
 import dev.quorate.core.message.Checkpoint;
@@ -52,7 +52,7 @@ class ForgedProofTest {
     private static final ProofQuery RANGE = ProofQuery.range(text("key-100"), Optional.of(text("key-400")));
 
     private final NavigableMap<Bytes, Bytes> entries = numbered(500);
-    private final Prover prover = new Prover(TestCluster.pbft(5), entries);
+    private final Prover prover = new Prover(ConfigAndKeys.pbft(5), entries);
     private final ClusterConfig founding = prover.config();
 
     private InvalidProofException refusal(Bytes proof) {
@@ -144,7 +144,7 @@ class ForgedProofTest {
     void anEntryCannotBeOmitted() throws Exception {
         ProofContent honest = ProofContent.decode(prover.prove(KEY));
         entries.remove(KEY.from());
-        ProofContent without = ProofContent.decode(new Prover(TestCluster.pbft(5), entries).prove(KEY));
+        ProofContent without = ProofContent.decode(new Prover(ConfigAndKeys.pbft(5), entries).prove(KEY));
         List<Bytes> otherLeaf = List.of(honest.nodes().get(0), without.nodes().get(1));
 
         assertThat(refusal(with(honest, KEY, otherLeaf)).reason()).isEqualTo(WRONG_DIGEST);
@@ -166,7 +166,7 @@ class ForgedProofTest {
 
     @Test
     void minBftTakesMoreThanItsFaultyReplicas() {
-        Prover three = new Prover(TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults()), entries);
+        Prover three = new Prover(ConfigAndKeys.of(Protocol.MINBFT, 3, 1, Limits.defaults()), entries);
 
         assertThat(refusal(three.prove(KEY, 1), three.config()).reason()).isEqualTo(BAD_CERTIFICATE);
     }
@@ -234,7 +234,7 @@ class ForgedProofTest {
     /** A forger may change the question, but never the answer. */
     @Test
     void mutationsWithARightChecksumAreRefusedOrTrue() {
-        Prover single = new Prover(TestCluster.pbft(1), entries);
+        Prover single = new Prover(ConfigAndKeys.pbft(1), entries);
         ClusterConfig config = single.config();
         byte[] proof = single.renew().prove(KEY).toArray();
         Random random = new Random(7);
@@ -258,7 +258,7 @@ class ForgedProofTest {
 
     @Test
     void aMalformedNodeIsRefusedEvenIfAQuorumHasSignedIt() throws Exception {
-        Prover single = new Prover(TestCluster.pbft(1), entries);
+        Prover single = new Prover(ConfigAndKeys.pbft(1), entries);
         List<Bytes> nodes = ProofContent.decode(single.prove(KEY)).nodes();
         Random random = new Random(8);
         Set<String> outcomes = new TreeSet<>();

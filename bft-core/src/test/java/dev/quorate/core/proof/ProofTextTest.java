@@ -8,10 +8,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ProofText;
 import dev.quorate.core.StateProof;
-import dev.quorate.core.TestCluster;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class ProofTextTest {
     private static final ProofQuery KEY = ProofQuery.key(text("key-001"));
 
-    private final Bytes binary = new Prover(TestCluster.pbft(1), numbered(3)).prove(KEY);
+    private final Bytes binary = new Prover(ConfigAndKeys.pbft(1), numbered(3)).prove(KEY);
     private final String form = ProofText.write(binary);
 
     @Test
@@ -57,7 +57,7 @@ class ProofTextTest {
 
     @Test
     void aValueThatIsAProofStaysAValue() throws Exception {
-        Prover prover = new Prover(TestCluster.pbft(1), Map.of(KEY.from(), text(form)));
+        Prover prover = new Prover(ConfigAndKeys.pbft(1), Map.of(KEY.from(), text(form)));
 
         assertThat(StateProof.decode(prover.prove(KEY)).check(prover.config()).get(KEY.from()))
                 .contains(text(form));

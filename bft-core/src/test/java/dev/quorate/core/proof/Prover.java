@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.map.MapRoot;
 import dev.quorate.core.map.SealedMap;
@@ -41,9 +41,9 @@ public final class Prover {
 
     private final SealedMap map;
     private final List<Bytes> handovers = new ArrayList<>();
-    private TestCluster cluster;
+    private ConfigAndKeys cluster;
 
-    public Prover(TestCluster cluster, Map<Bytes, Bytes> entries) {
+    public Prover(ConfigAndKeys cluster, Map<Bytes, Bytes> entries) {
         this.cluster = cluster;
         this.map = new SealedMap(entries);
     }
@@ -101,7 +101,7 @@ public final class Prover {
     /** A later configuration in which these replicas have other keys. This cluster stays as it is. */
     public ClusterConfig withNewKeys(int... replicas) {
         String yaml = change().toYaml();
-        ClusterConfig others = TestCluster.pbft(2 * config().n()).config();
+        ClusterConfig others = ConfigAndKeys.pbft(2 * config().n()).config();
         for (int id : replicas) {
             yaml = yaml.replace(keyOf(config(), id), keyOf(others, config().n() + id));
         }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.Limit;
@@ -20,7 +21,6 @@ import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateProof;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.crypto.Bytes;
@@ -46,7 +46,7 @@ class StateProofTest {
     private static final ProofQuery ALL = ProofQuery.range(Bytes.EMPTY, Optional.empty());
 
     private static Prover prover(Protocol protocol) {
-        return new Prover(TestCluster.of(protocol, 5, 1, Limits.defaults()), numbered(500));
+        return new Prover(ConfigAndKeys.of(protocol, 5, 1, Limits.defaults()), numbered(500));
     }
 
     private static ProvenEntries check(Bytes proof, ClusterConfig config) throws InvalidProofException {
@@ -92,7 +92,7 @@ class StateProofTest {
             int longest = random.nextInt(100) == 0 ? 60_000 : random.nextInt(10) == 0 ? 2000 : 50;
             model.put(someKey(random), bytes(random, random.nextInt(longest)));
         }
-        Prover prover = new Prover(TestCluster.pbft(1), model);
+        Prover prover = new Prover(ConfigAndKeys.pbft(1), model);
         for (int i = 0; i < 40; i++) {
             ProofQuery query = someQuery(random, model);
             NavigableMap<Bytes, Bytes> expected = query.to()
@@ -148,7 +148,7 @@ class StateProofTest {
         NavigableMap<Bytes, Bytes> model = numbered(40);
         model.replaceAll((key, value) -> Bytes.wrap(new byte[25_000]));
         model.put(text("key-009x"), Bytes.wrap(new byte[StateMap.MAX_VALUE_BYTES]));
-        Prover prover = new Prover(TestCluster.pbft(1), model);
+        Prover prover = new Prover(ConfigAndKeys.pbft(1), model);
 
         List<Integer> sizes = new ArrayList<>();
         List<StateMap.Entry> all = new ArrayList<>();
@@ -184,7 +184,7 @@ class StateProofTest {
     @ParameterizedTest
     @EnumSource(Protocol.class)
     void aMigratedStateDoesNotPassForOneOfTheEpochBefore(Protocol protocol) throws Exception {
-        TestCluster cluster = TestCluster.of(protocol, 5, 1, Limits.defaults());
+        ConfigAndKeys cluster = ConfigAndKeys.of(protocol, 5, 1, Limits.defaults());
         Prover prover = new Prover(cluster, numbered(3));
         ProofContent real = ProofContent.decode(prover.prove(KEY));
         StableCertificate end =

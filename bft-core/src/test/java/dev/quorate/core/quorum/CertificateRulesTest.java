@@ -6,11 +6,11 @@ import static dev.quorate.core.Unsigned.checkpoint;
 import static dev.quorate.core.Unsigned.handover;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.StableCertificate;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Checkpoints are 64 positions apart, and a quorum is three. */
 class CertificateRulesTest {
     private static final CertificateRules RULES = new CertificateRules(
-            TestCluster.of(Protocol.PBFT, 4, 1, Limits.defaults()).config());
+            ConfigAndKeys.of(Protocol.PBFT, 4, 1, Limits.defaults()).config());
 
     private static boolean proves(StableCertificate certificate) {
         return RULES.proves(certificate);

@@ -9,11 +9,11 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestOperations;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Checkpoint;
@@ -53,7 +53,7 @@ class OldSignaturesTest {
     private static final String ENDED = "had ended by position 128";
     private static final String WITHDRAWN = "has withdrawn";
 
-    private final TestCluster keys = TestCluster.pbft(4);
+    private final ConfigAndKeys keys = ConfigAndKeys.pbft(4);
     private final ClusterConfig first = keys.config();
     private final ClusterConfig old = keys.atLevel(5).config();
 
@@ -93,21 +93,21 @@ class OldSignaturesTest {
 
     @Test
     void signaturesMustSufficeInTheNewestEpoch() throws Exception {
-        handOverTo(TestCluster.pbft(7).config());
+        handOverTo(ConfigAndKeys.pbft(7).config());
         expect(FORGED, first, receipt(0, 5, 2));
         expect(VALID, first, receipt(1, 130, 3));
     }
 
     @Test
     void signaturesMustSufficeInTheTrustedEpoch() throws Exception {
-        handOverTo(TestCluster.pbft(3).config());
+        handOverTo(ConfigAndKeys.pbft(3).config());
         expect(FORGED, first, receipt(1, 130, 1));
     }
 
     @Test
     void anOwnDirectoryAppliesItsHandoversAndDecisions() throws Exception {
         ClusterFolder own = new ClusterFolder(files);
-        ClusterConfig grown = ClusterChange.of(TestCluster.pbft(7).config()).next();
+        ClusterConfig grown = ClusterChange.of(ConfigAndKeys.pbft(7).config()).next();
         Files.writeString(own.configFile(), grown.toYaml());
         EpochFile.CONFIGURATION.keep(own, 0, text(first.toYaml()));
         handOverTo(grown);

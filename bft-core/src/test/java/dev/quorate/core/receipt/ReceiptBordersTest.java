@@ -9,13 +9,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestOperations;
 import dev.quorate.core.Versions;
 import dev.quorate.core.message.Answer;
@@ -60,7 +60,7 @@ class ReceiptBordersTest {
                     Result.ok(CALL))
             .toResult();
 
-    private final TestCluster keys = TestCluster.pbft(4);
+    private final ConfigAndKeys keys = ConfigAndKeys.pbft(4);
     private final ClusterConfig first = keys.config();
 
     @TempDir
@@ -100,7 +100,7 @@ class ReceiptBordersTest {
     @ParameterizedTest
     @ValueSource(strings = {"minbft", "MinBFT"})
     void oneSignatureIsTooFewHoweverTheProtocolIsSpelled(String protocol) throws Exception {
-        String yaml = TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults())
+        String yaml = ConfigAndKeys.of(Protocol.MINBFT, 3, 1, Limits.defaults())
                 .config()
                 .toYaml()
                 .replace("protocol: minbft", "protocol: " + protocol);
@@ -172,7 +172,7 @@ class ReceiptBordersTest {
     @Test
     void aLargerClusterRefusesAnEarlierReceiptAlthoughItHasTheSignersKeys() throws Exception {
         Receipt early = sound(0);
-        assertThatThrownBy(() -> early.check(TestCluster.pbft(7).config())).hasMessageContaining("but 3 have to");
+        assertThatThrownBy(() -> early.check(ConfigAndKeys.pbft(7).config())).hasMessageContaining("but 3 have to");
     }
 
     /** In a split, replicas vote for a change that a recovery may then give up. Replica 0 is faulty, and has kept the votes. */

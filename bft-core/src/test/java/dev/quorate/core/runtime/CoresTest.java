@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Limits;
@@ -16,7 +17,6 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
-import dev.quorate.core.TestCluster;
 import dev.quorate.crypto.PrivateKey;
 import java.io.IOException;
 import java.net.URL;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CoresTest {
-    private static final TestCluster CLUSTER = TestCluster.pbft(4);
+    private static final ConfigAndKeys CLUSTER = ConfigAndKeys.pbft(4);
 
     @Test
     void aKeyMakesAReplicaOrAClient() {
@@ -42,7 +42,7 @@ class CoresTest {
     @Test
     @DisplayName("K2: a key that is not in the configuration, or belongs to the other kind, is refused")
     void k2AForeignKeyIsRefused() {
-        Identity stranger = TestCluster.pbft(4).replica(77);
+        Identity stranger = ConfigAndKeys.pbft(4).replica(77);
         for (Identity other : new Identity[] {stranger, CLUSTER.client(0)}) {
             assertThatThrownBy(() -> ReplicaCore.create(CLUSTER.config(), other, new Echo()))
                     .isInstanceOf(ConfigException.class)
@@ -91,7 +91,7 @@ class CoresTest {
 
     @Test
     void minBftNeedsAUsig() {
-        TestCluster minbft = TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults());
+        ConfigAndKeys minbft = ConfigAndKeys.of(Protocol.MINBFT, 3, 1, Limits.defaults());
         assertThatThrownBy(() -> ReplicaCore.create(minbft.config(), minbft.replica(0), new Echo()))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("USIG");

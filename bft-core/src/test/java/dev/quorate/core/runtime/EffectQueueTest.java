@@ -2,9 +2,9 @@ package dev.quorate.core.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.smr.Effect;
@@ -148,7 +148,7 @@ final class EffectQueueTest implements EffectQueue.Store {
     @Test
     void nothingFollowsTheEndOfTheEpoch() {
         Effect end = new Effect.EndEpoch(
-                TestCluster.pbft(4)
+                ConfigAndKeys.pbft(4)
                         .replicaSealer(0)
                         .seal(new Handover(new ReplicaId(0), StableCertificate.INITIAL, Bytes.EMPTY)),
                 new Event.Recovered(new TreeMap<>(), List.of(), false, true));

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Handover;
@@ -28,14 +28,14 @@ import java.util.TreeMap;
 final class EndedEpochs {
     private static final long LENGTH = 64;
 
-    private TestCluster now;
+    private ConfigAndKeys now;
 
-    EndedEpochs(TestCluster first) {
+    EndedEpochs(ConfigAndKeys first) {
         now = first;
     }
 
     /** The one in which the cluster is. */
-    TestCluster now() {
+    ConfigAndKeys now() {
         return now;
     }
 

@@ -2,7 +2,7 @@ package dev.quorate.core.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.TestCluster;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Who speaks in an epoch that has ended is told how the cluster went on. */
 class HandoversTest {
-    private final EndedEpochs epochs = new EndedEpochs(TestCluster.pbft(4));
+    private final EndedEpochs epochs = new EndedEpochs(ConfigAndKeys.pbft(4));
     private Handovers handovers = Handovers.NONE;
 
     private Bytes end(Verified<Handover> how) {

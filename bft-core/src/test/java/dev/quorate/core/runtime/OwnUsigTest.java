@@ -196,7 +196,7 @@ class OwnUsigTest {
     }
 
     @ParameterizedTest
-    @MethodSource("dev.quorate.core.TestCluster#oldestAndNewestLevel")
+    @MethodSource("dev.quorate.core.ConfigAndKeys#oldestAndNewestLevel")
     void theCounterOutlivesTheRecordsThatShowedItButOnlyThose(int level) throws IOException {
         RealUsigs cluster = new RealUsigs(directory, "log");
         cluster.config = cluster.config.withVersions(new Versions(level, 0));

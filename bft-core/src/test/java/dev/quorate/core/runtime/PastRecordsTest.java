@@ -2,10 +2,10 @@ package dev.quorate.core.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Handover;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PastRecordsTest {
     private static final ReplicaId SELF = new ReplicaId(1);
 
-    private final TestCluster first = TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults());
+    private final ConfigAndKeys first = ConfigAndKeys.of(Protocol.MINBFT, 3, 1, Limits.defaults());
     private final EndedEpochs epochs = new EndedEpochs(first);
     private final TestUsigs.Counter usig = TestUsigs.of(1);
     private final Sealer own = first.replicaSealer(1);

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.UsigConfig;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Handover;
@@ -43,7 +43,7 @@ import java.util.stream.IntStream;
 final class RealUsigs {
     static final ReplicaId SELF = new ReplicaId(0);
 
-    private final TestCluster keys;
+    private final ConfigAndKeys keys;
     private final UsigProvider provider = UsigProvider.named("ed25519");
     private final Path directory;
     private final Map<String, String> settings;
@@ -57,7 +57,7 @@ final class RealUsigs {
     }
 
     RealUsigs(Path directory, String counter, int n) throws IOException {
-        this.keys = TestCluster.of(Protocol.MINBFT, n, 1, Limits.defaults());
+        this.keys = ConfigAndKeys.of(Protocol.MINBFT, n, 1, Limits.defaults());
         this.directory = directory;
         this.settings = Map.of("counter", counter);
         List<UsigIdentity> made =

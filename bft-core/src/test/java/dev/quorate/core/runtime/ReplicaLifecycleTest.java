@@ -3,10 +3,10 @@ package dev.quorate.core.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.storage.Condition;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A replica is started again with the configuration that it was started with first, whatever has changed since. */
 class ReplicaLifecycleTest {
-    private final TestCluster first = TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults());
+    private final ConfigAndKeys first = ConfigAndKeys.of(Protocol.MINBFT, 3, 1, Limits.defaults());
     private final EndedEpochs epochs = new EndedEpochs(first);
     private final TestUsigs.Counter usig = TestUsigs.of(1);
 

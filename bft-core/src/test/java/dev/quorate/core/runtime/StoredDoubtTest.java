@@ -3,9 +3,9 @@ package dev.quorate.core.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.driver.TestStore;
 import dev.quorate.core.smr.Effect;
@@ -29,7 +29,7 @@ class StoredDoubtTest {
     /** Epoch 0, view 0, up to position 256. */
     private static final Bytes SAMPLE = Bytes.fromHex("000000000000000000000000000000000000000000000100");
 
-    private final TestCluster keys = TestCluster.pbft(4);
+    private final ConfigAndKeys keys = ConfigAndKeys.pbft(4);
 
     @TempDir
     private Path directory;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
@@ -13,7 +14,6 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Message;
@@ -57,7 +57,7 @@ class StoredStatesTest {
     @ParameterizedTest
     @CsvSource({"PBFT, 200, 00066357c06e087c, 176", "MINBFT, 176, 00066357bf00e1cf, 145"})
     void theStateIsRestored(Protocol protocol, long at, String session, long number) throws IOException {
-        TestCluster cluster = TestCluster.of(protocol, protocol == Protocol.PBFT ? 4 : 3, 1, LIMITS)
+        ConfigAndKeys cluster = ConfigAndKeys.of(protocol, protocol == Protocol.PBFT ? 4 : 3, 1, LIMITS)
                 .atLevel(1);
         TestUsigs.Counter usig = TestUsigs.of(0);
         ReplicaCore replica = ReplicaCore.create(
@@ -87,7 +87,7 @@ class StoredStatesTest {
                 .anyMatch(Effect.SendToClient.class::isInstance);
     }
 
-    private static Verified<? extends Message> proof(TestCluster cluster, SequenceNumber at, StateImage state) {
+    private static Verified<? extends Message> proof(ConfigAndKeys cluster, SequenceNumber at, StateImage state) {
         ClusterConfig config = cluster.config();
         List<StreamPosition> streams =
                 Collections.nCopies(config.usig().isPresent() ? config.n() : 0, StreamPosition.FIRST);

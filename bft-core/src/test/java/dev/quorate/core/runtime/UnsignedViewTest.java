@@ -2,11 +2,11 @@ package dev.quorate.core.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.View;
 import dev.quorate.core.legacy.CompatibleMinBft;
@@ -32,7 +32,7 @@ class UnsignedViewTest {
     private static final View VIEW = new View(4);
 
     private final EndedEpochs epochs = new EndedEpochs(
-            TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults()).atLevel(1));
+            ConfigAndKeys.of(Protocol.MINBFT, 3, 1, Limits.defaults()).atLevel(1));
 
     @TempDir
     private Path directory;

@@ -1,13 +1,13 @@
 package dev.quorate.core.smr;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotPart;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.Unsigned;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
@@ -41,7 +41,7 @@ public abstract class TestParts {
     /** The views for which the protocol was told to leave. */
     protected final List<Long> left = new ArrayList<>();
 
-    protected TestCluster keys;
+    protected ConfigAndKeys keys;
     protected BareReplica bare;
     protected ReplicaParts parts;
 
@@ -51,10 +51,10 @@ public abstract class TestParts {
     }
 
     protected final void use(int replicas, Limits limits) {
-        use(TestCluster.of(Protocol.PBFT, replicas, 4, limits), InstantLinks.pbft());
+        use(ConfigAndKeys.of(Protocol.PBFT, replicas, 4, limits), InstantLinks.pbft());
     }
 
-    protected final void use(TestCluster cluster, CommonParts made) {
+    protected final void use(ConfigAndKeys cluster, CommonParts made) {
         keys = cluster;
         bare = new BareReplica(keys.config(), SELF, keys.replicaSealer(1), made, view -> left.add(view.number()));
         parts = bare.parts();

@@ -3,8 +3,8 @@ package dev.quorate.core.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.TestCluster;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Writes to an open file succeed after it was deleted, so a store has to look. */
 class LostFilesTest {
     private static final StoreOwner OWNER =
-            new StoreOwner(TestCluster.pbft(4).config().clusterId(), new ReplicaId(0));
+            new StoreOwner(ConfigAndKeys.pbft(4).config().clusterId(), new ReplicaId(0));
     private static final List<LogEntry> GROUP = List.of(new LogEntry.Cell("cell", Bytes.EMPTY));
 
     @TempDir

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.management.ThreadMXBean;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.pbft.PbftRules;
 import dev.quorate.crypto.Bytes;
@@ -27,7 +27,7 @@ class AllocationTest {
     /** What a rejection itself may cost, and the classes that are loaded on the way. */
     private static final long SLACK = 1 << 20;
 
-    private static final TestCluster CLUSTER = TestCluster.of(
+    private static final ConfigAndKeys CLUSTER = ConfigAndKeys.of(
             Protocol.PBFT,
             4,
             1,

@@ -15,8 +15,8 @@ import static dev.quorate.core.wire.WireFixture.seal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.RejectionReason;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.pbft.PbftRules;
@@ -96,10 +96,10 @@ class AuthenticatorsTest {
     @Test
     void aLargeClusterHasNoTags() {
         assertThat(Authenticators.areUsed(
-                        TestCluster.pbft(Authenticators.MAX_REPLICAS).config()))
+                        ConfigAndKeys.pbft(Authenticators.MAX_REPLICAS).config()))
                 .isTrue();
         assertThat(Authenticators.areUsed(
-                        TestCluster.pbft(Authenticators.MAX_REPLICAS + 1).config()))
+                        ConfigAndKeys.pbft(Authenticators.MAX_REPLICAS + 1).config()))
                 .isFalse();
     }
 }

@@ -16,13 +16,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
@@ -164,7 +164,7 @@ class BatchValidationTest {
             "P9: a batch has no more bytes than a correct primary puts into one, although larger messages are valid")
     void p9ABatchHasNoMoreBytesThanTheLimitSays() {
         int operation = 4096;
-        TestCluster cluster = TestCluster.of(
+        ConfigAndKeys cluster = ConfigAndKeys.of(
                 Protocol.PBFT,
                 4,
                 1,

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Status;
 import dev.quorate.core.pbft.PbftRules;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class EarlierEpochTest {
     @Test
     void aReplicaThatHadAnotherIdThenSpeaksInAnEarlierEpoch() {
-        TestCluster before = TestCluster.of(Protocol.PBFT, 5, 1, Limits.defaults());
+        ConfigAndKeys before = ConfigAndKeys.of(Protocol.PBFT, 5, 1, Limits.defaults());
         ClusterConfig next = ClusterChange.of(before.config())
                 .removeReplica(new ReplicaId(0))
                 .next();

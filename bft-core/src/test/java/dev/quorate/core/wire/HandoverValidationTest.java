@@ -10,13 +10,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Handover;
@@ -35,13 +35,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who was away is told how epochs ended of which it knows nothing, and believes what their quorum has signed. */
 class HandoverValidationTest {
-    private static final TestCluster LATER = RENEWED.renewedAt(new SequenceNumber(512));
+    private static final ConfigAndKeys LATER = RENEWED.renewedAt(new SequenceNumber(512));
     private static final Bytes RENEWAL = Renewal.of(LATER.config()).encode();
 
     private final MessageValidator validator = new MessageValidator(CLUSTER.config(), new PbftRules(CLUSTER.config()));
 
     /** @param signers of the last CHECKPOINT, in their epoch */
-    private static Bytes handover(TestCluster sender, TestCluster signers, Bytes configuration) {
+    private static Bytes handover(ConfigAndKeys sender, ConfigAndKeys signers, Bytes configuration) {
         List<Signed<Checkpoint>> checkpoints = new ArrayList<>();
         for (int i = 1; i < 4; i++) {
             Checkpoint last = new Checkpoint(replica(i), new SequenceNumber(768), WireFixture.DIGEST)
@@ -87,7 +87,7 @@ class HandoverValidationTest {
         assertThat(rejected(handover(LATER, LATER, changeOf(LATER.config())))).isEqualTo(RejectionReason.WRONG_EPOCH);
         ClusterConfig changed =
                 CLUSTER.config().followedBy(changeOf(CLUSTER.config()), new SequenceNumber(256), WireFixture.DIGEST);
-        TestCluster other = CLUSTER.in(changed);
+        ConfigAndKeys other = CLUSTER.in(changed);
         assertThat(rejected(handover(other, other, RENEWAL))).isEqualTo(RejectionReason.WRONG_EPOCH);
         assertThat(accepted(handover(CLUSTER, CLUSTER, changeOf(CLUSTER.config())), fromReplica(2)))
                 .isInstanceOf(Handover.class);
@@ -105,7 +105,7 @@ class HandoverValidationTest {
     @Test
     void keysOfRemovedReplicasMisleadOnlyThoseWhoStartFromAConfigurationOfTheirTime() {
         ClusterConfig newcomers =
-                TestCluster.of(Protocol.PBFT, 8, 1, Limits.defaults()).config();
+                ConfigAndKeys.of(Protocol.PBFT, 8, 1, Limits.defaults()).config();
         ClusterConfig current = CLUSTER.config();
         for (int i = 1; i < 4; i++) {
             ClusterConfig next = ClusterChange.of(current)
@@ -119,7 +119,7 @@ class HandoverValidationTest {
                     Bytes.wrap(next.toYaml().getBytes(UTF_8)), new SequenceNumber(128L * i), WireFixture.DIGEST);
         }
         Bytes otherHistory = handover(CLUSTER, CLUSTER, changeOf(CLUSTER.config()));
-        TestCluster withOldKeys = CLUSTER.in(current);
+        ConfigAndKeys withOldKeys = CLUSTER.in(current);
         Bytes otherFuture = handover(withOldKeys, withOldKeys, changeOf(current));
 
         assertThat(validator.validate(otherHistory, fromReplica(0))).isInstanceOf(Validation.Accepted.class);

@@ -8,6 +8,7 @@ import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.MapService;
@@ -19,7 +20,6 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.StateMap;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Answer;
@@ -324,7 +324,8 @@ class LevelsTest {
     private static List<String> configurations() {
         List<String> facts = new ArrayList<>();
         for (Protocol protocol : Protocol.values()) {
-            TestCluster keys = TestCluster.of(protocol, 4, 2, Limits.defaults().with(Limit.PIPELINE_DEPTH, 4))
+            ConfigAndKeys keys = ConfigAndKeys.of(
+                            protocol, 4, 2, Limits.defaults().with(Limit.PIPELINE_DEPTH, 4))
                     .at(Versions.FIRST);
             ClusterConfig first = keys.renewedAt(AT).config();
             ClusterConfig second = ClusterChange.of(first.withVersions(new Versions(2, 0)))

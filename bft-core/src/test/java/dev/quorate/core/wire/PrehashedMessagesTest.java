@@ -6,10 +6,10 @@ import static dev.quorate.core.wire.WireFixture.rejected;
 import static dev.quorate.core.wire.WireFixture.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.RecordingSigner;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
@@ -32,12 +32,12 @@ import org.junit.jupiter.api.Test;
 
 /** From level 6 on, a long message may be signed by its digest. Level 5 verifies as older clients do. */
 class PrehashedMessagesTest {
-    private static final TestCluster SIXTH = TestCluster.pbft(4).atLevel(6);
-    private static final TestCluster FIFTH = SIXTH.atLevel(5);
+    private static final ConfigAndKeys SIXTH = ConfigAndKeys.pbft(4).atLevel(6);
+    private static final ConfigAndKeys FIFTH = SIXTH.atLevel(5);
     private static final Bytes CONFIGURATION = WireFixture.text("#".repeat(2000));
 
     /** A request whose signature covers so many bytes. */
-    private static Envelope request(TestCluster cluster, int length) {
+    private static Envelope request(ConfigAndKeys cluster, int length) {
         IntFunction<Envelope> withOperation = bytes -> cluster.clientSealer(2)
                 .seal(new Request(WireFixture.REQUEST_ID, Bytes.wrap(new byte[bytes])))
                 .envelope();
@@ -45,11 +45,11 @@ class PrehashedMessagesTest {
         return withOperation.apply(length - overhead);
     }
 
-    private static SignatureChecker checker(TestCluster cluster) {
+    private static SignatureChecker checker(ConfigAndKeys cluster) {
         return new SignatureChecker(cluster.config(), cluster.config().clients(), TestUsigs.VERIFIER, any -> false);
     }
 
-    private static Validation validate(TestCluster cluster, Verified<Handover> handover) {
+    private static Validation validate(ConfigAndKeys cluster, Verified<Handover> handover) {
         return new MessageValidator(cluster.config(), new PbftRules(cluster.config()))
                 .validate(handover.frame(), fromReplica(2));
     }

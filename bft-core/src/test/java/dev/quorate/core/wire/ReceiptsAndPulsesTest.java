@@ -13,9 +13,9 @@ import static dev.quorate.core.wire.WireFixture.senderOf;
 import static dev.quorate.core.wire.WireFixture.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Batch;
@@ -37,7 +37,7 @@ class ReceiptsAndPulsesTest {
     private final Request forReceipt = new Request(REQUEST_ID, text("operation"), Request.Kind.RECEIPT);
 
     private static Validation atLevel(int level, Message message) {
-        TestCluster cluster = CLUSTER.atLevel(level);
+        ConfigAndKeys cluster = CLUSTER.atLevel(level);
         Sealer sealer = message instanceof ReplicaMessage said
                 ? cluster.replicaSealer(said.replica().value())
                 : cluster.clientSealer(REQUEST_ID.client().value());

@@ -2,12 +2,12 @@ package dev.quorate.core.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** A replica that has lost its memory names its new USIG itself: it has to be a trusted counter, however others hear of it. */
 class RejoinValidationTest {
-    private static final TestCluster CLUSTER = TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults());
+    private static final ConfigAndKeys CLUSTER = ConfigAndKeys.of(Protocol.MINBFT, 3, 1, Limits.defaults());
     private static final ReplicaId REJOINS = new ReplicaId(1);
     private static final Bytes SUCCESSOR = Bytes.wrap(new byte[] {1});
     private static final Bytes SELF_MADE = Bytes.wrap(new byte[] {2});

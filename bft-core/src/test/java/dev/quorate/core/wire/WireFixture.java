@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
@@ -15,7 +16,6 @@ import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.View;
 import dev.quorate.core.map.NodeId;
@@ -96,7 +96,7 @@ final class WireFixture {
     static final int MAX_RESULT = 300;
     static final int MAX_BATCH_REQUESTS = 8;
 
-    static final TestCluster CLUSTER = TestCluster.of(
+    static final ConfigAndKeys CLUSTER = ConfigAndKeys.of(
             Protocol.PBFT,
             4,
             4,
@@ -109,7 +109,7 @@ final class WireFixture {
     static final ClusterConfig MINBFT =
             CONFIG.toBuilder().protocol(Protocol.MINBFT).build();
     /** The same in the epoch after the first one: only there anything is of the past. */
-    static final TestCluster RENEWED = CLUSTER.renewedAt(new SequenceNumber(256));
+    static final ConfigAndKeys RENEWED = CLUSTER.renewedAt(new SequenceNumber(256));
 
     static final int STRIPE_BYTES = 10;
     /** The same with stripes switched on. */

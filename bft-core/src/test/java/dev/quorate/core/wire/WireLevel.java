@@ -1,7 +1,7 @@
 package dev.quorate.core.wire;
 
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.TestCluster;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Versions;
 import dev.quorate.core.message.ClientMessage;
 import dev.quorate.core.message.Message;
@@ -11,7 +11,7 @@ import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.crypto.Bytes;
 
 /** Seals and validates messages as the cluster of {@link WireFixture} does at one feature level. */
-record WireLevel(TestCluster cluster, TestCluster renewed) {
+record WireLevel(ConfigAndKeys cluster, ConfigAndKeys renewed) {
     static final WireLevel FIRST = at(Versions.FIRST);
     static final WireLevel NEWEST = at(Versions.newest());
 
@@ -20,7 +20,7 @@ record WireLevel(TestCluster cluster, TestCluster renewed) {
     }
 
     <M extends Message> Verified<M> seal(M message) {
-        TestCluster keys = message instanceof MinPast ? renewed : cluster;
+        ConfigAndKeys keys = message instanceof MinPast ? renewed : cluster;
         return message instanceof ClientMessage said
                 ? keys.clientSealer(said.client().value()).seal(message)
                 : keys.replicaSealer(((ReplicaMessage) message).replica().value())

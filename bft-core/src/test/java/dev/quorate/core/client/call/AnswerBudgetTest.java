@@ -2,9 +2,9 @@ package dev.quorate.core.client.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.client.ClientSteps;
 import dev.quorate.core.message.Request;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ class AnswerBudgetTest {
     @CsvSource({"1, 16", "6, 16", "12, 8", "24, 4", "100, 4"})
     void theFirstBurstFitsTheClientsShareOfTheKeptResults(int clients, int calls) {
         AnswerBudget budget = new AnswerBudget(() -> calls);
-        budget.configure(TestCluster.of(Protocol.PBFT, 4, clients, Limits.defaults(), false)
+        budget.configure(ConfigAndKeys.of(Protocol.PBFT, 4, clients, Limits.defaults(), false)
                 .config());
         for (int answer = 0; answer < 100; answer++) {
             assertThat(budget.maxCalls()).isEqualTo(calls);

@@ -7,12 +7,12 @@ import static dev.quorate.core.client.ClientSteps.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.client.ClientRules;
@@ -415,7 +415,7 @@ class ClientProtocolTest {
 
     @Test
     void aClientListensToAnswersOnly() {
-        ClientRules rules = new ClientRules(TestCluster.pbft(4).config());
+        ClientRules rules = new ClientRules(ConfigAndKeys.pbft(4).config());
         for (MessageType type : MessageType.values()) {
             boolean answer = type == MessageType.REPLY
                     || type == MessageType.READ_REPLY

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.client.ClientSteps;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class LocalReadTest {
     private static final ReplicaId CHOSEN = new ReplicaId(3);
     private static final PublicKey NEW_KEY =
-            TestCluster.pbft(7).config().replicas().get(6).key();
+            ConfigAndKeys.pbft(7).config().replicas().get(6).key();
 
     private final ClientSteps client = ClientSteps.ofFourReplicas();
 

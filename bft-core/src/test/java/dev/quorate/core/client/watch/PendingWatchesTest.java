@@ -3,6 +3,7 @@ package dev.quorate.core.client.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limits;
@@ -11,7 +12,6 @@ import dev.quorate.core.MapChanges.Change;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
@@ -43,7 +43,7 @@ class PendingWatchesTest {
     private static final KeyRange RANGE = KeyRange.withPrefix(Bytes.EMPTY);
     private static final WatchReply.Refusal NO = new WatchReply.Refusal(Bytes.fromHex("01"));
 
-    private TestCluster cluster;
+    private ConfigAndKeys cluster;
     private ClientProtocol client;
 
     /** What the last event has sent, such as "HOLD 10 to all". */
@@ -122,7 +122,7 @@ class PendingWatchesTest {
     }
 
     private void open(Protocol protocol, int replicas, boolean fastReads) {
-        cluster = TestCluster.of(protocol, replicas, 1, Limits.defaults(), fastReads);
+        cluster = ConfigAndKeys.of(protocol, replicas, 1, Limits.defaults(), fastReads);
         client = new ClientProtocol(cluster.config(), SELF, 7, cluster.clientSealer(0));
         watch(1);
     }

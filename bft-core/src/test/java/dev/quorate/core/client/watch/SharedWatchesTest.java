@@ -3,6 +3,7 @@ package dev.quorate.core.client.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limit;
@@ -12,7 +13,6 @@ import dev.quorate.core.MapChanges.Change;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.client.ClientTimer;
@@ -37,7 +37,7 @@ class SharedWatchesTest {
     private static final Bytes KEY = Bytes.fromHex("01");
     private static final Duration WAIT = Duration.ofHours(1);
 
-    private final TestCluster cluster = TestCluster.of(Protocol.PBFT, 4, 1, Limits.defaults(), false);
+    private final ConfigAndKeys cluster = ConfigAndKeys.of(Protocol.PBFT, 4, 1, Limits.defaults(), false);
     private final ClientProtocol client =
             new ClientProtocol(cluster.config(), new ClientId(0), 7, cluster.clientSealer(0));
     private final List<String> sent = new ArrayList<>();

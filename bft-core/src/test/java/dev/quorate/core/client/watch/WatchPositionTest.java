@@ -3,12 +3,12 @@ package dev.quorate.core.client.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.client.ClientTimer;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WatchPositionTest {
     private static final ClientId SELF = new ClientId(0);
 
-    private TestCluster cluster;
+    private ConfigAndKeys cluster;
     private ClientProtocol client;
     private final List<Long> told = new ArrayList<>();
 
@@ -70,7 +70,7 @@ class WatchPositionTest {
 
     /** @param isFirst whether the call asks for a first position, or for the changes after position 10 */
     private void open(Protocol protocol, int replicas, boolean fastReads, boolean isFirst) {
-        cluster = TestCluster.of(protocol, replicas, 1, Limits.defaults(), fastReads);
+        cluster = ConfigAndKeys.of(protocol, replicas, 1, Limits.defaults(), fastReads);
         client = new ClientProtocol(cluster.config(), SELF, 7, cluster.clientSealer(0));
         Optional<SequenceNumber> after = isFirst ? Optional.empty() : Optional.of(new SequenceNumber(10));
         on(new ClientEvent.Watch(1, KeyRange.withPrefix(Bytes.EMPTY), after, Duration.ZERO));

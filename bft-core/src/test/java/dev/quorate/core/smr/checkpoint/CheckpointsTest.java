@@ -7,8 +7,8 @@ import static dev.quorate.core.RejectionReason.QUOTA_EXCEEDED;
 import static dev.quorate.core.Unsigned.OTHER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.Stable;
@@ -270,7 +270,7 @@ class CheckpointsTest extends TestParts {
 
     @Test
     void inMinBftLateVotesMakeFurtherCertificates() {
-        use(TestCluster.of(Protocol.MINBFT, 5, 1, SMALL), new MinBftParts());
+        use(ConfigAndKeys.of(Protocol.MINBFT, 5, 1, SMALL), new MinBftParts());
         Stream.of(vote(0, 4, right), vote(1, 4, right), vote(2, 4, right), vote(3, 4, wrong), vote(4, 4, right))
                 .forEach(vote -> parts.checkpoints.add(sealed(vote)));
         Stream.of(vote(0, 8, right), vote(1, 8, right)).forEach(vote -> parts.checkpoints.add(sealed(vote)));
@@ -294,7 +294,7 @@ class CheckpointsTest extends TestParts {
 
     @Test
     void x4InMinBftVotesOfTheLastWindowCountAndDisplaceNoLaterOnes() {
-        use(TestCluster.of(Protocol.MINBFT, 3, 1, SMALL), new MinBftParts());
+        use(ConfigAndKeys.of(Protocol.MINBFT, 3, 1, SMALL), new MinBftParts());
         stable(12);
 
         LongStream.of(20, 16, 12, 8, 4).forEach(at -> parts.checkpoints.add(sealed(vote(1, at, right))));

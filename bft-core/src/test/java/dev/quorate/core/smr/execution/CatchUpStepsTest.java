@@ -6,10 +6,10 @@ import static dev.quorate.core.RejectionReason.UNEXPECTED;
 import static dev.quorate.core.Unsigned.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Committed;
@@ -96,7 +96,7 @@ class CatchUpStepsTest extends TestParts {
 
     @Test
     void aSmallClusterIsAskedOnce() {
-        use(TestCluster.of(Protocol.MINBFT, 3, 1, SMALL), new CommonParts());
+        use(ConfigAndKeys.of(Protocol.MINBFT, 3, 1, SMALL), new CommonParts());
 
         assertThat(step(parts.catchUp::ask).recipients()).containsExactly(0, 2);
     }
@@ -118,7 +118,7 @@ class CatchUpStepsTest extends TestParts {
 
     @Test
     void minBftLearnsOnlyWhatIsStableInThisWay() {
-        use(TestCluster.of(Protocol.MINBFT, 4, 1, SMALL), new MinBftParts());
+        use(ConfigAndKeys.of(Protocol.MINBFT, 4, 1, SMALL), new MinBftParts());
         stable(4);
 
         assertThat(twoReport(4, nulls(2))).containsExactly(seq(4));

@@ -2,12 +2,12 @@ package dev.quorate.core.smr.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Committed;
@@ -35,13 +35,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Who is behind by less than what the others have executed last needs no state. K = 4, L = 8. */
 class CatchUpTest {
-    private TestCluster keys;
+    private ConfigAndKeys keys;
     private LoopbackCluster cluster;
     private int last;
     private int requests;
 
     private void start(Protocol protocol, int historyBytes) {
-        keys = TestCluster.of(
+        keys = ConfigAndKeys.of(
                 protocol,
                 protocol == Protocol.PBFT ? 4 : 3,
                 4,
@@ -271,7 +271,7 @@ class CatchUpTest {
                 .with(Limit.MAX_BATCH_BYTES, 1)
                 .with(Limit.MAX_BATCH_REQUESTS, 1)
                 .with(Limit.WINDOW, 1 << 16);
-        TestCluster four = TestCluster.of(Protocol.PBFT, 4, 1, limits);
+        ConfigAndKeys four = ConfigAndKeys.of(Protocol.PBFT, 4, 1, limits);
         ReplicaParts parts =
                 new ReplicaParts(four.config(), new ReplicaId(0), four.replicaSealer(0), new CommonParts(), view -> {});
         CatchUp.Log everything = new CatchUp.Log() {

@@ -3,9 +3,9 @@ package dev.quorate.core.smr.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limits;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.Window;
@@ -17,8 +17,8 @@ class CheckpointRequestsTest {
 
     private static CheckpointRequests beginningAt(long begin) {
         SequenceNumber at = new SequenceNumber(begin);
-        TestCluster cluster =
-                begin == 0 ? TestCluster.pbft(4) : TestCluster.pbft(4).renewedAt(at);
+        ConfigAndKeys cluster =
+                begin == 0 ? ConfigAndKeys.pbft(4) : ConfigAndKeys.pbft(4).renewedAt(at);
         return new CheckpointRequests(new Window(Limits.defaults(), at), cluster.config());
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
@@ -11,7 +12,6 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.UsigConfig;
 import dev.quorate.core.Versions;
 import dev.quorate.core.message.Result;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** An epoch ends for replicas that rejoin, for a change by administrators, or for both. K = 4, L = 8. */
 class EndOfEpochTest {
-    private final TestCluster keys = TestCluster.of(
+    private final ConfigAndKeys keys = ConfigAndKeys.of(
             Protocol.PBFT,
             4,
             1,
@@ -111,7 +111,7 @@ class EndOfEpochTest {
     @Test
     @DisplayName("R2 a change does not wait for a renewal that is far away")
     void r2AChangeBeforeADistantRenewalBelowLevel3() {
-        TestCluster old = keys.atLevel(2);
+        ConfigAndKeys old = keys.atLevel(2);
         Replicated before = new Replicated(old, old.config());
         before.rejoin(3, 1);
         Replicated second = before.next();
@@ -158,7 +158,7 @@ class EndOfEpochTest {
     /** A client would drop the reply, and its administrator would get a timeout. */
     @Test
     void theReasonOfARefusalIsNoLongerThanAnyResultBelowLevel2() {
-        TestCluster terse = TestCluster.of(
+        ConfigAndKeys terse = ConfigAndKeys.of(
                         Protocol.PBFT, 4, 1, Limits.defaults().with(Limit.MAX_RESULT_BYTES, 8))
                 .atLevel(1);
 
@@ -230,7 +230,7 @@ class EndOfEpochTest {
     /** Otherwise a receipt could quote the votes for the renewal as votes for the faulty replica's keys. */
     @Test
     void aRenewalNeverEndsWithALineOfSigners() {
-        TestCluster minBft = TestCluster.of(Protocol.MINBFT, 3, 1, Limits.defaults());
+        ConfigAndKeys minBft = ConfigAndKeys.of(Protocol.MINBFT, 3, 1, Limits.defaults());
         List<UsigIdentity> usigs = IntStream.range(0, 3)
                 .mapToObj(id -> new UsigIdentity("any", 0, Replicated.nonce(id), Bytes.EMPTY))
                 .toList();

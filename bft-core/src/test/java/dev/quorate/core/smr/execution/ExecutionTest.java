@@ -3,10 +3,10 @@ package dev.quorate.core.smr.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.Unsigned;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Rejoin;
@@ -169,7 +169,7 @@ class ExecutionTest extends TestParts {
     void theStateWithWhichAnEpochBeginsLosesTheSessionsOfRemovedClients(long at, int clients, boolean isKept) {
         StateImage state = stateAt4();
         RequestId ofClient0 = request(0, 1, 1).message().id();
-        use(TestCluster.of(Protocol.PBFT, 4, clients, SMALL).renewedAt(seq(4)), new CommonParts());
+        use(ConfigAndKeys.of(Protocol.PBFT, 4, clients, SMALL).renewedAt(seq(4)), new CommonParts());
 
         parts.execution.install(seq(at), state);
 

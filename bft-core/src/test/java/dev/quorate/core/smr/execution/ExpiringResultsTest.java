@@ -2,11 +2,11 @@ package dev.quorate.core.smr.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Renewal;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.Unsigned;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Handover;
@@ -116,7 +116,7 @@ class ExpiringResultsTest extends TestParts {
 
     @Test
     void resultsOfLevel5ExpireOnlyAWholePeriodAfterTheRaise() {
-        use(TestCluster.of(Protocol.PBFT, 4, 2, SMALL).atLevel(5), new CommonParts());
+        use(ConfigAndKeys.of(Protocol.PBFT, 4, 2, SMALL).atLevel(5), new CommonParts());
         call(0, 1, PERIOD);
         call(1, 1, 2 * PERIOD);
         call(1, 2, 3 * PERIOD);

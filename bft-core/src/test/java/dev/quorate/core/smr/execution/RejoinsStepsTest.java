@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.SignedChange;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.Unsigned;
 import dev.quorate.core.message.Handover;
@@ -71,7 +71,7 @@ class RejoinsStepsTest extends TestParts {
 
     @Test
     void c6InMinBftItFirstAsksOnceForTheNextGenerationOfItsUsig() {
-        use(TestCluster.of(Protocol.MINBFT, 3, 1, SMALL), new CommonParts());
+        use(ConfigAndKeys.of(Protocol.MINBFT, 3, 1, SMALL), new CommonParts());
         parts.rejoins.begin(NONCE, parts.sealer);
         assertThat(step(() -> repeat(2, parts.rejoins::repeatOwn)).effects()).containsExactly(new Effect.RenewUsig(1));
         UsigIdentity renewed = TestUsigs.of(1, 3).identity();
@@ -158,7 +158,7 @@ class RejoinsStepsTest extends TestParts {
 
     @Test
     void x4AfterARefusedRejoinNoOtherOfItsReplicaWaits() {
-        use(TestCluster.of(Protocol.MINBFT, 3, 1, SMALL), new CommonParts());
+        use(ConfigAndKeys.of(Protocol.MINBFT, 3, 1, SMALL), new CommonParts());
         schedule(Batches.of(rejoin(2, NONCE)));
 
         parts.rejoins.onRejoin(rejoin(2, OTHER.toBytes()));

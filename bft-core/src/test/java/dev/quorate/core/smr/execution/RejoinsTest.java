@@ -2,11 +2,11 @@ package dev.quorate.core.smr.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.usig.UsigIdentity;
 import java.util.List;
 import net.jqwik.api.ForAll;
@@ -23,11 +23,11 @@ class RejoinsTest {
             Limits.defaults().with(Limit.CHECKPOINT_INTERVAL, 4).with(Limit.WINDOW, 8);
     private static final long DISTANCE = 32;
 
-    private final TestCluster keys = TestCluster.of(Protocol.PBFT, 7, 1, LIMITS);
+    private final ConfigAndKeys keys = ConfigAndKeys.of(Protocol.PBFT, 7, 1, LIMITS);
     /** From level 3 on, markers make positions cheap, so only {@link RenewalDelay} keeps rejoins apart. */
-    private final TestCluster level2 = keys.atLevel(2);
+    private final ConfigAndKeys level2 = keys.atLevel(2);
 
-    private final TestCluster minKeys = TestCluster.of(Protocol.MINBFT, 5, 1, LIMITS);
+    private final ConfigAndKeys minKeys = ConfigAndKeys.of(Protocol.MINBFT, 5, 1, LIMITS);
 
     @Test
     @DisplayName("C6 the epoch ends for a replica at the next checkpoint, if it ended for nobody before")

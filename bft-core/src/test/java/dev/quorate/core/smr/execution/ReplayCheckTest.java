@@ -2,9 +2,9 @@ package dev.quorate.core.smr.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Results;
 import dev.quorate.core.pbft.PbftRules;
@@ -28,7 +28,7 @@ class ReplayCheckTest {
     private static final ReplicaId SELF = new ReplicaId(1);
     private static final SequenceNumber AT = new SequenceNumber(3);
 
-    private final TestCluster keys = TestCluster.pbft(4);
+    private final ConfigAndKeys keys = ConfigAndKeys.pbft(4);
     private final MessageValidator validator = new MessageValidator(keys.config(), new PbftRules(keys.config()));
     private final Effects effects = new Effects();
     private final List<Results> log = new ArrayList<>();

@@ -1,10 +1,10 @@
 package dev.quorate.core.smr.execution;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Rejoin;
@@ -23,13 +23,13 @@ import java.util.List;
 final class Replicated {
     private static final ReplicaId SELF = new ReplicaId(0);
 
-    private final TestCluster keys;
+    private final ConfigAndKeys keys;
     final ClusterConfig config;
     final EpochEnd end;
     private final Rejoins rejoins;
 
     /** Before anything is ordered. */
-    Replicated(TestCluster keys, ClusterConfig config) {
+    Replicated(ConfigAndKeys keys, ClusterConfig config) {
         this.keys = keys;
         this.config = config;
         Window window = new Window(config.limits(), config.epoch().begin());

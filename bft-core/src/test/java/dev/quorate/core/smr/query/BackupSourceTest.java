@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.map.NodeId;
 import dev.quorate.core.map.SealedMap;
 import dev.quorate.core.message.BackupPart;
@@ -55,7 +55,7 @@ class BackupSourceTest {
     private static final RequestId OTHER_CLIENT = new RequestId(new ClientId(1), 1, 1);
     private static final RequestId WITHOUT_RIGHT = new RequestId(new ClientId(2), 1, 1);
 
-    private final TestCluster keys = keys();
+    private final ConfigAndKeys keys = keys();
     private final ClusterConfig config = keys.config();
     private final Effects effects = new Effects();
     private final Window window = new Window(config.limits(), config.epoch().begin());
@@ -65,9 +65,9 @@ class BackupSourceTest {
     private final BackupSource source =
             new BackupSource(config, SELF, keys.replicaSealer(1), checkpoints, ordered.requests(), effects);
 
-    private static TestCluster keys() {
-        TestCluster first =
-                TestCluster.of(Protocol.PBFT, 4, 3, Limits.defaults().with(Limit.CLIENT_TIMEOUT, 900));
+    private static ConfigAndKeys keys() {
+        ConfigAndKeys first =
+                ConfigAndKeys.of(Protocol.PBFT, 4, 3, Limits.defaults().with(Limit.CLIENT_TIMEOUT, 900));
         ClusterConfig founding = first.config();
         ClusterConfig next = ClusterChange.of(founding)
                 .mayBackUp(new ClientId(0), true)
@@ -210,7 +210,7 @@ class BackupSourceTest {
 
     @Test
     void atLevel1TheOperationIsIgnoredAsEarlierReleasesDo() {
-        ClusterConfig old = TestCluster.pbft(4).atLevel(1).config();
+        ClusterConfig old = ConfigAndKeys.pbft(4).atLevel(1).config();
         OrderedRequests before = new OrderedRequests(new Window(old.limits(), SequenceNumber.ZERO), old);
 
         assertThat(before.afterAnOperation(FIRST, text("anything"), seq(1)).outcome())

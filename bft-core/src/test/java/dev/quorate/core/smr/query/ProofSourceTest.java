@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.ProofQuery;
@@ -13,7 +14,6 @@ import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateProof;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.map.SealedMap;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.FetchProof;
@@ -49,8 +49,8 @@ class ProofSourceTest {
     private static final SealedMap MAP = new SealedMap(Prover.numbered(3));
     private static final StateImage STATE = PLAIN.with(Optional.of(MAP.root()));
 
-    private final TestCluster keys =
-            TestCluster.of(Protocol.PBFT, 4, 1, Limits.defaults().with(Limit.CLIENT_TIMEOUT, 900));
+    private final ConfigAndKeys keys =
+            ConfigAndKeys.of(Protocol.PBFT, 4, 1, Limits.defaults().with(Limit.CLIENT_TIMEOUT, 900));
     private final ClusterConfig config = keys.config();
     private final Effects effects = new Effects();
     private final Window window = new Window(config.limits(), SequenceNumber.ZERO);

@@ -3,13 +3,13 @@ package dev.quorate.core.smr.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limits;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateMap;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.client.ClientTimer;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** A fast read that outlasts the client's retry. */
 class SlowReadTest {
-    private final TestCluster keys = TestCluster.of(Protocol.PBFT, 4, 1, Limits.defaults());
+    private final ConfigAndKeys keys = ConfigAndKeys.of(Protocol.PBFT, 4, 1, Limits.defaults());
     private final ClusterConfig config =
             keys.config().toBuilder().fastReads(true).build();
 

@@ -3,11 +3,11 @@ package dev.quorate.core.smr.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
@@ -39,7 +39,7 @@ class CheckpointReasonsTest extends TestParts {
     @CsvSource({"2, 22, 1", "2, 23, 2", "2, 110, 5", "3, 22, 1", "3, 110, 3"})
     void theRestBeginsWhenTheCheckpointIsStableAndGrowsWithThePadding(int level, int interval, int restTicks) {
         Limits limits = SMALL.with(Limit.WINDOW, 2 * interval).with(Limit.CHECKPOINT_INTERVAL, interval);
-        use(TestCluster.of(Protocol.PBFT, 4, 1, limits).atLevel(level), new CommonParts());
+        use(ConfigAndKeys.of(Protocol.PBFT, 4, 1, limits).atLevel(level), new CommonParts());
         assertThat(grants(interval)).isTrue();
         pass(10);
         stable(interval);
@@ -53,7 +53,7 @@ class CheckpointReasonsTest extends TestParts {
     @ParameterizedTest
     @CsvSource({"MINBFT, 3, 8", "MINBFT, 2, 0", "PBFT, 3, 0"})
     void onlyMinBftWithMarkersHeadsForACheckpointAfterARenewal(Protocol protocol, int level, long checkpoint) {
-        use(TestCluster.of(protocol, 4, 1, SMALL).atLevel(level).renewedAt(seq(4)), new CommonParts());
+        use(ConfigAndKeys.of(protocol, 4, 1, SMALL).atLevel(level).renewedAt(seq(4)), new CommonParts());
         parts.checkpointPolicy.requestWhatIsDue();
         assertThat(target()).isEqualTo(seq(checkpoint));
     }

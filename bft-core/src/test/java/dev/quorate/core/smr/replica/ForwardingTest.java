@@ -3,10 +3,10 @@ package dev.quorate.core.smr.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
@@ -72,7 +72,7 @@ class ForwardingTest extends TestParts {
 
     @Test
     void manyClientsShareFourSessionsWorth() {
-        use(TestCluster.of(Protocol.PBFT, 4, 6, Limits.defaults()), new CommonParts());
+        use(ConfigAndKeys.of(Protocol.PBFT, 4, 6, Limits.defaults()), new CommonParts());
         requests = new RequestHandler(parts, bare.waits, bare.forwarding, () -> {}, false);
 
         assertThat(IntStream.range(0, 6).map(this::flood).sum()).isEqualTo(4 * 64);

@@ -2,9 +2,9 @@ package dev.quorate.core.smr.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.Unsigned;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Rejoin;
@@ -36,7 +36,7 @@ class LaggardsTest extends TestParts {
     private static final int LONGEST_TIMEOUT_TICKS = 640;
 
     private void begin(int epochsWithLaggard, boolean fastReads) {
-        use(TestCluster.of(Protocol.PBFT, 4, 4, SMALL, fastReads).renewedAt(seq(4)), InstantLinks.pbft());
+        use(ConfigAndKeys.of(Protocol.PBFT, 4, 4, SMALL, fastReads).renewedAt(seq(4)), InstantLinks.pbft());
         Carryover none = Carryover.NONE;
         Carryover.Ends ends = new Carryover.Ends(List.of(List.of(2)), false);
         bare.inherit(new Carryover(

@@ -3,13 +3,13 @@ package dev.quorate.core.smr.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.PrePrepare;
@@ -46,7 +46,7 @@ class ProposedBytesTest {
     @DisplayName("X4 a primary with large requests fills up with null batches to the next checkpoint, and nobody waits")
     @Tag("slow")
     void x4LargeRequests(Protocol protocol) {
-        TestCluster keys = TestCluster.of(protocol, 4, 1, LIMITS);
+        ConfigAndKeys keys = ConfigAndKeys.of(protocol, 4, 1, LIMITS);
         LoopbackCluster cluster = new LoopbackCluster(keys);
         for (long number = 1; number <= REQUESTS; number++) {
             Verified<Request> request = request(keys, number);
@@ -68,7 +68,7 @@ class ProposedBytesTest {
     @Test
     @DisplayName("X4 a backup refuses what no correct primary proposes, and suspects its sender")
     void x4ABackupRefusesWhatIsTooMuch() {
-        TestCluster keys = TestCluster.of(Protocol.PBFT, 4, 1, LIMITS);
+        ConfigAndKeys keys = ConfigAndKeys.of(Protocol.PBFT, 4, 1, LIMITS);
         LoopbackCluster cluster = new LoopbackCluster(keys);
         int accepted = 0;
         for (long at = 1; at <= 8; at++) {
@@ -142,7 +142,7 @@ class ProposedBytesTest {
                 .isTrue();
     }
 
-    private static Verified<Request> request(TestCluster keys, long number) {
+    private static Verified<Request> request(ConfigAndKeys keys, long number) {
         return keys.clientSealer(0)
                 .seal(new Request(new RequestId(new ClientId(0), 1, number), Bytes.wrap(new byte[OPERATION])));
     }

@@ -2,9 +2,9 @@ package dev.quorate.core.smr.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limits;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.Unsigned;
 import dev.quorate.core.View;
 import dev.quorate.core.map.ChangedKeys;
@@ -49,7 +49,7 @@ class ProposerStepsTest extends TestParts {
         lead(keys);
     }
 
-    private void lead(TestCluster cluster) {
+    private void lead(ConfigAndKeys cluster) {
         primary = new BareReplica(
                         cluster.config(), id(0), cluster.replicaSealer(0), new KnownClients.Pbft(), view -> {})
                 .parts();
@@ -71,7 +71,7 @@ class ProposerStepsTest extends TestParts {
     }
 
     @ParameterizedTest
-    @MethodSource("dev.quorate.core.TestCluster#oldestAndNewestLevel")
+    @MethodSource("dev.quorate.core.ConfigAndKeys#oldestAndNewestLevel")
     void x4ASectionWhoseBytesAreUsedUpIsFilledWithEmptyBatches(int level) {
         lead(keys.atLevel(level));
         bytes.add(View.ZERO, seq(1), (int) SMALL.sectionBytes());

@@ -2,11 +2,11 @@ package dev.quorate.core.smr.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MinPrepare;
@@ -27,7 +27,7 @@ class RejoinWaitTest {
     }
 
     private static LoopbackCluster cluster(Protocol protocol, int replicas, int interval, int window, int pipeline) {
-        return new LoopbackCluster(TestCluster.of(
+        return new LoopbackCluster(ConfigAndKeys.of(
                 protocol,
                 replicas,
                 1,
@@ -76,7 +76,7 @@ class RejoinWaitTest {
     @CsvSource({"PBFT, 7, true, 12", "MINBFT, 5, true, 12", "PBFT, 7, false, 8", "MINBFT, 5, false, 12"})
     @DisplayName("C6 the primary is not suspected when the window is used up")
     void c6TheWindowOrTheEpochIsUsedUp(Protocol protocol, int replicas, boolean isLevel2, long executed) {
-        TestCluster keys = TestCluster.of(
+        ConfigAndKeys keys = ConfigAndKeys.of(
                 protocol,
                 replicas,
                 1,

@@ -3,9 +3,9 @@ package dev.quorate.core.smr.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.Unsigned;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.FetchCommitted;
@@ -28,7 +28,7 @@ class ReplicaEventsTest extends TestParts {
     private static final List<Result> ONE_RESULT = List.of(Result.ok(Bytes.EMPTY));
 
     ReplicaEventsTest() {
-        use(TestCluster.of(Protocol.PBFT, 4, 1, SMALL.with(Limit.WINDOW, 16)), new CommonParts());
+        use(ConfigAndKeys.of(Protocol.PBFT, 4, 1, SMALL.with(Limit.WINDOW, 16)), new CommonParts());
     }
 
     private Step on(Event event) {

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.*;
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.RecordingSigner;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.*;
 import dev.quorate.core.message.Origin;
@@ -40,7 +40,7 @@ class OwedRepliesTest {
     private SessionTable sessions;
     private Replies replies;
 
-    private void start(TestCluster keys, boolean isExternal) {
+    private void start(ConfigAndKeys keys, boolean isExternal) {
         Limits limits = keys.config().limits();
         Sealer sealer = isExternal
                 ? new Sealer(keys.config(), 1, new RecordingSigner(keys.replica(1)), Optional.empty())
@@ -80,7 +80,7 @@ class OwedRepliesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aReceiptLeavesAlthoughTheNextBatchWillEvictItsSession(boolean isExternal) {
-        start(TestCluster.pbft(4).with(Limit.SESSIONS_PER_CLIENT, 1), isExternal);
+        start(ConfigAndKeys.pbft(4).with(Limit.SESSIONS_PER_CLIENT, 1), isExternal);
         sessions.schedule(id(7, 1), new SequenceNumber(1));
         sessions.schedule(id(8, 1), new SequenceNumber(2));
         sessions.complete(new SequenceNumber(1), List.of(id(7, 1)), List.of(stated()));
@@ -91,7 +91,7 @@ class OwedRepliesTest {
 
     @Test
     void largeRepeatsDoNotSilenceTheSmallResultsOfAnotherSession() {
-        start(TestCluster.pbft(4), false);
+        start(ConfigAndKeys.pbft(4), false);
         Result large = Result.ok(Bytes.wrap(new byte[1 << 20]));
         for (int number = 1; number <= 40; number++) {
             execute(id(7, number), number, large);

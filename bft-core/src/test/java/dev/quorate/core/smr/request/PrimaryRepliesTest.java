@@ -3,8 +3,8 @@ package dev.quorate.core.smr.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.RequestId;
@@ -37,13 +37,13 @@ class PrimaryRepliesTest extends TestParts {
     @ParameterizedTest
     @CsvSource({"PBFT, 4, false, 0", "PBFT, 3, false, 1", "PBFT, 4, true, 1", "MINBFT, 4, false, 1"})
     void onlyPbftAtLevel4WithoutFastReadsSparesReplies(Protocol protocol, int level, boolean fastReads, int sent) {
-        use(TestCluster.of(protocol, 4, 1, SMALL, fastReads).atLevel(level), new CommonParts());
+        use(ConfigAndKeys.of(protocol, 4, 1, SMALL, fastReads).atLevel(level), new CommonParts());
         assertThat(replies(2, OK)).hasSize(sent);
     }
 
     @Test
     void aPrimaryWithoutBackupsReplies() {
-        TestCluster alone = TestCluster.pbft(1);
+        ConfigAndKeys alone = ConfigAndKeys.pbft(1);
         Replies replies = new Replies(
                 id(0),
                 alone.config(),

@@ -3,11 +3,11 @@ package dev.quorate.core.smr.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.RecordingSigner;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Origin;
 import dev.quorate.core.message.Reply;
@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
 class ReceiptSignaturesTest {
     private static final ReplicaId SELF = new ReplicaId(1);
 
-    private final TestCluster keys =
-            TestCluster.pbft(4).with(Limit.SESSIONS_PER_CLIENT, 1).with(Limit.REQUESTS_PER_SESSION, 4);
+    private final ConfigAndKeys keys =
+            ConfigAndKeys.pbft(4).with(Limit.SESSIONS_PER_CLIENT, 1).with(Limit.REQUESTS_PER_SESSION, 4);
     private final RecordingSigner signer = new RecordingSigner(keys.replica(1));
     private final Sealer sealer = new Sealer(keys.config(), 1, signer, Optional.empty());
     private final SessionTable sessions = new SessionTable(keys.config().limits());

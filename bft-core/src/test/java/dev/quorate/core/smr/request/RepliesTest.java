@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
@@ -53,7 +53,7 @@ class RepliesTest {
     /** Clients 0, 1 and so on have had these executed, and got their replies. */
     private static LoopbackCluster executed(Protocol protocol, String... operations) {
         LoopbackCluster cluster =
-                new LoopbackCluster(TestCluster.of(protocol, 4, operations.length, Limits.defaults()));
+                new LoopbackCluster(ConfigAndKeys.of(protocol, 4, operations.length, Limits.defaults()));
         for (int client = 0; client < operations.length; client++) {
             cluster.request(client, operations[client], 0);
             cluster.run();
@@ -64,7 +64,7 @@ class RepliesTest {
 
     @Test
     void aForwardedRequestGetsNoLargeResultAndLeavesTheClientsBudget() {
-        TestCluster keys = TestCluster.of(Protocol.PBFT, 4, 1, Limits.defaults());
+        ConfigAndKeys keys = ConfigAndKeys.of(Protocol.PBFT, 4, 1, Limits.defaults());
         LoopbackCluster cluster = new LoopbackCluster(keys);
         String large = "a".repeat(2000);
         cluster.request(0, large, 0);
@@ -81,7 +81,7 @@ class RepliesTest {
 
     @Test
     void forwardedRequestsDrawOneReplyForEachClientInAnInterval() {
-        TestCluster keys = TestCluster.of(Protocol.PBFT, 4, 1, Limits.defaults());
+        ConfigAndKeys keys = ConfigAndKeys.of(Protocol.PBFT, 4, 1, Limits.defaults());
         LoopbackCluster cluster = new LoopbackCluster(keys);
         cluster.request(0, "", 0);
         cluster.run();
@@ -109,7 +109,7 @@ class RepliesTest {
 
     /** For a request of 32 sessions, whose ids come from a clock that counts milliseconds. */
     private static List<Integer> chosen(int level, long number) {
-        ClusterConfig config = TestCluster.pbft(4).atLevel(level).config();
+        ClusterConfig config = ConfigAndKeys.pbft(4).atLevel(level).config();
         return LongStream.rangeClosed(1, 32)
                 .mapToObj(millis -> Reply.chosen(new RequestId(new ClientId(0), 1_000 * millis, number), config)
                         .value())

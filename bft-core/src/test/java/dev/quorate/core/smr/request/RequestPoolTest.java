@@ -6,10 +6,10 @@ import static dev.quorate.core.smr.request.RequestPool.Offer.REFUSED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.wire.Verified;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class RequestPoolTest {
     private static final int MIB = 1 << 20;
 
-    private final TestCluster cluster = TestCluster.pbft(4);
+    private final ConfigAndKeys cluster = ConfigAndKeys.pbft(4);
     private final RequestPool pool =
             new RequestPool(Limits.defaults().with(Limit.SESSIONS_PER_CLIENT, 2).with(Limit.REQUESTS_PER_SESSION, 3));
 
@@ -265,7 +265,7 @@ class RequestPoolTest {
 
     private RequestPool.Offer fifth(RequestPool large, long session, long number) {
         return large.offer(
-                TestCluster.of(Protocol.PBFT, 4, 5, Limits.defaults())
+                ConfigAndKeys.of(Protocol.PBFT, 4, 5, Limits.defaults())
                         .clientSealer(4)
                         .seal(new Request(id(4, session, number), Bytes.wrap(new byte[MIB]))),
                 0);

@@ -3,10 +3,10 @@ package dev.quorate.core.smr.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.AnswerPart;
 import dev.quorate.core.message.Credit;
@@ -31,7 +31,7 @@ class UploadsTest {
     private static final int MB = 1_000_000;
     private static final int PART = 16 << 10;
     private static final Sealer SEALER =
-            TestCluster.of(Protocol.PBFT, 4, 1, Limits.defaults()).replicaSealer(1);
+            ConfigAndKeys.of(Protocol.PBFT, 4, 1, Limits.defaults()).replicaSealer(1);
 
     private final Effects effects = new Effects();
     private final Uploads uploads = new Uploads(SELF, Limits.defaults(), SEALER, effects);

@@ -3,11 +3,11 @@ package dev.quorate.core.smr.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestOperations;
 import dev.quorate.core.message.Origin;
 import dev.quorate.core.message.RequestId;
@@ -29,7 +29,7 @@ class KeptStatementTest {
         int largest = Limit.MAX_RESULT_BYTES.defaultValue();
         Limits limits = Limits.defaults().with(Limit.KEPT_RESULT_BYTES, largest + Limits.RESULT_OVERHEAD);
         KeptResults kept = new KeptResults(
-                TestCluster.of(Protocol.PBFT, 4, 1, limits).config().limits());
+                ConfigAndKeys.of(Protocol.PBFT, 4, 1, limits).config().limits());
         RequestId id = new RequestId(new ClientId(0), 1, 1);
         Origin origin = Origin.of(TestOperations.of(id.client(), new SequenceNumber(1), Bytes.EMPTY));
         kept.add(

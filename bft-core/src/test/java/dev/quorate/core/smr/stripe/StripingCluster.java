@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
@@ -36,14 +36,14 @@ final class StripingCluster {
 
     final ClusterConfig config;
     final MessageValidator validator;
-    private final TestCluster keys;
+    private final ConfigAndKeys keys;
 
     StripingCluster(Protocol protocol, int n) {
         Limits limits = Limits.defaults()
                 .with(Limit.MAX_OPERATION_BYTES, 4096)
                 .with(Limit.MAX_BATCH_BYTES, 4096)
                 .with(Limit.MAX_BATCH_REQUESTS, 8);
-        keys = TestCluster.of(protocol, n, 1, limits).striping(STRIPE_BYTES);
+        keys = ConfigAndKeys.of(protocol, n, 1, limits).striping(STRIPE_BYTES);
         config = keys.config();
         validator = new MessageValidator(
                 config,

@@ -3,10 +3,10 @@ package dev.quorate.core.smr.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.Request;
@@ -30,7 +30,7 @@ class BlamelessPrimaryTest {
     @EnumSource(Protocol.class)
     @DisplayName("nobody blames the primary for a request of a session that has been evicted")
     void whatWaitsOfAnEvictedSessionIsForgotten(Protocol protocol) {
-        TestCluster keys = keys(protocol);
+        ConfigAndKeys keys = keys(protocol);
         LoopbackCluster cluster = new LoopbackCluster(keys);
         for (long session = 1; session <= 2; session++) {
             cluster.deliver(0, request(keys, session, 1));
@@ -57,7 +57,7 @@ class BlamelessPrimaryTest {
     @EnumSource(Protocol.class)
     @DisplayName("sessions whose first requests never come take no room from those that can be ordered")
     void sessionsWithGapsTakeNoRoom(Protocol protocol) {
-        TestCluster keys = keys(protocol);
+        ConfigAndKeys keys = keys(protocol);
         LoopbackCluster cluster = new LoopbackCluster(keys);
         // The primary gets the second request of each, the backups what is left for it to do.
         cluster.deliver(0, request(keys, 10, 2));
@@ -76,7 +76,7 @@ class BlamelessPrimaryTest {
     @EnumSource(Protocol.class)
     @DisplayName("a request that did not get to the primary is passed on again although others are served")
     void aLostRequestIsPassedOnAgainUnderLoad(Protocol protocol) {
-        TestCluster keys = keys(protocol);
+        ConfigAndKeys keys = keys(protocol);
         LoopbackCluster cluster = new LoopbackCluster(keys);
         work(cluster, 2);
         cluster.lose((from, to, message) -> message.type() == MessageType.REQUEST);
@@ -96,7 +96,7 @@ class BlamelessPrimaryTest {
     @DisplayName("P6 a client that sends its second request before its first waits for itself, not for the primary")
     @Tag("slow")
     void p6AClientThatWaitsForItself(Protocol protocol) {
-        TestCluster keys = keys(protocol);
+        ConfigAndKeys keys = keys(protocol);
         LoopbackCluster cluster = new LoopbackCluster(keys);
         Clock clock = new Clock(cluster);
         // Two periods with load, in which nothing has to wait.
@@ -164,11 +164,11 @@ class BlamelessPrimaryTest {
         assertThat(cluster.status(3).view()).isEqualTo(View.ZERO);
     }
 
-    private static TestCluster keys(Protocol protocol) {
-        return TestCluster.of(protocol, 4, 2, Limits.defaults().with(Limit.SESSIONS_PER_CLIENT, 2));
+    private static ConfigAndKeys keys(Protocol protocol) {
+        return ConfigAndKeys.of(protocol, 4, 2, Limits.defaults().with(Limit.SESSIONS_PER_CLIENT, 2));
     }
 
-    private static Verified<Request> request(TestCluster keys, long session, long number) {
+    private static Verified<Request> request(ConfigAndKeys keys, long session, long number) {
         byte[] operation = (session + "#" + number).getBytes(StandardCharsets.UTF_8);
         return keys.clientSealer(0)
                 .seal(new Request(new RequestId(new ClientId(0), session, number), Bytes.wrap(operation)));

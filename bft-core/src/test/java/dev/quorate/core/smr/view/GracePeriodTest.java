@@ -2,9 +2,9 @@ package dev.quorate.core.smr.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.smr.Suspicion;
@@ -36,7 +36,7 @@ class GracePeriodTest extends TestParts {
 
     /** Of seven replicas, the next primary has a short tenure. Of four, it has a long one. */
     private void leave(int n) {
-        use(TestCluster.of(Protocol.PBFT, n, 4, SMALL), new CommonParts());
+        use(ConfigAndKeys.of(Protocol.PBFT, n, 4, SMALL), new CommonParts());
         IntStream.range(2, n).forEach(peer -> parts.synchronizer.onPeerView(id(peer), NEXT));
     }
 

@@ -2,10 +2,10 @@ package dev.quorate.core.smr.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.smr.Effect;
@@ -29,7 +29,7 @@ class OverdueTest {
             new ReplicaId(3),
             QuorumSystem.of(Protocol.PBFT, 4),
             View.ZERO,
-            TestCluster.pbft(4).replicaSealer(3),
+            ConfigAndKeys.pbft(4).replicaSealer(3),
             effects,
             Limits.defaults(),
             new GracePeriod(

@@ -2,11 +2,11 @@ package dev.quorate.core.smr.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.TestCluster;
 import dev.quorate.core.View;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.ReqViewChange;
@@ -22,12 +22,12 @@ class SynchronizerTest {
     private static final int PATIENCE = Limit.VIEW_TIMEOUT.defaultValue() / Limit.STATUS_INTERVAL.defaultValue();
 
     private int n;
-    private TestCluster keys;
+    private ConfigAndKeys keys;
     private LoopbackCluster cluster;
 
     private void start(Protocol protocol) {
         n = protocol == Protocol.PBFT ? 4 : 3;
-        keys = TestCluster.of(
+        keys = ConfigAndKeys.of(
                 protocol,
                 n,
                 4,

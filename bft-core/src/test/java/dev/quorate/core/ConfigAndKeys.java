@@ -16,22 +16,22 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** A cluster's configuration and all of its keys, the same at every run. It has the newest feature level: see {@link #atLevel}. */
-public final class TestCluster {
+public final class ConfigAndKeys {
     private static final SignatureScheme SCHEME = SignatureScheme.named(SignatureScheme.DEFAULT);
     /** Making a signer costs as much as a signature. */
     private static final Map<Integer, Signer> SIGNERS = new ConcurrentHashMap<>();
 
     private final ClusterConfig config;
 
-    private TestCluster(ClusterConfig config) {
+    private ConfigAndKeys(ClusterConfig config) {
         this.config = config;
     }
 
-    public static TestCluster of(Protocol protocol, int replicas, int clients, Limits limits) {
+    public static ConfigAndKeys of(Protocol protocol, int replicas, int clients, Limits limits) {
         return of(protocol, replicas, clients, limits, false);
     }
 
-    public static TestCluster of(Protocol protocol, int replicas, int clients, Limits limits, boolean fastReads) {
+    public static ConfigAndKeys of(Protocol protocol, int replicas, int clients, Limits limits, boolean fastReads) {
         List<ClusterConfig.ReplicaInfo> replicaInfos = new ArrayList<>();
         for (int i = 0; i < replicas; i++) {
             replicaInfos.add(new ClusterConfig.ReplicaInfo(
@@ -46,7 +46,7 @@ public final class TestCluster {
         Optional<UsigConfig> usigs = Optional.of(TestUsigs.of(
                         replicaInfos.stream().map(ClusterConfig.ReplicaInfo::id).toList()))
                 .filter(made -> protocol == Protocol.MINBFT);
-        return new TestCluster(new ClusterConfig(
+        return new ConfigAndKeys(new ClusterConfig(
                 clusterId,
                 protocol,
                 SignatureScheme.DEFAULT,
@@ -65,35 +65,35 @@ public final class TestCluster {
         return List.of(Versions.oldestLevel(), Versions.newestLevel());
     }
 
-    public static TestCluster pbft(int replicas) {
+    public static ConfigAndKeys pbft(int replicas) {
         return of(Protocol.PBFT, replicas, 4, Limits.defaults());
     }
 
     /** The same replicas in the epoch after one that ended at {@code begin}, because some had forgotten what they said. */
-    public TestCluster renewedAt(SequenceNumber begin) {
+    public ConfigAndKeys renewedAt(SequenceNumber begin) {
         return in(config.followedBy(Renewal.of(config).encode(), begin, Digest.sha256(Bytes.EMPTY)));
     }
 
     /** The same replicas with a later configuration. */
-    public TestCluster in(ClusterConfig later) {
-        return new TestCluster(later);
+    public ConfigAndKeys in(ClusterConfig later) {
+        return new ConfigAndKeys(later);
     }
 
     /** The same replicas at another level. */
-    public TestCluster at(Versions versions) {
+    public ConfigAndKeys at(Versions versions) {
         return in(config.withVersions(versions));
     }
 
-    public TestCluster atLevel(int level) {
+    public ConfigAndKeys atLevel(int level) {
         return at(new Versions(level, 0));
     }
 
     /** The same replicas, which stripe proposals from this size on. */
-    public TestCluster striping(int bytes) {
+    public ConfigAndKeys striping(int bytes) {
         return with(Limit.STRIPE_BYTES, bytes);
     }
 
-    public TestCluster with(Limit limit, int value) {
+    public ConfigAndKeys with(Limit limit, int value) {
         return in(config.withLimits(config.limits().with(limit, value)));
     }
 
