@@ -2,8 +2,10 @@ package dev.quorate.benchmark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.testing.Programs;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -20,15 +22,7 @@ class FiguresTest {
     @ParameterizedTest
     @ValueSource(classes = {GatewayFigures.class, FirmFigures.class, SignerFigures.class})
     void aComparisonEndsWithItsMedian(Class<?> program) throws Exception {
-        Process run = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Dtimers=10000",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        program.getName(),
-                        directory.toString(),
-                        "1",
-                        "1")
+        Process run = Programs.java(program, List.of("-Dtimers=10000"), directory.toString(), "1", "1")
                 .redirectErrorStream(true)
                 .start();
         String printed = new String(run.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -3,11 +3,13 @@ package dev.quorate.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.HostNames;
+import dev.quorate.testing.Programs;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,14 +23,8 @@ class HostNamesTest {
     @Tag("long")
     void aNewOrMovedNameIsFoundWithinSeconds(@TempDir Path dir) throws Exception {
         Path hosts = Files.createFile(dir.resolve("hosts"));
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xlog:disable",
-                        "-Djdk.net.hosts.file=" + hosts,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Mover.class.getName(),
-                        hosts.toString())
+        Process process = Programs.java(
+                        Mover.class, List.of("-Xlog:disable", "-Djdk.net.hosts.file=" + hosts), hosts.toString())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

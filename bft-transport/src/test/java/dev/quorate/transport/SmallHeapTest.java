@@ -32,6 +32,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.ClusterKeys;
 import dev.quorate.testing.Counter;
+import dev.quorate.testing.Programs;
 import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.Usig;
 import dev.quorate.usig.UsigContext;
@@ -268,13 +269,9 @@ class SmallHeapTest {
     }
 
     private Process start(int id) throws IOException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx512m",
-                        "-XX:+ExitOnOutOfMemoryError",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        SmallReplica.class.getName(),
+        Process process = Programs.java(
+                        SmallReplica.class,
+                        List.of("-Xmx512m", "-XX:+ExitOnOutOfMemoryError"),
                         site.folder().path().toString(),
                         Integer.toString(id))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)

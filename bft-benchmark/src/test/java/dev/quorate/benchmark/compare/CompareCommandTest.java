@@ -1,13 +1,11 @@
 package dev.quorate.benchmark.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorate.testing.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -24,23 +22,10 @@ class CompareCommandTest {
     @TempDir
     private Path stores;
 
-    private static void assumeInstalled(String program) {
-        assumeTrue(
-                Stream.of(System.getenv("PATH").split(":", -1))
-                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, program))),
-                "there is no " + program + " on the PATH");
-    }
-
     private ProcessBuilder command(String... options) {
-        List<String> words = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Djava.io.tmpdir=" + stores,
-                "-cp",
-                System.getProperty("java.class.path"),
-                CompareCommand.class.getName()));
-        words.addAll(List.of(options));
-        words.addAll(List.of("--warmup=0", "--rounds=1", "--seconds=0.5"));
-        return new ProcessBuilder(words).redirectErrorStream(true);
+        ProcessBuilder command = Programs.java(CompareCommand.class, List.of("-Djava.io.tmpdir=" + stores), options);
+        command.command().addAll(List.of("--warmup=0", "--rounds=1", "--seconds=0.5"));
+        return command.redirectErrorStream(true);
     }
 
     private String run(ProcessBuilder command, int exitCode) throws IOException, InterruptedException {
@@ -53,7 +38,7 @@ class CompareCommandTest {
 
     @Test
     void eachLoadIsComparedWithEachRival() throws Exception {
-        assumeInstalled("etcd");
+        Programs.assumeInstalled("etcd");
         assertThat(run(command("--probe-cost"), 0).lines())
                 .filteredOn(line -> line.matches("\\d+x\\d+ +(etcd|etcd, TLS|no probes)( +[0-9.]+ \\([0-9.-]+\\)){3}"))
                 .hasSize(9);
@@ -61,7 +46,7 @@ class CompareCommandTest {
 
     @Test
     void bothProtocolsAreComparedOnBothKindsOfRead() throws Exception {
-        assumeInstalled("etcd");
+        Programs.assumeInstalled("etcd");
 
         String output = run(command("--protocol=pbft,minbft", "--calls=fast-reads,ordered-reads"), 0);
 
@@ -87,7 +72,7 @@ class CompareCommandTest {
 
     @Test
     void localReadsAreComparedWithFastReadsAndWithEtcd() throws Exception {
-        assumeInstalled("etcd");
+        Programs.assumeInstalled("etcd");
         assertThat(run(command("--calls=local-reads"), 0).lines())
                 .filteredOn(line -> line.matches("\\d+x\\d+ +(etcd|fast reads)( +[0-9.]+ \\+- \\?){3}"))
                 .hasSize(6);
@@ -102,8 +87,8 @@ class CompareCommandTest {
 
     @Test
     void theSyncsOfAllClustersAreDelayedAndCounted() throws Exception {
-        assumeInstalled("etcd");
-        assumeInstalled("strace");
+        Programs.assumeInstalled("etcd");
+        Programs.assumeInstalled("strace");
         assertThat(run(command("--protocol=minbft", "--sync-delay=20"), 0).lines())
                 .filteredOn(line -> line.startsWith("1x1 ") && !line.contains("(") && !line.contains("+-"))
                 .hasSize(3)
@@ -119,7 +104,7 @@ class CompareCommandTest {
 
     @Test
     void anInterruptLeavesNeitherProcessesNorFiles() throws Exception {
-        assumeInstalled("etcd");
+        Programs.assumeInstalled("etcd");
         Process process = command().start();
         assertThat(process.inputReader().lines().anyMatch(line -> line.contains("filling")))
                 .isTrue();
@@ -134,7 +119,7 @@ class CompareCommandTest {
 
     @Test
     void bothSystemsSendThroughTheShapedLinks() throws Exception {
-        assumeInstalled("etcd");
+        Programs.assumeInstalled("etcd");
 
         assertThat(run(command("links", "--protocol=minbft", "--replicas=3", "--clients=1"), 0)
                         .lines())
@@ -145,7 +130,7 @@ class CompareCommandTest {
 
     @Test
     void stripesAreComparedWithAnEtcdThatToleratesAsManyFaults() throws Exception {
-        assumeInstalled("etcd");
+        Programs.assumeInstalled("etcd");
 
         String output = run(
                 command(

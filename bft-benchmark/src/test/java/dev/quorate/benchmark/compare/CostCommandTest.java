@@ -3,6 +3,7 @@ package dev.quorate.benchmark.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.operator.cli.OneLineErrors;
+import dev.quorate.testing.Programs;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -44,13 +45,9 @@ class CostCommandTest {
     }
 
     private Process compare(Path ours, Path theirs) throws IOException {
-        return new ProcessBuilder(
-                        ProcessHandle.current().info().command().orElseThrow(),
-                        "-Djava.io.tmpdir=" + stores,
-                        "-Dquorate.checkout=" + ours,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        CostCommand.class.getName(),
+        return Programs.java(
+                        CostCommand.class,
+                        List.of("-Djava.io.tmpdir=" + stores, "-Dquorate.checkout=" + ours),
                         theirs.toString(),
                         "--protocol=minbft",
                         "--loads=1x1",

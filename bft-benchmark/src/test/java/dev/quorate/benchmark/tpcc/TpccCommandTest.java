@@ -2,10 +2,10 @@ package dev.quorate.benchmark.tpcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.testing.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,14 +22,9 @@ class TpccCommandTest {
     private Path stores;
 
     private String run(int exitCode, String... options) throws IOException, InterruptedException {
-        List<String> words = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Djava.io.tmpdir=" + stores,
-                "-cp",
-                System.getProperty("java.class.path"),
-                TpccCommand.class.getName()));
-        words.addAll(List.of(options));
-        Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
+        Process process = Programs.java(TpccCommand.class, List.of("-Djava.io.tmpdir=" + stores), options)
+                .redirectErrorStream(true)
+                .start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(output).isEqualTo(exitCode);
         assertThat(stores).isEmptyDirectory();

@@ -6,6 +6,7 @@ import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.tools.Toolbox;
 import dev.quorate.objects.tools.ToolboxRules;
 import dev.quorate.testing.Patience;
+import dev.quorate.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,15 +41,10 @@ class GuestTest {
         return cluster.folder().path().toString();
     }
 
-    private void launch(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path")));
-        command.addAll(List.of(arguments));
-        ProcessBuilder builder = new ProcessBuilder(command)
+    private void launch(Class<?> main, List<String> options, String... arguments) throws IOException {
+        List<String> all = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        all.addAll(options);
+        ProcessBuilder builder = Programs.java(main, all, arguments)
                 .directory(temporary.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(temporary.resolve("output").toFile());
@@ -60,8 +56,8 @@ class GuestTest {
         return Files.readString(temporary.resolve("output"));
     }
 
-    private void assertWorks(String... arguments) throws Exception {
-        launch(arguments);
+    private void assertWorks(Class<?> main, List<String> options, String... arguments) throws Exception {
+        launch(main, options, arguments);
         assertThat(process.waitFor()).as(output()).isZero();
         assertThat(output()).contains("done");
         assertThat(cluster.folder().storeDirectory(0).resolve("map-rocksdb")).isDirectory();
@@ -70,10 +66,11 @@ class GuestTest {
     @Test
     void redeploymentsWorkAndLeaveNoClassLoaderBehind() throws Exception {
         assertWorks(
-                "-XX:SoftRefLRUPolicyMSPerMB=0",
-                "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:GCLockerRetryAllocationCount=1000",
-                Container.class.getName(),
+                Container.class,
+                List.of(
+                        "-XX:SoftRefLRUPolicyMSPerMB=0",
+                        "-XX:+UnlockDiagnosticVMOptions",
+                        "-XX:GCLockerRetryAllocationCount=1000"),
                 "5",
                 folder(),
                 "works");
@@ -81,26 +78,26 @@ class GuestTest {
 
     @Test
     void rocksDbLoadsWithoutATemporaryDirectory() throws Exception {
-        assertWorks("-Djava.io.tmpdir=" + temporary.resolve("missing"), Application.class.getName(), folder(), "works");
+        assertWorks(Application.class, List.of("-Djava.io.tmpdir=" + temporary.resolve("missing")), folder(), "works");
         assertThat(cluster.folder().storeDirectory(0)).isDirectoryNotContaining("glob:**quorate-rocksdb*");
     }
 
     @Test
     void aRocksDbThatDoesNotLoadRefusesTheStartAndLeavesNoMapOnTheHeap() throws Exception {
-        launch("-Dos.arch=riscv32", Application.class.getName(), folder(), "works");
+        launch(Application.class, List.of("-Dos.arch=riscv32"), folder(), "works");
         assertThat(process.waitFor()).isNotZero();
         assertThat(output()).contains("-Dquorate.rocksdb=false");
-        assertWorks(Application.class.getName(), folder(), "works");
+        assertWorks(Application.class, List.of(), folder(), "works");
     }
 
     @Test
     void aLeaseIsKeptThoughTheApplicationBlocksJavasPools() throws Exception {
-        assertWorks("-XX:ActiveProcessorCount=4", Application.class.getName(), folder(), "blocks-pools");
+        assertWorks(Application.class, List.of("-XX:ActiveProcessorCount=4"), folder(), "blocks-pools");
     }
 
     @Test
     void aReplicaAndAClientCanStartAgainAfterTheHeapWasFull() throws Exception {
-        assertWorks("-Xmx64m", "-Xlog:class+init:file=classes", Application.class.getName(), folder(), "fills-heap");
+        assertWorks(Application.class, List.of("-Xmx64m", "-Xlog:class+init:file=classes"), folder(), "fills-heap");
 
         assertThat(temporary.resolve("classes"))
                 .content()
@@ -113,7 +110,7 @@ class GuestTest {
 
     @Test
     void aJavaThatForbidsEd25519InTlsIsNamed() throws Exception {
-        launch("-Djdk.tls.client.SignatureSchemes=rsa_pss_rsae_sha256", Application.class.getName(), folder(), "works");
+        launch(Application.class, List.of("-Djdk.tls.client.SignatureSchemes=rsa_pss_rsae_sha256"), folder(), "works");
         Patience.eventually().until(() -> output().contains("must allow TLS 1.3 with Ed25519"));
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.usig.isolated;
 
+import dev.quorate.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,15 +26,10 @@ final class UsigProcess {
 
     /** Starts a class, and waits for the first line that it prints. */
     static UsigProcess start(Class<?> main, List<String> arguments) throws IOException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         // Java's own warnings would be among what the test reads.
-        command.addAll(List.of("-Xlog:disable", "-Xlog:all=warning:stderr"));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-        command.add(main.getName());
-        command.addAll(arguments);
-        Process process = new ProcessBuilder(command)
+        List<String> options =
+                List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xlog:disable", "-Xlog:all=warning:stderr");
+        Process process = Programs.java(main, options, arguments.toArray(String[]::new))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         String line = process.inputReader().readLine();

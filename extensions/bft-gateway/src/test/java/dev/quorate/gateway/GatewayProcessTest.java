@@ -14,6 +14,7 @@ import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.ReadOnly;
 import dev.quorate.operator.OperatorCommand;
 import dev.quorate.testing.Patience;
+import dev.quorate.testing.Programs;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -94,14 +95,8 @@ class GatewayProcessTest {
     }
 
     private void start(String... options) throws IOException {
-        ProcessBuilder command = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-XX:MaxDirectMemorySize=48m",
-                "-XX:+ExitOnOutOfMemoryError",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Program.class.getName());
+        ProcessBuilder command = Programs.java(
+                Program.class, List.of("-Xmx128m", "-XX:MaxDirectMemorySize=48m", "-XX:+ExitOnOutOfMemoryError"));
         command.command().addAll(List.of("gateway", "data", "--client", "1", "--http", "" + port));
         command.command().addAll(List.of(options));
         gateway = command.directory(dir.toFile())

@@ -7,6 +7,7 @@ import dev.quorate.gateway.json.Json;
 import dev.quorate.junit.Ports;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Patience;
+import dev.quorate.testing.Programs;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,7 +17,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -126,14 +126,9 @@ class TransfersTest {
     }
 
     private void start(int number) throws IOException {
-        gateways[number] = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx128m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Gateway.class.getName(),
+        gateways[number] = Programs.java(
+                        Gateway.class,
+                        List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
                         cluster.folder().path().toString(),
                         "--http",
                         "" + ports.get(number))

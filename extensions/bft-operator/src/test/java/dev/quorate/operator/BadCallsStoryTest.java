@@ -10,6 +10,7 @@ import dev.quorate.core.Fingerprint;
 import dev.quorate.core.Limit;
 import dev.quorate.junit.Ports;
 import dev.quorate.testing.Patience;
+import dev.quorate.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,14 +101,9 @@ class BadCallsStoryTest {
 
     private void start(IntUnaryOperator flaw) throws IOException {
         for (int party = 0; party < parties.size(); party++) {
-            replicas.add(new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-Xmx128m",
-                            "-XX:TieredStopAtLevel=1",
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            Notebook.class.getName(),
+            replicas.add(Programs.java(
+                            Notebook.class,
+                            List.of("-Xmx128m", "-XX:TieredStopAtLevel=1"),
                             parties.get(party).toString(),
                             String.valueOf(flaw.applyAsInt(party)))
                     .redirectErrorStream(true)

@@ -2,6 +2,7 @@ package dev.quorate.project;
 
 import dev.quorate.junit.Ports;
 import dev.quorate.testing.Patience;
+import dev.quorate.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,7 +79,7 @@ final class ControlPlane implements AutoCloseable {
     }
 
     /** Returns what it prints. It has to succeed. */
-    String kubectl(String... arguments) throws IOException, InterruptedException {
+    String kubectl(String... arguments) throws IOException {
         return Programs.run(command(arguments));
     }
 

@@ -8,6 +8,7 @@ import static dev.quorate.project.DeployFiles.unit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.project.DeployFiles.Node;
+import dev.quorate.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

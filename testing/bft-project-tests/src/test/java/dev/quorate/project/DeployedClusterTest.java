@@ -8,6 +8,7 @@ import dev.quorate.core.Fingerprint;
 import dev.quorate.core.Versions;
 import dev.quorate.junit.Ports;
 import dev.quorate.testing.Patience;
+import dev.quorate.testing.Programs;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -195,7 +196,7 @@ class DeployedClusterTest {
         return dir.resolve("party-" + number);
     }
 
-    private String operator(String... arguments) throws IOException, InterruptedException {
+    private String operator(String... arguments) throws IOException {
         return compose.run("operator", arguments);
     }
 

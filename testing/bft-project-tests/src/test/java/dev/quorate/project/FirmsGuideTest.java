@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.testing.Programs;
 import dev.quorate.testing.Python;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

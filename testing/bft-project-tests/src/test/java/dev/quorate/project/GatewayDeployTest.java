@@ -7,6 +7,7 @@ import dev.quorate.junit.TestCluster;
 import dev.quorate.project.DeployFiles.Node;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.testing.Patience;
+import dev.quorate.testing.Programs;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

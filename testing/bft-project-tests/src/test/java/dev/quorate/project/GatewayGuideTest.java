@@ -15,6 +15,7 @@ import dev.quorate.objects.LocalClient;
 import dev.quorate.objects.ObjectService;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.testing.Patience;
+import dev.quorate.testing.Programs;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -294,11 +295,9 @@ class GatewayGuideTest {
         return gateway;
     }
 
-    private ProcessBuilder java(String classes, String... arguments) {
-        ProcessBuilder command =
-                new ProcessBuilder(Programs.JAVA, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classes);
-        command.command().addAll(List.of(arguments));
-        return command.directory(dir.toFile());
+    private ProcessBuilder java(String classes, String main, String... arguments) {
+        return Programs.java(classes, main, List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"), arguments)
+                .directory(dir.toFile());
     }
 
     private ProcessBuilder shell(String script) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.junit.Ports;
 import dev.quorate.testing.Patience;
+import dev.quorate.testing.Programs;
 import java.io.File;
 import java.io.IOException;
 import java.io.Writer;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.junit.Ports;
 import dev.quorate.testing.Patience;
+import dev.quorate.testing.Programs;
 import java.io.File;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -55,7 +56,7 @@ abstract class Host implements AutoCloseable {
     }
 
     /** Does what the engine does before each start, and returns the replica's command. */
-    abstract List<String> prepare() throws IOException, InterruptedException;
+    abstract List<String> prepare() throws IOException;
 
     /** Makes a file of the party's folder available to the replica, at the latest at its next start. */
     void give(String name) throws IOException {

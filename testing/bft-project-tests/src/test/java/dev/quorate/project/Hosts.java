@@ -1,6 +1,7 @@
 package dev.quorate.project;
 
 import dev.quorate.project.DeployFiles.Node;
+import dev.quorate.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ final class Hosts {
         }
 
         @Override
-        List<String> prepare() throws IOException, InterruptedException {
+        List<String> prepare() throws IOException {
             Node pod = DeployFiles.pod(number);
             // The kubelet does this to the volumes of a pod that has an fsGroup.
             Programs.run(new ProcessBuilder("chmod", "-R", "ug+rwX", root.toString()));
@@ -70,7 +71,7 @@ final class Hosts {
         }
 
         /** Does {@code compose run SERVICE ARGUMENTS…}, and returns the output. */
-        String run(String service, String... arguments) throws IOException, InterruptedException {
+        String run(String service, String... arguments) throws IOException {
             List<String> command = new ArrayList<>(
                     DeployFiles.composeService(service).at("entrypoint").texts());
             command.addAll(List.of(arguments));

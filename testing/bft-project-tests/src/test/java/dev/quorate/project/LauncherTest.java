@@ -2,6 +2,7 @@ package dev.quorate.project;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,7 +101,7 @@ class LauncherTest {
                 Files.writeString(file, text), PosixFilePermissions.fromString("rwx------"));
     }
 
-    private String run(String script, String argument) throws IOException, InterruptedException {
+    private String run(String script, String argument) throws IOException {
         ProcessBuilder command = new ProcessBuilder("bash", root.resolve(script).toString(), argument);
         command.environment().put("JAVA_HOME", root.toString());
         command.environment().put("PATH", root.resolve("bin") + ":" + System.getenv("PATH"));

@@ -14,6 +14,7 @@ import dev.quorate.junit.Ports;
 import dev.quorate.monitor.ReplicaEndpoint;
 import dev.quorate.testing.Counter;
 import dev.quorate.testing.Patience;
+import dev.quorate.testing.Programs;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -136,8 +137,7 @@ class LibraryVersionsTest {
     }
 
     /** This test's class path, with these artifacts in place of the versions of the build. */
-    private List<Path> classPathWith(boolean isTransitive, String... artifacts)
-            throws IOException, InterruptedException {
+    private List<Path> classPathWith(boolean isTransitive, String... artifacts) throws IOException {
         Programs.assumeInstalled("mvn");
         String coordinates = "<groupId>$1</groupId><artifactId>$2</artifactId><version>$3</version>";
         String pom = "<project><modelVersion>4.0.0</modelVersion>\nexample:example:1\n<dependencies><dependency>\n"
@@ -163,20 +163,16 @@ class LibraryVersionsTest {
         return jar.getFileName().toString().replaceFirst("-\\d.*", "");
     }
 
-    private String run(List<Path> classPath, String... options) throws IOException, InterruptedException {
+    private String run(List<Path> classPath, String... options) throws IOException {
         ClusterFolder.create(
                 dir,
                 ClusterFolder.Choices.of(Protocol.PBFT).withLimits(Patience.limits()),
                 List.of(Ports.address()),
                 1,
                 Versions.FIRST);
-        List<String> command = new ArrayList<>(List.of(Programs.JAVA, "-XX:TieredStopAtLevel=1"));
-        command.addAll(List.of(options));
-        command.addAll(List.of(
-                "-cp",
-                classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)),
-                LibraryVersionsTest.class.getName(),
-                dir.toString()));
-        return Programs.run(new ProcessBuilder(command));
+        List<String> all = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1"));
+        all.addAll(List.of(options));
+        String jars = classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+        return Programs.run(Programs.java(jars, LibraryVersionsTest.class.getName(), all, dir.toString()));
     }
 }

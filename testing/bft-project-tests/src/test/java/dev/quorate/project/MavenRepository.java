@@ -1,5 +1,6 @@
 package dev.quorate.project;
 
+import dev.quorate.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package dev.quorate.project;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.junit.Ports;
+import dev.quorate.testing.Programs;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

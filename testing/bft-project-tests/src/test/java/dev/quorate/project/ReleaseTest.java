@@ -2,6 +2,7 @@ package dev.quorate.project;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.testing.Programs;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -177,7 +178,7 @@ class ReleaseTest {
                 .replaceFirst("(<scm[^>]*>)\\s*</scm>", url + "$1" + url + "</scm>");
     }
 
-    private void run(String... command) throws IOException, InterruptedException {
+    private void run(String... command) throws IOException {
         ProcessBuilder builder =
                 new ProcessBuilder(command).directory(dir.resolve("project").toFile());
         builder.environment().put("GNUPGHOME", dir.resolve("gpg").toString());

@@ -75,6 +75,12 @@ class SharedFixtureTest {
                                 "ReceiptsTest",
                                 "TwentyChangesTest")),
                 new Rule(
+                        "\"java\\.home\"[^;]*[\"/]java\"|current\\(\\)\\s*\\.info\\(\\)\\s*\\.command\\(|Programs\\.JAVA,[^;]*\"-cp\"",
+                        "Path.of(System.getProperty(\"java.home\"), \"bin\", \"java\")",
+                        "Use Programs.java(main, options, arguments), or Programs.JAVA to run a jar or a module",
+                        // bft-test-support depends on its module.
+                        Set.of("SoftwareUsigTest")),
+                new Rule(
                         "Replica\\.builder\\(|<Replica> \\w+ = new |Replica\\[]",
                         "List<Replica> replicas = new ArrayList<>();",
                         "Replicas that a test starts by itself can leak, or halt unnoticed. Use TestCluster",

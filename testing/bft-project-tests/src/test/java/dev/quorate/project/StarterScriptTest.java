@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.junit.Ports;
+import dev.quorate.testing.Programs;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import dev.quorate.testing.Patience;
+import dev.quorate.testing.Programs;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -91,12 +92,9 @@ final class Cli {
 
     /** The command that runs the {@code kv} on a class path. The caller adds the arguments. */
     static List<String> java(String classPath) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(ReplicaProcess.QUICK_START);
-        command.add("-Xlog:disable"); // Java's own warnings would be among what the tests read.
-        command.addAll(List.of("-cp", classPath, Main.class.getName()));
-        return command;
+        List<String> options = new ArrayList<>(ReplicaProcess.QUICK_START);
+        options.add("-Xlog:disable"); // Java's own warnings would be among what the tests read.
+        return Programs.java(classPath, Main.class.getName(), options).command();
     }
 
     private static Process start(Map<String, String> environment, String... args) throws IOException {

@@ -15,6 +15,7 @@ import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import dev.quorate.sample.kv.cli.shared.Connections;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.testing.Patience;
+import dev.quorate.testing.Programs;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -170,14 +171,7 @@ class UsigsTest {
 
     private static Process serve(Path directory) throws IOException, URISyntaxException {
         Class<?> main = dev.quorate.usig.isolated.Main.class;
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        main.getName(),
-                        "serve",
-                        directory.toString())
+        Process process = Programs.java(main, List.of("-XX:TieredStopAtLevel=1"), "serve", directory.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(directory
                         .resolveSibling(directory.getFileName() + ".log")

@@ -9,6 +9,7 @@ import dev.quorate.objects.JournalReplay;
 import dev.quorate.objects.LocalClient;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.testing.Patience;
+import dev.quorate.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,14 +57,9 @@ class ReplayProcessesTest {
     }
 
     private Process launch(String heap, Class<?> program, Object first, Object second, Path log) throws IOException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx" + heap,
-                        "-XX:TieredStopAtLevel=1",
-                        "-DKV_LOG=info",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        program.getName(),
+        Process process = Programs.java(
+                        program,
+                        List.of("-Xmx" + heap, "-XX:TieredStopAtLevel=1", "-DKV_LOG=info"),
                         first.toString(),
                         second.toString())
                 .redirectErrorStream(true)

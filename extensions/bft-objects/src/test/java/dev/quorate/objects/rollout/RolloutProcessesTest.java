@@ -10,6 +10,7 @@ import dev.quorate.core.Replica;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.testing.Patience;
+import dev.quorate.testing.Programs;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -163,14 +164,9 @@ class RolloutProcessesTest {
     }
 
     private void start(int number, int version) throws IOException {
-        replicas[number] = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx384m",
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Program.class.getName(),
+        replicas[number] = Programs.java(
+                        Program.class,
+                        List.of("-Xmx384m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"),
                         dir.resolve("data").toString(),
                         "" + number,
                         "" + version)

@@ -35,6 +35,7 @@ import dev.quorate.operator.OperatorCommand;
 import dev.quorate.operator.cli.JsonText;
 import dev.quorate.operator.cli.OneLineErrors;
 import dev.quorate.testing.ClusterKeys;
+import dev.quorate.testing.Programs;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -334,12 +335,9 @@ class CheckJournalTest {
     }
 
     private String checkInSmallHeap(int exitCode, Path file) throws Exception {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx128m",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        OperatorCommand.class.getName(),
+        Process process = Programs.java(
+                        OperatorCommand.class,
+                        List.of("-Xmx128m"),
                         "check-journal",
                         trusted.toString(),
                         file.toString())

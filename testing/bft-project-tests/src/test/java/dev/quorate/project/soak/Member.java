@@ -26,8 +26,7 @@ final class Member {
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
     private static final int EXIT_ON_SIGTERM = 143;
-    private static final List<String> JAVA = List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+    private static final List<String> JAVA_OPTIONS = List.of(
             "-Xmx384m",
             "-Xmn16m",
             "-XX:+UseSerialGC",
@@ -44,16 +43,17 @@ final class Member {
 
     private final Path home;
     private final int httpPort = Ports.next();
-    private final List<String> command = new ArrayList<>(JAVA);
+    private final List<String> command;
     private volatile Process process;
 
     /** @param planted classes that replace those of this release */
     Member(Path home, Path planted, String... arguments) {
         this.home = home;
-        command.add("-D" + Footprints.HOME + "=" + home);
-        command.addAll(List.of("-cp", planted + File.pathSeparator + EditedClass.CLASS_PATH));
-        command.add(BankProgram.class.getName());
-        command.addAll(List.of(arguments));
+        List<String> options = new ArrayList<>(JAVA_OPTIONS);
+        options.add("-D" + Footprints.HOME + "=" + home);
+        String classPath = planted + File.pathSeparator + EditedClass.CLASS_PATH;
+        command = Programs.java(classPath, BankProgram.class.getName(), options, arguments)
+                .command();
         command.addAll(List.of(home.toString(), "--http", String.valueOf(httpPort)));
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Versions;
 import dev.quorate.project.EditedClass;
+import dev.quorate.testing.Programs;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,9 +35,6 @@ final class Machine implements AutoCloseable {
         }
     }
 
-    private static final String JAVA =
-            Path.of(System.getProperty("java.home"), "bin", "java").toString();
-
     final String name;
     final Path disk;
     private final List<String> enter;
@@ -61,15 +59,16 @@ final class Machine implements AutoCloseable {
     }
 
     Process start(Path output, Class<?> program, String arguments) throws IOException {
-        List<String> command = new ArrayList<>(enter);
-        command.addAll(List.of(JAVA, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m"));
-        command.add("-D" + Shop.IN_CENTS + "=" + build.inCents());
-        command.addAll(List.of(
-                "-cp", build.before().map(first -> first + File.pathSeparator).orElse("") + EditedClass.CLASS_PATH));
-        command.add(program.getName());
-        command.addAll(List.of(arguments.split(" ", -1)));
-        Process process = new ProcessBuilder(command)
-                .directory(disk.toFile())
+        String classPath =
+                build.before().map(first -> first + File.pathSeparator).orElse("") + EditedClass.CLASS_PATH;
+        List<String> options = List.of(
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-Xmx256m",
+                "-D" + Shop.IN_CENTS + "=" + build.inCents());
+        ProcessBuilder command = Programs.java(classPath, program.getName(), options, arguments.split(" ", -1));
+        command.command().addAll(0, enter);
+        Process process = command.directory(disk.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
                 .start();
