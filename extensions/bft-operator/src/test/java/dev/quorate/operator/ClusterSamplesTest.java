@@ -55,7 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /**
- * Clusters that were stored at levels 4 to 6 open whole. Never write these samples again.
+ * Clusters that were stored at levels 4 to 7 open whole. Never write these samples again.
  *
  * <p>Each sample is the folder of a cluster of {@link Reminders}. Client 1, named acme, had two sessions. In each session it set a timer
  * that a pulse fired; set two timers for a century, in a call with a call key and a receipt; and closed the session. The session
@@ -71,6 +71,9 @@ import picocli.CommandLine;
  * revoked that client, and a change signed by its prehash set {@code keptResultSeconds}. The log also holds requests with spans, a long
  * request signed by its prehash, and, except in those of {@code 406e7bef}, the refusal of a newer client's call. Before the two sessions,
  * the clusters of {@code 406e7bef} moved replica 1 and client 1 to external keys, whose secrets are in the files {@code *.ssh}.
+ *
+ * <p>In a sample of level 7, requests have deadlines. In {@code level-7-pbft}, all replicas have external keys, and the log holds a view
+ * change whose proposals and PREPAREs share signatures.
  */
 @Tag("long")
 class ClusterSamplesTest {
@@ -95,9 +98,13 @@ class ClusterSamplesTest {
         return List.of("level-6-pbft", "level-6-minbft", "406e7bef-pbft", "406e7bef-minbft");
     }
 
+    static List<String> level7() {
+        return List.of("level-7-pbft", "level-7-minbft");
+    }
+
     static Stream<String> samples() {
         List<String> level4 = List.of("level-4-pbft", "level-4-minbft", "84570080-pbft", "84570080-minbft");
-        return Stream.of(level4, level5(), level6()).flatMap(List::stream);
+        return Stream.of(level4, level5(), level6(), level7()).flatMap(List::stream);
     }
 
     @ParameterizedTest
@@ -324,7 +331,7 @@ class ClusterSamplesTest {
     }
 
     private void unpack(String sample) throws IOException {
-        if (level6().contains(sample)) {
+        if (level6().contains(sample) || level7().contains(sample)) {
             service = Claims::service;
         } else {
             service = level5().contains(sample) ? Parcels::service : Reminders::service;
@@ -340,6 +347,8 @@ class ClusterSamplesTest {
         }
         if (sample.startsWith("406e7bef")) {
             startAgentFor("replica-1", "client-1");
+        } else if (sample.equals("level-7-pbft")) {
+            startAgentFor("replica-0", "replica-1", "replica-2", "replica-3");
         }
     }
 

@@ -60,6 +60,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code 84570080} are at level 4, in RocksDB. They were killed in the first epoch, with the last six writes in the log only. Those of
  * {@code 52317ae7} are at level 5, and those of {@code 406e7bef} at level 6. They rotated the key of replica 1 instead of restarting, and
  * were killed four batches after a checkpoint.
+ *
+ * <p>The clusters of {@code level-7} were idle before each of their last two writes, and then killed. So their logs hold TIME requests,
+ * and in MinBFT the newest state keeps the result EXPIRED.
  */
 class EarlierReleasesTest {
     /** Entries that take two steps of a migration. */
@@ -108,7 +111,9 @@ class EarlierReleasesTest {
                 "52317ae7-pbft",
                 "52317ae7-minbft",
                 "406e7bef-pbft",
-                "406e7bef-minbft"
+                "406e7bef-minbft",
+                "level-7-pbft",
+                "level-7-minbft"
             })
     @FirstCasesInGate(3)
     void allIsThereAndTheClusterGoesOn(String release) throws Exception {
