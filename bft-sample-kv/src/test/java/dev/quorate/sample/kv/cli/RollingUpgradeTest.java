@@ -1,17 +1,23 @@
 package dev.quorate.sample.kv.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Versions;
+import dev.quorate.core.runtime.Release;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.Proxy;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +41,7 @@ class RollingUpgradeTest {
     private static final String PREVIOUS = System.getProperty("kv.test.previous");
     private static final String CURRENT = System.getProperty("java.class.path");
     private static final int PREVIOUS_LEVEL = 6;
+    private static final Pattern ENDPOINT = Pattern.compile("probes and metrics are at (\\S+/)");
     private static final int WRITERS = 2;
     private static final int WRITES_BETWEEN = 50;
 
@@ -51,14 +58,18 @@ class RollingUpgradeTest {
         startAll(n, id -> PREVIOUS);
         try (Writers writers = Writers.start(folder, folder.config(), WRITERS, "writer")) {
             writers.awaitMore(WRITES_BETWEEN);
+            requireUpgraded(0);
             for (int id = 0; id < n; id++) {
                 upgrade(id);
                 writers.awaitMore(WRITES_BETWEEN);
+                requireUpgraded(id + 1);
             }
+            requireEverywhere("quorate_level " + PREVIOUS_LEVEL + ".0");
 
             killAll();
             startAll(n, id -> id < 2 ? PREVIOUS : CURRENT); // No quorum can do without both of these.
             writers.awaitMore(WRITES_BETWEEN);
+            requireEverywhere("quorate_map_damages_total 0.0"); // The previous release reads what this one has stored.
             upgrade(0);
             upgrade(1);
             awaitReady();
@@ -69,6 +80,7 @@ class RollingUpgradeTest {
                 operate("upgrade", "level", folder.path().toString(), String.valueOf(level));
                 writers.awaitMore(WRITES_BETWEEN);
                 awaitReady();
+                requireEverywhere("quorate_level " + level + ".0");
             }
             killAll();
             if (Versions.newestLevel() > PREVIOUS_LEVEL) {
@@ -127,6 +139,45 @@ class RollingUpgradeTest {
                 .as(Files.readString(log("replica-" + id)))
                 .isZero();
         start(id, CURRENT);
+    }
+
+    /** The metrics show which replicas run this release: the first {@code count}. */
+    private void requireUpgraded(int count) {
+        String release = "quorate_build_info{release=\"" + Release.number() + "\"} 1.0";
+        for (int id : replicas.keySet()) {
+            List<String> metrics = metrics(id);
+            assertThat(metrics).anyMatch(line -> line.startsWith("quorate_build_info"));
+            assertThat(metrics.contains(release))
+                    .as("replica %s has %s", id, release)
+                    .isEqualTo(id < count);
+            assertThat(metrics)
+                    .contains("quorate_level_newest " + (id < count ? Versions.newestLevel() : PREVIOUS_LEVEL) + ".0");
+        }
+    }
+
+    private void requireEverywhere(String metric) {
+        for (int id : replicas.keySet()) {
+            Patience.eventually().untilAsserted(() -> assertThat(metrics(id)).contains(metric));
+        }
+    }
+
+    /** Waits for a replica that is still starting, since its log then ends with the address of its predecessor. */
+    private List<String> metrics(int id) {
+        return Patience.eventually().ignoreExceptions().until(() -> scrape(id), lines -> !lines.isEmpty());
+    }
+
+    private List<String> scrape(int id) throws IOException {
+        String endpoint = ENDPOINT.matcher(Files.readString(log("replica-" + id)))
+                .results()
+                .reduce((earlier, later) -> later)
+                .orElseThrow()
+                .group(1);
+        try (InputStream in = URI.create(endpoint + "metrics")
+                .toURL()
+                .openConnection(Proxy.NO_PROXY)
+                .getInputStream()) {
+            return new String(in.readAllBytes(), UTF_8).lines().toList();
+        }
     }
 
     private void awaitMayStop(int id) {
