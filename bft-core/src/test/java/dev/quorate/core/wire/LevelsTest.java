@@ -40,6 +40,7 @@ import dev.quorate.core.receipt.Recoveries;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.state.Bookkeeping;
+import dev.quorate.core.smr.state.Completions;
 import dev.quorate.core.smr.state.Retention;
 import dev.quorate.core.smr.state.SessionTable;
 import dev.quorate.core.smr.state.StateImage;
@@ -86,7 +87,8 @@ class LevelsTest {
             "8d1208a689028bec7f535b23ef20c2a5a5c5401a96b48c5a2e2431a2525c7406",
             "5a4bc37573d4f30576f967fc10ad4ec848b6f4f00915d5135038691f9e98733e",
             "07e3b76c82f5951e60b624a34fed761a69d8efdb113b1d9bb28164db998ddac1",
-            "ab5fdb1af622832ee7836e5b78e7a7e1240b20f70b65c6facbf48ea6f6540310");
+            "ab5fdb1af622832ee7836e5b78e7a7e1240b20f70b65c6facbf48ea6f6540310",
+            "fa44995bf245702f563b8bcd4683b1209c068b0086b64fc1b640169845a5d7c0");
 
     private static final String ADVICE =
             "A format has changed, and a cluster of two releases would break. Keep the old format,"
@@ -271,7 +273,7 @@ class LevelsTest {
         SessionTable sessions = new SessionTable(Limits.defaults());
         Request close = new Request(new RequestId(new ClientId(1), 7, 1), Bytes.EMPTY, Request.Kind.CLOSE);
         sessions.schedule(close.id(), AT);
-        sessions.complete(AT, List.of(close.id()), List.of(sessions.close(close.id(), AT)));
+        Completions.complete(sessions, AT, List.of(close.id()), List.of(sessions.close(close.id(), AT)));
         return List.of(
                 "request CLOSE: " + Digest.sha256(seal(close).frame()).toHex(),
                 "state with a closed session: " + rootWith(sessions));
@@ -368,7 +370,8 @@ class LevelsTest {
         SessionTable sessions = new SessionTable(Limits.defaults());
         List<RequestId> requests = List.of(new RequestId(new ClientId(1), 7, 1), new RequestId(new ClientId(1), 7, 2));
         requests.forEach(request -> sessions.schedule(request, AT));
-        sessions.complete(AT, requests, List.of(Result.refused(Bytes.EMPTY), Result.ok(Bytes.wrap(new byte[100_000]))));
+        Completions.complete(
+                sessions, AT, requests, List.of(Result.refused(Bytes.EMPTY), Result.ok(Bytes.wrap(new byte[100_000]))));
         return List.of("state: " + rootWith(sessions));
     }
 

@@ -18,7 +18,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
@@ -180,11 +179,6 @@ public class SessionTable {
                 removed.forEach(expired::add);
             }
         }
-    }
-
-    /** The same for requests that release no results. */
-    public void complete(SequenceNumber at, List<RequestId> requests, List<Result> answers) {
-        complete(at, requests, answers, Collections.nCopies(requests.size(), 0));
     }
 
     /** The last number of that session that was given to the service; 0 for a session that is not known. */

@@ -19,6 +19,7 @@ import dev.quorate.core.smr.Step;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.core.smr.Work;
 import dev.quorate.core.smr.state.Bookkeeping;
+import dev.quorate.core.smr.state.Completions;
 import dev.quorate.core.smr.state.SessionTable;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.crypto.Bytes;
@@ -63,7 +64,7 @@ class LaggardsTest extends TestParts {
         SessionTable sessions = new SessionTable(SMALL);
         for (RequestId call : List.of(call(1, 1), call(2, 1))) {
             sessions.schedule(call, seq(1));
-            sessions.complete(seq(1), List.of(call), List.of(Result.ok(Bytes.EMPTY)));
+            Completions.complete(sessions, seq(1), List.of(call), List.of(Result.ok(Bytes.EMPTY)));
         }
         Bookkeeping.Head head =
                 new Bookkeeping.Head(0, Optional.empty(), new TreeMap<>(Map.of(2, seq(4))), Bytes.EMPTY);

@@ -21,6 +21,7 @@ import dev.quorate.core.smr.*;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Readings;
+import dev.quorate.core.smr.state.Completions;
 import dev.quorate.core.smr.state.SessionTable;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.*;
@@ -66,7 +67,7 @@ class OwedRepliesTest {
 
     private void execute(RequestId request, int at, Result result) {
         sessions.schedule(request, new SequenceNumber(at));
-        sessions.complete(new SequenceNumber(at), List.of(request), List.of(result));
+        Completions.complete(sessions, new SequenceNumber(at), List.of(request), List.of(result));
         replies.executed(request, result, View.ZERO);
     }
 
@@ -83,7 +84,7 @@ class OwedRepliesTest {
         start(ConfigAndKeys.pbft(4).with(Limit.SESSIONS_PER_CLIENT, 1), isExternal);
         sessions.schedule(id(7, 1), new SequenceNumber(1));
         sessions.schedule(id(8, 1), new SequenceNumber(2));
-        sessions.complete(new SequenceNumber(1), List.of(id(7, 1)), List.of(stated()));
+        Completions.complete(sessions, new SequenceNumber(1), List.of(id(7, 1)), List.of(stated()));
         replies.executed(id(7, 1), stated(), View.ZERO);
 
         assertThat(answered()).containsExactly(id(7, 1));

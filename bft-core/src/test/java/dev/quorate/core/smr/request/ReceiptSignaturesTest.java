@@ -17,6 +17,7 @@ import dev.quorate.core.message.Statement;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Readings;
+import dev.quorate.core.smr.state.Completions;
 import dev.quorate.core.smr.state.SessionTable;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
@@ -51,7 +52,7 @@ class ReceiptSignaturesTest {
         Origin origin = new Origin(at, 2, Instant.EPOCH, 4, Optional.empty());
         Result stated = new Statement(origin, request.client(), Digest.sha256(), Result.ok(Bytes.EMPTY)).toResult();
         sessions.schedule(request, at);
-        sessions.complete(at, List.of(request), List.of(stated));
+        Completions.complete(sessions, at, List.of(request), List.of(stated));
         replies.executed(request, stated, View.ZERO);
         return request;
     }

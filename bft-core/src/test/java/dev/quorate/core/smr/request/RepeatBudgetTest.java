@@ -10,6 +10,7 @@ import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.TestParts;
+import dev.quorate.core.smr.state.Completions;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -37,7 +38,7 @@ class RepeatBudgetTest extends TestParts {
     private RequestId install(int client, int number, Result result) {
         RequestId request = new RequestId(new ClientId(client), 7, number);
         parts.sessions.schedule(request, new SequenceNumber(number));
-        parts.sessions.complete(new SequenceNumber(number), List.of(request), List.of(result));
+        Completions.complete(parts.sessions, new SequenceNumber(number), List.of(request), List.of(result));
         return request;
     }
 

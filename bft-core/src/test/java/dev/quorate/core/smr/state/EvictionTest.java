@@ -27,7 +27,7 @@ class EvictionTest {
 
     private void execute(RequestId request, long at) {
         table.schedule(request, new SequenceNumber(at));
-        table.complete(new SequenceNumber(at), List.of(request), List.of(RESULT));
+        Completions.complete(table, new SequenceNumber(at), List.of(request), List.of(RESULT));
     }
 
     private long keptResults() {
@@ -47,10 +47,10 @@ class EvictionTest {
     void theResultsOfAnEvictedSessionGoWhenTheBatchThatEvictedItIsComplete() {
         execute(id(1, 1), 1);
         table.schedule(id(2, 1), new SequenceNumber(3));
-        table.complete(new SequenceNumber(2), List.of(), List.of());
+        Completions.complete(table, new SequenceNumber(2), List.of(), List.of());
         assertThat(keptResults()).isEqualTo(1);
 
-        table.complete(new SequenceNumber(3), List.of(), List.of());
+        Completions.complete(table, new SequenceNumber(3), List.of(), List.of());
 
         assertThat(keptResults()).isZero();
     }
@@ -64,7 +64,7 @@ class EvictionTest {
         table.schedule(id(2, 1), new SequenceNumber(2));
 
         Bookkeeping.restore(state, table);
-        table.complete(new SequenceNumber(2), List.of(), List.of());
+        Completions.complete(table, new SequenceNumber(2), List.of(), List.of());
 
         assertThat(table.answer(id(1, 1))).contains(RESULT);
         assertThat(table.scheduled(id(1, 2))).isEqualTo(1);
@@ -93,7 +93,7 @@ class EvictionTest {
         table.schedule(id(1, 1), new SequenceNumber(1));
         table.schedule(id(2, 1), new SequenceNumber(1));
 
-        table.complete(new SequenceNumber(1), List.of(id(1, 1), id(2, 1)), List.of(RESULT, RESULT));
+        Completions.complete(table, new SequenceNumber(1), List.of(id(1, 1), id(2, 1)), List.of(RESULT, RESULT));
 
         assertThat(table.answer(id(2, 1))).contains(RESULT);
     }

@@ -149,6 +149,6 @@ class KeptResultsTest {
 
     private static void execute(SessionTable table, RequestId request, Result result) {
         table.schedule(request, new SequenceNumber(1));
-        table.complete(new SequenceNumber(1), List.of(request), List.of(result));
+        Completions.complete(table, new SequenceNumber(1), List.of(request), List.of(result));
     }
 }

@@ -104,7 +104,7 @@ class SessionTableTest {
         execute(session, 1);
         schedule(session, 2);
         Result result = table.close(id(session, 2), new SequenceNumber(at));
-        table.complete(new SequenceNumber(at), List.of(id(session, 2)), List.of(result));
+        Completions.complete(table, new SequenceNumber(at), List.of(id(session, 2)), List.of(result));
         assertThat(table.answer(id(session, 2))).contains(result);
     }
 
@@ -169,8 +169,8 @@ class SessionTableTest {
             if (admission == EXECUTE) {
                 assertThat(executed).doesNotContain(id);
                 executed.add(id);
-                one.complete(position, List.of(id), List.of(result(id.number())));
-                other.complete(position, List.of(id), List.of(result(id.number())));
+                Completions.complete(one, position, List.of(id), List.of(result(id.number())));
+                Completions.complete(other, position, List.of(id), List.of(result(id.number())));
             }
         }
         assertThat(written(one).chunks()).isEqualTo(written(other).chunks());
@@ -192,11 +192,11 @@ class SessionTableTest {
             boolean executes = other.schedule(id, position) == EXECUTE;
             assertThat(one.schedule(id, position) == EXECUTE).isEqualTo(executes);
             List<RequestId> batch = executes ? List.of(id) : List.of();
-            other.complete(position, batch, results(batch, drawn));
+            Completions.complete(other, position, batch, results(batch, drawn));
             inService.put(position, batch);
             if (inService.size() == ahead || i == requests.size() - 1) {
                 inService.forEach((at, waiting) ->
-                        one.complete(at, waiting, results(waiting, requests.get((int) at.value() - 1))));
+                        Completions.complete(one, at, waiting, results(waiting, requests.get((int) at.value() - 1))));
                 inService.clear();
             }
         }
@@ -223,12 +223,12 @@ class SessionTableTest {
         SessionTable small = new SessionTable(SMALL);
         RequestId modest = new RequestId(new ClientId(8), 1, 1);
         small.schedule(modest, next());
-        small.complete(new SequenceNumber(at), List.of(modest), List.of(result(1)));
+        Completions.complete(small, new SequenceNumber(at), List.of(modest), List.of(result(1)));
         for (int session = 1; session <= 2; session++) {
             for (int number = 1; number <= 2; number++) {
                 small.schedule(id(session, number), next());
                 Result large = Result.ok(Bytes.wrap(new byte[KEPT_BYTES / 3]));
-                small.complete(new SequenceNumber(at), List.of(id(session, number)), List.of(large));
+                Completions.complete(small, new SequenceNumber(at), List.of(id(session, number)), List.of(large));
             }
         }
         assertThat(small.answer(modest)).contains(result(1));
@@ -293,7 +293,7 @@ class SessionTableTest {
 
     private void execute(SessionTable on, RequestId request, Result result) {
         assertThat(on.schedule(request, next())).isEqualTo(EXECUTE);
-        on.complete(new SequenceNumber(at), List.of(request), List.of(result));
+        Completions.complete(on, new SequenceNumber(at), List.of(request), List.of(result));
     }
 
     /** As it stands in a state, with a service that writes nothing. */
@@ -307,7 +307,7 @@ class SessionTableTest {
 
     private void execute(long session, long number) {
         assertThat(schedule(session, number)).isEqualTo(EXECUTE);
-        table.complete(new SequenceNumber(at), List.of(id(session, number)), List.of(result(number)));
+        Completions.complete(table, new SequenceNumber(at), List.of(id(session, number)), List.of(result(number)));
     }
 
     private SessionTable.Admission schedule(long session, long number) {
