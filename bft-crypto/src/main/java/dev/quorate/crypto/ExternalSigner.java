@@ -17,6 +17,7 @@ import java.util.function.BooleanSupplier;
  *
  * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type may be hidden.
 public final class ExternalSigner implements Signer {
     /** How many handshakes may wait for one key, each on a thread. More fail at once. */
     public static final int MAX_HANDSHAKES = 16;

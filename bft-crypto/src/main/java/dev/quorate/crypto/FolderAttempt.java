@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  *
  * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type may be hidden.
 public final class FolderAttempt implements Closeable {
     private static final String SUFFIX = ".unfinished";
     private static final String FOUND = "found";

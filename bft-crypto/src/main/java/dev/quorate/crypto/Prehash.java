@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
  *
  * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type may be hidden.
 public final class Prehash {
     /** The longest message that is signed whole. */
     public static final int MAX_WHOLE_BYTES = 1024;

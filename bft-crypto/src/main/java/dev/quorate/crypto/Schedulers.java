@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type may be hidden.
 public final class Schedulers {
     private Schedulers() {}
 

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  *
  * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type may be hidden.
 public final class Scratch implements Closeable {
     /** Five digits leave room for a socket's path. A name that is taken adds a digit. */
     private static final long FIRST_NUMBER = 10_000;

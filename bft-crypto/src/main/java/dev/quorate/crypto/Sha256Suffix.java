@@ -12,6 +12,7 @@ import org.bouncycastle.crypto.digests.SHA256Digest;
  * @param state the intermediate hash value after that part (FIPS 180-4, section 6.2.2)
  * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type may be hidden.
 public record Sha256Suffix(int omittedBytes, Digest state, Bytes suffix) {
     private static final int BLOCK_BYTES = 64;
 

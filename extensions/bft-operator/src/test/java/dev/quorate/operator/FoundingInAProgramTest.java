@@ -23,7 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example of docs/operate/creating.md. */
+/** Parties found a cluster through the Java API alone. */
 class FoundingInAProgramTest {
     /** At each party. Returns the file to send. */
     static Path makeCard(Path home, String name, String address) throws IOException {
