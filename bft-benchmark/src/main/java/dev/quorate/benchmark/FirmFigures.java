@@ -10,8 +10,6 @@ import dev.quorate.objects.journal.JournalRules;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.concurrent.TimeUnit;
@@ -54,32 +52,25 @@ public final class FirmFigures {
     }
 
     public static void main(String[] args) throws Exception {
-        Turns turns = Turns.of(FirmFigures.class, args);
-        Deque<AutoCloseable> open = new ArrayDeque<>();
-        try {
-            BftClient client = start(turns, false, open);
+        try (Turns turns = Turns.of(FirmFigures.class, args)) {
+            BftClient client = start(turns, false);
             Turns.Caller plain = puts(client);
-            turns.compare("plain", plain, "journal", puts(start(turns, true, open)));
-            turns.alone().compare("receipt", puts(Receipt.collecting(client, receipt -> {})), "plain", plain);
+            turns.compare(Turns.CALLERS, "plain", plain, "journal", puts(start(turns, true)));
+            // With one caller, the ratio of the rates is the inverse ratio of the latencies.
+            turns.compare(1, "receipt", puts(Receipt.collecting(client, receipt -> {})), "plain", plain);
 
-            BftClient withTimers = start(turns, false, open);
+            BftClient withTimers = start(turns, false);
             Values values = ObjectClient.of(Values.class, withTimers);
             Instant began = Instant.now();
             setTimers(values, 0, TIMERS, began.plus(Duration.ofDays(1)));
             Duration setting = Duration.between(began, Instant.now());
-            turns.compare("plain", plain, "timers", puts(withTimers));
+            turns.compare(Turns.CALLERS, "plain", plain, "timers", puts(withTimers));
             fireAtOnce(values, Instant.now().plus(setting.dividedBy(3)).plusSeconds(1));
-        } finally {
-            for (AutoCloseable each : open) {
-                each.close();
-            }
         }
     }
 
-    private static BftClient start(Turns turns, boolean hasJournal, Deque<AutoCloseable> open) throws IOException {
-        BftClient client = turns.start(() -> service(hasJournal), 1, open).connect(0);
-        open.push(client);
-        return client;
+    private static BftClient start(Turns turns, boolean hasJournal) throws IOException {
+        return turns.connect(turns.start(() -> service(hasJournal), 1), 0);
     }
 
     private static ObjectService service(boolean hasJournal) {

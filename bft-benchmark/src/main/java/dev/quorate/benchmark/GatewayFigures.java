@@ -3,7 +3,6 @@ package dev.quorate.benchmark;
 import static dev.quorate.benchmark.Turns.CALLERS;
 
 import dev.quorate.benchmark.Turns.Caller;
-import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.gateway.GatewayCommand;
 import dev.quorate.objects.ObjectClient;
@@ -18,9 +17,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import picocli.CommandLine;
 
@@ -56,31 +53,23 @@ public final class GatewayFigures {
     }
 
     public static void main(String[] args) throws Exception {
-        Turns turns = Turns.of(GatewayFigures.class, args);
-        Deque<AutoCloseable> open = new ArrayDeque<>();
-        try {
-            ClusterFolder folder = turns.start(() -> ObjectService.of(Counts.class, Stored::new), CALLERS + 1, open);
-            Caller http = startGateway(folder, open);
-            turns.compare("Java", connectClients(folder, open), "HTTP", http);
-        } finally {
-            for (AutoCloseable each : open) {
-                each.close();
-            }
+        try (Turns turns = Turns.of(GatewayFigures.class, args)) {
+            ClusterFolder folder = turns.start(() -> ObjectService.of(Counts.class, Stored::new), CALLERS + 1);
+            Caller http = startGateway(folder, turns);
+            turns.compare(CALLERS, "Java", connectClients(folder, turns), "HTTP", http);
         }
     }
 
-    private static Caller connectClients(ClusterFolder folder, Deque<AutoCloseable> open) throws IOException {
+    private static Caller connectClients(ClusterFolder folder, Turns turns) throws IOException {
         List<Counts> proxies = new ArrayList<>();
         for (int id = 0; id < CALLERS; id++) {
-            BftClient client = folder.connect(id);
-            open.push(client);
-            proxies.add(ObjectClient.of(Counts.class, client));
+            proxies.add(ObjectClient.of(Counts.class, turns.connect(folder, id)));
             proxies.get(id).add(id); // Waits for its connections.
         }
         return Turns.repeating(number -> proxies.get(number).add(number));
     }
 
-    private static Caller startGateway(ClusterFolder folder, Deque<AutoCloseable> open) throws IOException {
+    private static Caller startGateway(ClusterFolder folder, Turns turns) throws IOException {
         String address = Turns.addresses(1).get(0);
         Process gateway = Children.start(new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -94,7 +83,7 @@ public final class GatewayFigures {
                         "--http",
                         address)
                 .redirectError(ProcessBuilder.Redirect.INHERIT));
-        open.push(gateway::destroy);
+        turns.closeLater(gateway::destroy);
         if (gateway.inputReader().lines().noneMatch(line -> line.startsWith("The gateway listens"))) {
             throw new IOException("the gateway did not start");
         }

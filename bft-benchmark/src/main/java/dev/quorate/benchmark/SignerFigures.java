@@ -17,13 +17,11 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.stream.StreamSupport;
 
 /**
- * Compares external keys with key files, for the sample store's writes : {@code SignerFigures DIRECTORY [SECONDS
+ * Compares external keys with key files, for the sample store's writes: {@code SignerFigures DIRECTORY [SECONDS
  * [ROUNDS]]}. Each replica and the client have their own signer: first an {@code ssh-agent} from the path, then a {@link DelayedCustodian}.
  */
 public final class SignerFigures {
@@ -35,36 +33,26 @@ public final class SignerFigures {
     }
 
     public static void main(String[] args) throws Exception {
-        Turns turns = Turns.of(SignerFigures.class, args);
-        Deque<AutoCloseable> open = new ArrayDeque<>();
-        try {
-            Turns.Caller files = start(turns, folder -> {}, open);
-            Turns.Caller agents = start(turns, folder -> replaceKeys(folder, file -> startAgent(open)), open);
-            Turns.Caller delayed = start(turns, folder -> replaceKeys(folder, file -> "delayed:" + file), open);
-            for (Turns load : List.of(turns, turns.alone())) {
-                System.out.println(load.callers() + " in flight");
-                load.compare("files", files, "10 ms", delayed);
-                load.compare("files", files, "agent", agents);
-            }
-        } finally {
-            for (AutoCloseable each : open) {
-                each.close();
+        try (Turns turns = Turns.of(SignerFigures.class, args)) {
+            Turns.Caller files = start(turns, folder -> {});
+            Turns.Caller agents = start(turns, folder -> replaceKeys(folder, file -> startAgent(turns)));
+            Turns.Caller delayed = start(turns, folder -> replaceKeys(folder, file -> "delayed:" + file));
+            for (int callers : List.of(Turns.CALLERS, 1)) {
+                turns.compare(callers, "files", files, "10 ms", delayed);
+                turns.compare(callers, "files", files, "agent", agents);
             }
         }
     }
 
-    private static Turns.Caller start(Turns turns, Turns.Preparation keys, Deque<AutoCloseable> open)
-            throws IOException {
+    private static Turns.Caller start(Turns turns, Turns.Preparation keys) throws IOException {
         ClusterFolder cluster = turns.start(
                 () -> KeyValueStore.onMap(KvLimits.DEFAULT_STORE_BYTES),
                 folder -> {
                     folder.setVersions(Versions.newest());
                     keys.applyTo(folder);
                 },
-                1,
-                open);
-        KvClient store = new KvClient(cluster.connect(0));
-        open.push(store);
+                1);
+        KvClient store = new KvClient(turns.connect(cluster, 0));
         return Turns.repeating(
                 caller -> store.put(KvOperation.Fill.key(Turns.anyKey()), Bytes.wrap(new byte[Turns.VALUE_BYTES]))
                         .join());
@@ -90,9 +78,9 @@ public final class SignerFigures {
     }
 
     /** The agent ends with its shell, which ends with its input. */
-    private static String startAgent(Deque<AutoCloseable> open) throws IOException {
+    private static String startAgent(Turns turns) throws IOException {
         Scratch scratch = Scratch.in(Path.of(System.getProperty("java.io.tmpdir")), "agent", "");
-        open.push(scratch);
+        turns.closeLater(scratch);
         Path socket = scratch.path().resolve("socket").toAbsolutePath();
         Process shell = new ProcessBuilder(
                         "ssh-agent",
@@ -104,7 +92,7 @@ public final class SignerFigures {
                 .directory(scratch.path().toFile())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        open.push(shell.getOutputStream());
+        turns.closeLater(shell.getOutputStream());
         if (shell.getInputStream().read() < 0) {
             throw new IOException("ssh-agent has not started");
         }

@@ -1,5 +1,7 @@
 package dev.quorate.benchmark;
 
+import dev.quorate.benchmark.compare.Ratio;
+import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
@@ -10,13 +12,14 @@ import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.crypto.Scratch;
 import dev.quorate.monitor.ReplicaEndpoint;
 import dev.quorate.sample.kv.cli.local.FreePorts;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
@@ -30,8 +33,8 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** Compares two ways to call a service: 64 threads call in one way, then in the other, again and again. */
-record Turns(Path directory, int seconds, int rounds, int callers) {
+/** Compares two ways to call a service: 64 threads call in one way, then in the other, again and again. Closing it stops the clusters. */
+final class Turns implements AutoCloseable {
     static final int CALLERS = 64;
 
     /** The programs write values of this size to so many keys. */
@@ -50,6 +53,17 @@ record Turns(Path directory, int seconds, int rounds, int callers) {
         void applyTo(ClusterFolder folder) throws IOException;
     }
 
+    private final Path directory;
+    private final int seconds;
+    private final int rounds;
+    private final Deque<Closeable> open = new ArrayDeque<>();
+
+    private Turns(Path directory, int seconds, int rounds) {
+        this.directory = directory;
+        this.seconds = seconds;
+        this.rounds = rounds;
+    }
+
     /** Reads {@code DIRECTORY [SECONDS [ROUNDS]]}, or ends the process. */
     static Turns of(Class<?> program, String[] args) {
         if (args.length < 1 || args.length > 3) {
@@ -59,13 +73,7 @@ record Turns(Path directory, int seconds, int rounds, int callers) {
         return new Turns(
                 Path.of(args[0]),
                 args.length > 1 ? Integer.parseInt(args[1]) : 20,
-                args.length > 2 ? Integer.parseInt(args[2]) : 5,
-                CALLERS);
-    }
-
-    /** With one thread, a ratio of rates is the inverse ratio of the calls' durations. */
-    Turns alone() {
-        return new Turns(directory, seconds, rounds, 1);
+                args.length > 2 ? Integer.parseInt(args[2]) : 5);
     }
 
     static long anyKey() {
@@ -83,15 +91,12 @@ record Turns(Path directory, int seconds, int rounds, int callers) {
         };
     }
 
-    /** Starts four replicas with PBFT, probes and metrics in this process, and adds them to {@code open}. */
-    ClusterFolder start(Supplier<ReplicatedService> service, int clients, Deque<AutoCloseable> open)
-            throws IOException {
-        return start(service, folder -> folder.setVersions(Versions.newest(service.get())), clients, open);
+    /** Starts four replicas with PBFT, probes and metrics in this process. */
+    ClusterFolder start(Supplier<ReplicatedService> service, int clients) throws IOException {
+        return start(service, folder -> folder.setVersions(Versions.newest(service.get())), clients);
     }
 
-    ClusterFolder start(
-            Supplier<ReplicatedService> service, Preparation preparation, int clients, Deque<AutoCloseable> open)
-            throws IOException {
+    ClusterFolder start(Supplier<ReplicatedService> service, Preparation preparation, int clients) throws IOException {
         Scratch scratch = Scratch.in(Files.createDirectories(directory), "figures-cluster", "");
         open.push(scratch);
         ClusterFolder folder = ClusterFolder.create(
@@ -100,26 +105,38 @@ record Turns(Path directory, int seconds, int rounds, int callers) {
         for (int id = 0; id < 4; id++) {
             ReplicaEndpoint endpoint =
                     ReplicaEndpoint.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            open.push(endpoint);
+            open.push(endpoint::close);
             StoreProvider store = endpoint.timed(FileStore.in(folder.storeDirectory(id)));
             Replica replica = folder.start(
                     id,
                     service.get(),
                     builder -> builder.listener(endpoint.listener()).storage(store));
-            open.push(replica);
+            open.push(replica::close);
             endpoint.watch(replica);
         }
         return folder;
     }
 
-    /** After a round of warm-up, prints both rates of each round, and the median of their ratios. */
-    void compare(String baseName, Caller base, String otherName, Caller other) throws Exception {
-        List<Double> ratios = new ArrayList<>();
+    /** Connects a client that is closed with its cluster. */
+    BftClient connect(ClusterFolder folder, int id) throws IOException {
+        BftClient client = folder.connect(id);
+        closeLater(client::close);
+        return client;
+    }
+
+    void closeLater(Closeable resource) {
+        open.push(resource);
+    }
+
+    /** After a round of warm-up, prints both rates of each round, and the ratio of their means. */
+    void compare(int callers, String baseName, Caller base, String otherName, Caller other) throws Exception {
+        List<Double> baseRates = new ArrayList<>();
+        List<Double> otherRates = new ArrayList<>();
         for (int round = 0; round <= rounds; round++) {
             // The JIT compiler favours the second turn, so the order alternates.
             boolean isBaseFirst = round % 2 == 0;
-            double first = rate(isBaseFirst ? base : other);
-            double second = rate(isBaseFirst ? other : base);
+            double first = rate(callers, isBaseFirst ? base : other);
+            double second = rate(callers, isBaseFirst ? other : base);
             double ofBase = isBaseFirst ? first : second;
             double ofOther = isBaseFirst ? second : first;
             System.out.printf(
@@ -132,21 +149,19 @@ record Turns(Path directory, int seconds, int rounds, int callers) {
                     ofOther,
                     ofOther / ofBase);
             if (round > 0) {
-                ratios.add(ofOther / ofBase);
+                baseRates.add(ofBase);
+                otherRates.add(ofOther);
             }
         }
-        Collections.sort(ratios);
         System.out.printf(
-                Locale.ROOT,
-                "%s / %s: median %.2f, from %.2f to %.2f%n",
+                "%s / %s with %d in flight: mean %s%n",
                 otherName,
                 baseName,
-                ratios.get(rounds / 2),
-                ratios.get(0),
-                ratios.get(rounds - 1));
+                callers,
+                Ratio.of(otherRates, baseRates, rate -> rate).show(2));
     }
 
-    private double rate(Caller caller) throws Exception {
+    private double rate(int callers, Caller caller) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(callers);
         try {
             long start = System.nanoTime();
@@ -167,5 +182,12 @@ record Turns(Path directory, int seconds, int rounds, int callers) {
     /** Free addresses on the loopback interface. */
     static List<String> addresses(int count) {
         return FreePorts.find(count).stream().map(port -> "127.0.0.1:" + port).toList();
+    }
+
+    @Override
+    public void close() throws IOException {
+        while (!open.isEmpty()) {
+            open.pop().close();
+        }
     }
 }

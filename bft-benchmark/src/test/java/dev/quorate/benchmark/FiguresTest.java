@@ -21,13 +21,13 @@ class FiguresTest {
 
     @ParameterizedTest
     @ValueSource(classes = {GatewayFigures.class, FirmFigures.class, SignerFigures.class})
-    void aComparisonEndsWithItsMedian(Class<?> program) throws Exception {
+    void aComparisonEndsWithItsRatio(Class<?> program) throws Exception {
         Process run = Programs.java(program, List.of("-Dtimers=10000"), directory.toString(), "1", "1")
                 .redirectErrorStream(true)
                 .start();
         String printed = new String(run.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
         assertThat(run.waitFor()).as(printed).isZero();
-        assertThat(printed).containsPattern("median [0-9.]*[1-9]");
+        assertThat(printed).containsPattern("mean [0-9.]*[1-9]");
     }
 }

@@ -10,14 +10,14 @@ import org.openjdk.jmh.util.ListStatistics;
  *
  * @param error half the width of the 95 % confidence interval; not a number with fewer than three rounds
  */
-record Ratio(double value, double error) {
+public record Ratio(double value, double error) {
     /** Neighbouring rounds are correlated, for example by a checkpoint, so they are pooled (the method of batch means). */
     private static final int BATCHES = 10;
 
     private static final double CONFIDENCE = 0.95;
 
     /** The error comes from paired residuals, so noise that scales both sides of a round cancels out. */
-    static <T> Ratio of(List<T> ours, List<T> theirs, ToDoubleFunction<T> figure) {
+    public static <T> Ratio of(List<T> ours, List<T> theirs, ToDoubleFunction<T> figure) {
         double divisor = sum(theirs, figure);
         double value = sum(ours, figure) / divisor;
         int batches = Math.min(BATCHES, ours.size());
@@ -34,7 +34,7 @@ record Ratio(double value, double error) {
         return rounds.stream().mapToDouble(figure).sum();
     }
 
-    String show(int decimals) {
+    public String show(int decimals) {
         String number = "%." + decimals + "f";
         return String.format(Locale.ROOT, number, value) + " +- "
                 + (Double.isNaN(error) ? "?" : String.format(Locale.ROOT, number, error));
