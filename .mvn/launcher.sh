@@ -56,9 +56,12 @@ is_packaged() {
     [ "$root/$name" != "$module" ] || packaged="$jar"
     is_current "$packaged" "$name" || return 1
     for folder in "${libraries[@]}"; do
-      [ -d "$folder" ] || return 1
       [ ! -f "$folder/$file" ] || cmp -s "$packaged" "$folder/$file" || return 1
     done
+  done
+  # Maven leaves the copies of an earlier version in place.
+  for folder in "${libraries[@]}"; do
+    [ -d "$folder" ] && [ -z "$(find "$folder" -name 'bft-*.jar' ! -name "*-$version.jar")" ] || return 1
   done
 }
 

@@ -48,6 +48,14 @@ class LauncherTest {
     }
 
     @Test
+    void aJarOfAnotherVersionIsNotUsed() throws Exception {
+        packaged(SIMULATE);
+        write("testing/bft-simulated-app/target/lib/bft-objects-0.jar", "");
+
+        assertThat(run(SIMULATE, "--help")).contains(BUILDS);
+    }
+
+    @Test
     void serversGetTheOptimisingCompiler() throws Exception {
         packaged(KV);
 
