@@ -80,7 +80,10 @@ public final class FileStore implements ReplicaStore {
         return owner -> open(disk, owner, settings, Engines.ROCKSDB_IF_AVAILABLE);
     }
 
-    /** Returns whether {@link #in(Path)} keeps a new map on disk: this program has {@code bft-state-rocksdb}, and has not turned it off. */
+    /**
+     * Returns whether {@link #in(Path)} keeps a new map on disk: this program has {@code bft-state-rocksdb}, and has not turned it
+     * off. For internal use only.
+     */
     public static boolean keepsMapsOnDisk() {
         try {
             return Engines.findRocksDb().isPresent();

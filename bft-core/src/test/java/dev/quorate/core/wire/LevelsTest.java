@@ -26,9 +26,11 @@ import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Credit;
 import dev.quorate.core.message.FetchCommitted;
+import dev.quorate.core.message.Obstacle;
 import dev.quorate.core.message.Origin;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Prepare;
+import dev.quorate.core.message.Read;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
@@ -258,6 +260,11 @@ class LevelsTest {
                         + new Reservation(WireFixture.REQUEST_ID, 9, true)
                                 .encode()
                                 .toHex(),
+                "first local read: " + Read.FIRST_LOCAL,
+                "obstacles: "
+                        + Stream.of(Obstacle.values())
+                                .map(each -> each + "=" + each.code())
+                                .toList(),
                 "credit: " + Credit.FIRST.encode().toHex(),
                 "position of a probe: "
                         + FetchCommitted.probe(WireFixture.replica(2), 1)

@@ -72,8 +72,8 @@ import picocli.CommandLine;
  * request signed by its prehash, and, except in those of {@code 406e7bef}, the refusal of a newer client's call. Before the two sessions,
  * the clusters of {@code 406e7bef} moved replica 1 and client 1 to external keys, whose secrets are in the files {@code *.ssh}.
  *
- * <p>In a sample of level 7, requests have deadlines. In {@code level-7-pbft}, all replicas have external keys, and the log holds a view
- * change whose proposals and PREPAREs share signatures.
+ * <p>A sample of level 7 runs the same service, but had only the two sessions, whose requests have deadlines. In {@code level-7-pbft},
+ * all replicas have external keys, and the log holds a view change whose proposals and PREPAREs share signatures.
  */
 @Tag("long")
 class ClusterSamplesTest {

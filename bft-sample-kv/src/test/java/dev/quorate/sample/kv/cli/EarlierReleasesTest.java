@@ -61,8 +61,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code 52317ae7} are at level 5, and those of {@code 406e7bef} at level 6. They rotated the key of replica 1 instead of restarting, and
  * were killed four batches after a checkpoint.
  *
- * <p>The clusters of {@code level-7} were idle before each of their last two writes, and then killed. So their logs hold TIME requests,
- * and in MinBFT the newest state keeps the result EXPIRED.
+ * <p>The clusters of {@code level-7} were not restarted. They were idle before each of their last two writes, and then killed. So
+ * their logs hold TIME requests, and in MinBFT the newest state keeps the result EXPIRED.
  */
 class EarlierReleasesTest {
     /** Entries that take two steps of a migration. */
@@ -158,7 +158,9 @@ class EarlierReleasesTest {
                 "84570080-pbft",
                 "84570080-minbft",
                 "406e7bef-pbft",
-                "406e7bef-minbft"
+                "406e7bef-minbft",
+                "level-7-pbft",
+                "level-7-minbft"
             })
     @FirstCasesInGate
     void theLevelIsRaisedRightAfterTheUpgrade(String release) throws Exception {

@@ -65,6 +65,7 @@ class RollingUpgradeTest {
                 requireUpgraded(id + 1);
             }
             requireEverywhere("quorate_level " + PREVIOUS_LEVEL + ".0");
+            requireEverywhere("quorate_map_entries [1-9].*"); // Otherwise the rollback would have no map to read.
 
             killAll();
             startAll(n, id -> id < 2 ? PREVIOUS : CURRENT); // No quorum can do without both of these.
@@ -155,9 +156,9 @@ class RollingUpgradeTest {
         }
     }
 
-    private void requireEverywhere(String metric) {
+    private void requireEverywhere(String pattern) {
         for (int id : replicas.keySet()) {
-            Patience.eventually().untilAsserted(() -> assertThat(metrics(id)).contains(metric));
+            Patience.eventually().untilAsserted(() -> assertThat(metrics(id)).anyMatch(line -> line.matches(pattern)));
         }
     }
 
