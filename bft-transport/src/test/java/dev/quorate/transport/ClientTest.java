@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -86,7 +87,7 @@ class ClientTest {
                     // These results open the congestion window for the other eight.
                     for (int i = 1; i <= 12; i++) {
                         RequestId request = new RequestId(question.client(), question.session(), i);
-                        admitUntilCall(patient, primary, 0);
+                        admitUntilCall(patient, primary, Map.of(0, primary, 1, backup));
                         reply(patient, primary, 0, request, Bytes.EMPTY);
                         reply(patient, backup, 1, request, Bytes.EMPTY);
                     }
@@ -95,7 +96,7 @@ class ClientTest {
                 try (TestPeer backup = TestPeer.accept(second)) {
                     backup.greet(patient.config(), 0);
                     for (int i = 0; i < 8; i++) {
-                        assertThat(admitUntilCall(patient, backup, 1)
+                        assertThat(admitUntilCall(patient, backup, Map.of(1, backup))
                                         .operation()
                                         .length())
                                 .isEqualTo(size);
@@ -113,11 +114,17 @@ class ClientTest {
         return question;
     }
 
-    /** The replica grants all reservations, and returns the next call. */
-    private static Request admitUntilCall(ClusterKeys keys, TestPeer replica, int id) throws IOException {
+    /**
+     * Returns the next call that a replica gets. All of {@code answering} answer the questions before it, because a client that was slow
+     * to use its session asks for it again, and needs a quorum.
+     */
+    private static Request admitUntilCall(ClusterKeys keys, TestPeer replica, Map<Integer, TestPeer> answering)
+            throws IOException {
         Request request = receive(keys, replica);
         while (request.id().isQuestion()) {
-            answer(keys, replica, id, request.id());
+            for (Map.Entry<Integer, TestPeer> each : answering.entrySet()) {
+                answer(keys, each.getValue(), each.getKey(), request.id());
+            }
             request = receive(keys, replica);
         }
         return request;
