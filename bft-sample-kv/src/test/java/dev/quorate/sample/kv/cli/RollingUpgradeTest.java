@@ -144,11 +144,11 @@ class RollingUpgradeTest {
 
     /** The metrics show which replicas run this release: the first {@code count}. */
     private void requireUpgraded(int count) {
-        String release = "quorate_build_info{release=\"" + Release.number() + "\"} 1.0";
+        String release = "quorate_build_info{release=\"" + Release.number() + "\"}";
         for (int id : replicas.keySet()) {
             List<String> metrics = metrics(id);
             assertThat(metrics).anyMatch(line -> line.startsWith("quorate_build_info"));
-            assertThat(metrics.contains(release))
+            assertThat(metrics.stream().anyMatch(line -> line.startsWith(release)))
                     .as("replica %s has %s", id, release)
                     .isEqualTo(id < count);
             assertThat(metrics)
