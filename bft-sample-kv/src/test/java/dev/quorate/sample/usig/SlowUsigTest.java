@@ -134,9 +134,11 @@ class SlowUsigTest {
         open(DELAY_MILLIS);
         add(2);
         cluster.awaitCaughtUp();
-        // Each replica needs one UI for each batch. The wait spans several idle statuses and view timeouts.
-        cluster.await("the last votes", () -> uis().stream().allMatch(calls -> calls >= 2));
-        Patience.eventually().during(Duration.ofSeconds(5)).until(() -> uis().equals(List.of(2, 2, 2)));
+        // Each replica needs one UI for each batch: the new cluster's first TIME request, and the two calls.
+        // The wait spans several idle statuses and view timeouts.
+        cluster.await("the last votes", () -> uis().stream().allMatch(calls -> calls >= 3));
+        Patience.eventually().during(Duration.ofSeconds(5)).until(() -> uis().equals(List.of(3, 3, 3)));
+        assertThat(cluster.replica(0).status().executed().value()).isEqualTo(3);
         assertThat(viewChanges).isEmpty();
     }
 
@@ -185,7 +187,7 @@ class SlowUsigTest {
         brake(0).block();
         long start = System.nanoTime();
         add(1);
-        report("replacing a primary whose USIG hangs", start, mostUis() - 2);
+        report("replacing a primary whose USIG hangs", start, mostUis() - 3);
         assertThat(cluster.primary()).isEqualTo(1);
         brake(0).release();
         cluster.kill(2);
