@@ -211,6 +211,10 @@ class RecoveryBordersTest {
                 var unused = Notebook.call(cluster.client(2), "draw");
                 awaitExecuted(cluster, Math.min(16, at));
             }
+            // Replica 1 will miss the recovery. From an earlier state, it would replay its draws with the corrected
+            // code, and halt.
+            Path state = cluster.folder().storeDirectory(1).resolve("snapshot-0000000000000000016");
+            cluster.await("replica 1 to store its last state", () -> Files.exists(state));
             cluster.killAll();
             Path backup = backUp();
             Path saved = directory.resolve("saved");
