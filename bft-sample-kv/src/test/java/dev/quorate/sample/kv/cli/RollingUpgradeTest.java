@@ -1,23 +1,19 @@
 package dev.quorate.sample.kv.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Versions;
 import dev.quorate.core.runtime.Release;
+import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.Proxy;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +37,6 @@ class RollingUpgradeTest {
     private static final String PREVIOUS = System.getProperty("kv.test.previous");
     private static final String CURRENT = System.getProperty("java.class.path");
     private static final int PREVIOUS_LEVEL = 6;
-    private static final Pattern ENDPOINT = Pattern.compile("probes and metrics are at (\\S+/)");
     private static final int WRITERS = 2;
     private static final int WRITES_BETWEEN = 50;
 
@@ -146,8 +141,7 @@ class RollingUpgradeTest {
     private void requireUpgraded(int count) {
         String release = "quorate_build_info{release=\"" + Release.number() + "\"}";
         for (int id : replicas.keySet()) {
-            List<String> metrics = metrics(id);
-            assertThat(metrics).anyMatch(line -> line.startsWith("quorate_build_info"));
+            List<String> metrics = awaitMetric(id, "quorate_build_info.*");
             assertThat(metrics.stream().anyMatch(line -> line.startsWith(release)))
                     .as("replica %s has %s", id, release)
                     .isEqualTo(id < count);
@@ -157,28 +151,19 @@ class RollingUpgradeTest {
     }
 
     private void requireEverywhere(String pattern) {
-        for (int id : replicas.keySet()) {
-            Patience.eventually().untilAsserted(() -> assertThat(metrics(id)).anyMatch(line -> line.matches(pattern)));
-        }
+        replicas.keySet().forEach(id -> awaitMetric(id, pattern));
     }
 
-    /** Waits for a replica that is still starting, since its log then ends with the address of its predecessor. */
-    private List<String> metrics(int id) {
-        return Patience.eventually().ignoreExceptions().until(() -> scrape(id), lines -> !lines.isEmpty());
-    }
-
-    private List<String> scrape(int id) throws IOException {
-        String endpoint = ENDPOINT.matcher(Files.readString(log("replica-" + id)))
-                .results()
-                .reduce((earlier, later) -> later)
-                .orElseThrow()
-                .group(1);
-        try (InputStream in = URI.create(endpoint + "metrics")
-                .toURL()
-                .openConnection(Proxy.NO_PROXY)
-                .getInputStream()) {
-            return new String(in.readAllBytes(), UTF_8).lines().toList();
-        }
+    /** Returns all metrics. Requests fail while a replica starts, since its log then ends with the address of its predecessor. */
+    private List<String> awaitMetric(int id, String pattern) {
+        return Patience.eventually()
+                .alias("replica " + id + " shows " + pattern)
+                .ignoreExceptions()
+                .until(
+                        () -> ReplicaProcess.get("metrics", Files.readString(log("replica-" + id)))
+                                .lines()
+                                .toList(),
+                        metrics -> metrics.stream().anyMatch(line -> line.matches(pattern)));
     }
 
     private void awaitMayStop(int id) {

@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -175,12 +174,21 @@ public final class ReplicaProcess {
 
     /** The answer of one of its probes, or of {@code metrics}, whatever its HTTP status. */
     public String get(String path) throws IOException {
-        Matcher endpoint = ENDPOINT.matcher(output());
-        if (!isAlive() || !endpoint.find()) {
-            throw new IOException(id + " is not answering probes");
+        if (!isAlive()) {
+            throw new IOException(id + " is not running");
         }
+        return get(path, output());
+    }
+
+    /** Asks the replica that has printed {@code output}. If it holds several starts, the last one counts. */
+    public static String get(String path, String output) throws IOException {
+        String endpoint = ENDPOINT.matcher(output)
+                .results()
+                .reduce((earlier, later) -> later)
+                .orElseThrow(() -> new IOException("the replica is not answering probes"))
+                .group(1);
         HttpURLConnection http =
-                (HttpURLConnection) URI.create(endpoint.group(1) + path).toURL().openConnection(Proxy.NO_PROXY);
+                (HttpURLConnection) URI.create(endpoint + path).toURL().openConnection(Proxy.NO_PROXY);
         http.setConnectTimeout(ANSWER_MILLIS);
         http.setReadTimeout(ANSWER_MILLIS);
         try (InputStream in = http.getResponseCode() == HttpURLConnection.HTTP_UNAVAILABLE
