@@ -35,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -336,6 +337,7 @@ class ClusterSamplesTest {
         } else {
             service = level5().contains(sample) ? Parcels::service : Reminders::service;
         }
+        List<String> withExternalKeys = new ArrayList<>();
         try (InputStream resource = getClass().getResourceAsStream("/clusters/" + sample + ".zip");
                 ZipInputStream in = new ZipInputStream(resource)) {
             for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
@@ -343,16 +345,17 @@ class ClusterSamplesTest {
                 Files.createDirectories(file.getParent());
                 Files.copy(in, file);
                 Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+                if (entry.getName().endsWith(".ssh")) {
+                    withExternalKeys.add(entry.getName().replace(".ssh", ""));
+                }
             }
         }
-        if (sample.startsWith("406e7bef")) {
-            startAgentFor("replica-1", "client-1");
-        } else if (sample.equals("level-7-pbft")) {
-            startAgentFor("replica-0", "replica-1", "replica-2", "replica-3");
+        if (!withExternalKeys.isEmpty()) {
+            startAgentFor(withExternalKeys);
         }
     }
 
-    private void startAgentFor(String... members) throws IOException {
+    private void startAgentFor(List<String> members) throws IOException {
         SshAgent started = SshAgent.start(directory.resolve("agent"));
         agent = Optional.of(started);
         for (String member : members) {
