@@ -33,7 +33,7 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** Compares two ways to call a service: 64 threads call in one way, then in the other, again and again. Closing it stops the clusters. */
+/** Compares two ways to call a service: many threads call in one way, then in the other, again and again. Closing it stops the clusters. */
 final class Turns implements AutoCloseable {
     static final int CALLERS = 64;
 
@@ -98,20 +98,20 @@ final class Turns implements AutoCloseable {
 
     ClusterFolder start(Supplier<ReplicatedService> service, Preparation preparation, int clients) throws IOException {
         Scratch scratch = Scratch.in(Files.createDirectories(directory), "figures-cluster", "");
-        open.push(scratch);
+        closeLater(scratch);
         ClusterFolder folder = ClusterFolder.create(
                 scratch.path(), ClusterFolder.Choices.of(Protocol.PBFT), addresses(4), clients, Versions.FIRST);
         preparation.applyTo(folder);
         for (int id = 0; id < 4; id++) {
             ReplicaEndpoint endpoint =
                     ReplicaEndpoint.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            open.push(endpoint::close);
+            closeLater(endpoint::close);
             StoreProvider store = endpoint.timed(FileStore.in(folder.storeDirectory(id)));
             Replica replica = folder.start(
                     id,
                     service.get(),
                     builder -> builder.listener(endpoint.listener()).storage(store));
-            open.push(replica::close);
+            closeLater(replica::close);
             endpoint.watch(replica);
         }
         return folder;
