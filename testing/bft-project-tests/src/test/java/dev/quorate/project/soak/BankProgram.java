@@ -1,5 +1,6 @@
 package dev.quorate.project.soak;
 
+import dev.quorate.core.MapService;
 import dev.quorate.gateway.GatewayCommand;
 import dev.quorate.operator.OperatorCommand;
 import java.io.IOException;
@@ -11,16 +12,17 @@ public final class BankProgram {
     private BankProgram() {}
 
     public static void main(String[] args) {
-        Thread probe = new Thread(BankProgram::answerProbes, "footprint");
+        MapService service = Books.service();
+        Thread probe = new Thread(() -> answerProbes(service), "footprint");
         probe.setDaemon(true);
         probe.start();
-        System.exit(OperatorCommand.execute("bank", Books::service, List.of(new GatewayCommand(Bank.class)), args));
+        System.exit(OperatorCommand.execute("bank", () -> service, List.of(new GatewayCommand(Bank.class)), args));
     }
 
-    private static void answerProbes() {
+    private static void answerProbes(MapService service) {
         try {
             while (System.in.read() >= 0) {
-                System.err.println(Footprints.ofThisProcess());
+                System.err.println(Footprints.ofThisProcess(service));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -41,7 +41,7 @@ final class Deployment implements AutoCloseable {
 
     private static final Pattern IS_PRIMARY = Pattern.compile("(?m)^quorate_primary(\\{.*})? 1");
 
-    /** Small and short, so that everything with a bound reaches it early in the run. */
+    /** Small and short, so that everything with a bound reaches it early in the run, and again soon after a state transfer. */
     private static final Limits LIMITS = Limits.defaults()
             .with(Limit.CHECKPOINT_INTERVAL, 32)
             .with(Limit.WINDOW, 128)

@@ -1,5 +1,7 @@
 package dev.quorate.project.soak;
 
+import dev.quorate.core.MapService;
+import dev.quorate.core.map.ChangeHistory;
 import dev.quorate.core.storage.DiskUse;
 import io.netty.util.internal.PlatformDependent;
 import java.io.File;
@@ -9,10 +11,11 @@ import java.lang.management.MemoryType;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.assertj.core.util.introspection.FieldSupport;
 
 /** What a member takes of its machine, and whether that grows. Only Linux tells. */
 final class Footprints {
@@ -24,30 +27,40 @@ final class Footprints {
     private static final String PREFIX = "footprint ";
 
     /** @param slack the growth that proves no leak */
-    private record Resource(String name, long slack, LongSupplier use) {}
+    private record Resource(String name, long slack, ToLongFunction<MapService> use) {}
 
     private static final List<Resource> RESOURCES = List.of(
-            new Resource("threads", 4, () -> new File("/proc/self/task").list().length),
-            new Resource("descriptors", 8, () -> new File("/proc/self/fd").list().length),
-            new Resource("heap in KiB", 4 << 10, () -> liveHeap() >> 10),
-            new Resource("direct memory in KiB", 8 << 10, () -> directMemory() >> 10),
-            new Resource("disk in KiB", 32 << 10, () -> disk() >> 10));
+            new Resource("threads", 4, service -> new File("/proc/self/task").list().length),
+            new Resource("descriptors", 8, service -> new File("/proc/self/fd").list().length),
+            new Resource(
+                    "heap in KiB",
+                    4 << 10,
+                    service -> liveHeapBeside(service.serviceMap().history()) >> 10),
+            new Resource("direct memory in KiB", 8 << 10, service -> directMemory() >> 10),
+            new Resource("disk in KiB", 32 << 10, service -> disk() >> 10));
 
     private Footprints() {}
 
     /** A line for the log. */
-    static String ofThisProcess() {
+    static String ofThisProcess(MapService service) {
         return RESOURCES.stream()
-                .map(resource -> " " + resource.use().getAsLong())
+                .map(resource -> " " + resource.use().applyAsLong(service))
                 .collect(Collectors.joining("", PREFIX + ProcessHandle.current().pid(), ""));
     }
 
-    private static long liveHeap() {
+    /**
+     * Leaves out the change history, up to its bound. A state transfer empties it, and it takes minutes to fill again. That would look
+     * like a leak, or hide one. Its weight only approximates its heap, which the slack allows for.
+     */
+    private static long liveHeapBeside(ChangeHistory history) {
         System.gc();
-        return ManagementFactory.getMemoryPoolMXBeans().stream()
+        long live = ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> pool.getType() == MemoryType.HEAP)
                 .mapToLong(pool -> pool.getCollectionUsage().getUsed())
                 .sum();
+        // Read after the collection, so that a state transfer in between makes a peak, not a trough.
+        long changes = FieldSupport.extraction().fieldValue("bytes", Long.class, history);
+        return live - Math.min(changes, ChangeHistory.MAX_BYTES);
     }
 
     private static long directMemory() {

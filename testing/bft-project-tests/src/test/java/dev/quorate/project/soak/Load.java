@@ -9,6 +9,7 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.map.ChangeHistory;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.objects.EntryProof;
 import dev.quorate.objects.ObjectClient;
@@ -37,9 +38,6 @@ final class Load implements AutoCloseable {
 
     /** Well within {@code keyedCallSeconds}. */
     private static final Duration RETRY_FOR = Duration.ofMinutes(1);
-
-    /** A replica keeps this much of the recent changes, for watchers. */
-    private static final int RECENT_CHANGES_BYTES = 17 << 20;
 
     private final Deployment cluster;
     private final Observations observations;
@@ -72,8 +70,8 @@ final class Load implements AutoCloseable {
     }
 
     void start() throws InterruptedException {
-        // Otherwise these changes would take minutes to reach their bound, and look like a leak.
-        for (int i = 0; i < RECENT_CHANGES_BYTES / Books.SCAN_BYTES; i++) {
+        // Overfills the change history, so that even a short run shows whether it keeps its bound.
+        for (int i = 0; i < (ChangeHistory.MAX_BYTES + (1 << 20)) / Books.SCAN_BYTES; i++) {
             String id = "filler-" + i;
             observations.attempt(
                     () -> observations.write(id, () -> bank.file(id, "", 0).line()));
