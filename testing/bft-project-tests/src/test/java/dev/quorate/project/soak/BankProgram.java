@@ -1,6 +1,7 @@
 package dev.quorate.project.soak;
 
 import dev.quorate.core.MapService;
+import dev.quorate.core.map.ChangeHistory;
 import dev.quorate.gateway.GatewayCommand;
 import dev.quorate.operator.OperatorCommand;
 import java.io.IOException;
@@ -13,16 +14,16 @@ public final class BankProgram {
 
     public static void main(String[] args) {
         MapService service = Books.service();
-        Thread probe = new Thread(() -> answerProbes(service), "footprint");
+        Thread probe = new Thread(() -> answerProbes(service.serviceMap().history()), "footprint");
         probe.setDaemon(true);
         probe.start();
         System.exit(OperatorCommand.execute("bank", () -> service, List.of(new GatewayCommand(Bank.class)), args));
     }
 
-    private static void answerProbes(MapService service) {
+    private static void answerProbes(ChangeHistory history) {
         try {
             while (System.in.read() >= 0) {
-                System.err.println(Footprints.ofThisProcess(service));
+                System.err.println(Footprints.ofThisProcess(history));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -1,6 +1,5 @@
 package dev.quorate.project.soak;
 
-import dev.quorate.core.MapService;
 import dev.quorate.core.map.ChangeHistory;
 import dev.quorate.core.storage.DiskUse;
 import io.netty.util.internal.PlatformDependent;
@@ -27,30 +26,27 @@ final class Footprints {
     private static final String PREFIX = "footprint ";
 
     /** @param slack the growth that proves no leak */
-    private record Resource(String name, long slack, ToLongFunction<MapService> use) {}
+    private record Resource(String name, long slack, ToLongFunction<ChangeHistory> use) {}
 
     private static final List<Resource> RESOURCES = List.of(
-            new Resource("threads", 4, service -> new File("/proc/self/task").list().length),
-            new Resource("descriptors", 8, service -> new File("/proc/self/fd").list().length),
-            new Resource(
-                    "heap in KiB",
-                    4 << 10,
-                    service -> liveHeapBeside(service.serviceMap().history()) >> 10),
-            new Resource("direct memory in KiB", 8 << 10, service -> directMemory() >> 10),
-            new Resource("disk in KiB", 32 << 10, service -> disk() >> 10));
+            new Resource("threads", 4, history -> new File("/proc/self/task").list().length),
+            new Resource("descriptors", 8, history -> new File("/proc/self/fd").list().length),
+            new Resource("heap in KiB", 4 << 10, history -> liveHeapBeside(history) >> 10),
+            new Resource("direct memory in KiB", 8 << 10, history -> directMemory() >> 10),
+            new Resource("disk in KiB", 32 << 10, history -> disk() >> 10));
 
     private Footprints() {}
 
     /** A line for the log. */
-    static String ofThisProcess(MapService service) {
+    static String ofThisProcess(ChangeHistory history) {
         return RESOURCES.stream()
-                .map(resource -> " " + resource.use().applyAsLong(service))
+                .map(resource -> " " + resource.use().applyAsLong(history))
                 .collect(Collectors.joining("", PREFIX + ProcessHandle.current().pid(), ""));
     }
 
     /**
      * Leaves out the change history, up to its bound. A state transfer empties it, and it takes minutes to fill again. That would look
-     * like a leak, or hide one. Its weight only approximates its heap, which the slack allows for.
+     * like a leak, or hide one. The history's weight only approximates its size on the heap. The slack covers the difference.
      */
     private static long liveHeapBeside(ChangeHistory history) {
         System.gc();
