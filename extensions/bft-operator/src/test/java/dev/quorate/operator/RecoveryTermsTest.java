@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
+import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Fingerprint;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
@@ -162,6 +163,11 @@ class RecoveryTermsTest {
         Path sent = second.resolve("epoch-0-admin-1.decision");
         Notebook.run(1, "recover", second, backup());
         String whole = Files.readString(sent, ISO_8859_1);
+        // With a client's key, "sign" would first wait for the stopped replica each time.
+        ClusterFolder own = new ClusterFolder(folder());
+        for (var client : own.config().clients()) {
+            Files.delete(own.clientKey(client.id().value()));
+        }
 
         for (String altered :
                 List.of(whole + "\n", whole.substring(0, whole.length() - 40), whole.replace("\n", "\r\n"))) {
