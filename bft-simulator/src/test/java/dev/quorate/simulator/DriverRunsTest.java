@@ -48,6 +48,7 @@ final class DriverRunsTest {
     }
 
     @Test
+    @Tag("long")
     void callsWaitForTheBudgetsOfUsigs() {
         Seeds.of(only(MINBFT, Feature.USIG_BUDGETS)).reach(Situation.USIG_BUDGET_SPENT);
     }

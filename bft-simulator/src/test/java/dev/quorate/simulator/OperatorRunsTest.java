@@ -9,6 +9,7 @@ import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.network.LinkConditions;
 import dev.quorate.simulator.situation.Situation;
+import dev.quorate.testing.FirstCasesInGate;
 import java.util.EnumSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -24,6 +25,7 @@ final class OperatorRunsTest {
 
     @ParameterizedTest
     @CsvSource({"MINBFT, KEYED_CALL_REFUSED", "PBFT, RESULTS_GIVEN_UP"})
+    @FirstCasesInGate
     void aClusterRecovers(Protocol protocol, Situation situation) {
         Seeds.of(Seeds.only(protocol, Feature.MAP, Feature.OPERATORS)).reach(situation);
     }

@@ -108,6 +108,7 @@ final class RegressionRunsTest {
 
     /** All replicas crash as the last client gets its result. They are level at once, but have yet to execute that request again. */
     @Test
+    @Tag("long")
     void aRunMayEndJustAfterAllHaveRestarted() {
         Simulation simulation = only(PBFT).reduced(Reduction.NONE.withClients(1).withOperations(3));
         long seed = watched(simulation)
@@ -205,6 +206,7 @@ final class RegressionRunsTest {
 
     /** The replicas have changed to MinBFT, so their counters are in use. The operator must not just wait for these. */
     @Test
+    @Tag("long")
     void anOperatorThatMissesEveryHandoverAsksAgain() {
         ClientId operator = new ClientId(1);
         watched(only(PBFT))

@@ -68,6 +68,7 @@ final class MainTest {
     }
 
     @Test
+    @Tag("long")
     void aCampaignEndsWhenItsTimeIsUp() {
         simulate("campaign", "--minutes", "1e-12", "--jobs", "1");
 

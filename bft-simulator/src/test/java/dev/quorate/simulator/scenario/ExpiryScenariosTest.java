@@ -22,11 +22,11 @@ import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.crypto.Signer;
 import dev.quorate.simulator.network.LinkConditions;
-import dev.quorate.testing.FirstCasesInGate;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -80,8 +80,8 @@ class ExpiryScenariosTest {
 
     /** A deadline of 0 shows that the same load does no harm if it runs. */
     @ParameterizedTest
-    @FirstCasesInGate
     @CsvSource({"PBFT, 0", "PBFT, 1", "MINBFT, 0", "MINBFT, 1"})
+    @Tag("long")
     void aStreamOfExpiredCallsDoesNotHoldUpTimersAndSoUnseatThePrimary(Protocol protocol, long deadline)
             throws InvalidKeyException {
         scenario = cluster(protocol)

@@ -104,7 +104,8 @@ class LatePaymentsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"6, true, 2", "7, true, 1", "7, false, 1"})
+    @FirstCasesInGate
+    @CsvSource({"7, true, 1", "7, false, 1", "6, true, 2"})
     void aFaultyPrimaryOfAnIdleClusterCannotAgeAnOutcomeBeforeThePromptRetry(
             int level, boolean hasOldSession, String payments) {
         start(Scenario.minbft(3).played(0), level);

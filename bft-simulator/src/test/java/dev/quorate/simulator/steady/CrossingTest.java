@@ -49,6 +49,7 @@ final class CrossingTest {
 
     /** Small calls need no turn, so there is nothing to ration. */
     @Test
+    @Tag("long")
     void aRowMissesItsGoalIfAPartHasNotActed() {
         Row row = measure("rations,keeps-asking@small-calls", setting(Protocol.MINBFT, 1, 1, 1));
 

@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,6 +131,7 @@ class MonitoringFilesTest {
     }
 
     @Test
+    @Tag("long")
     void theAlertsPassTheirTests() throws IOException, InterruptedException {
         promtool("test", "rules", Sources.ROOT.resolve(ALERT_TESTS).toString());
     }
