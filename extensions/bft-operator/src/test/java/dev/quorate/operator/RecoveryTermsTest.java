@@ -158,6 +158,16 @@ class RecoveryTermsTest {
     }
 
     @Test
+    @Tag("long")
+    void aDecisionIsSignedThoughNoReplicaAnswers() throws Exception {
+        Path second = stoppedWithTwoParties();
+        Notebook.run(1, "recover", second, backup());
+
+        assertThat(Notebook.run(0, "sign", folder(), second.resolve("epoch-0-admin-1.decision")))
+                .contains("too few replicas have answered", "has 2 of the 2 signatures");
+    }
+
+    @Test
     void aDecisionThatWasAlteredOnItsWayIsNamed() throws Exception {
         Path second = stoppedWithTwoParties();
         Path sent = second.resolve("epoch-0-admin-1.decision");

@@ -131,6 +131,11 @@ class MonitoringFilesTest {
     }
 
     @Test
+    void theAlertsAreValid() throws IOException, InterruptedException {
+        promtool("check", "rules", Sources.ROOT.resolve(ALERTS).toString());
+    }
+
+    @Test
     @Tag("long")
     void theAlertsPassTheirTests() throws IOException, InterruptedException {
         promtool("test", "rules", Sources.ROOT.resolve(ALERT_TESTS).toString());
