@@ -33,7 +33,6 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,12 +130,6 @@ class MonitoringFilesTest {
     }
 
     @Test
-    void theAlertsAreValid() throws IOException, InterruptedException {
-        promtool("check", "rules", Sources.ROOT.resolve(ALERTS).toString());
-    }
-
-    @Test
-    @Tag("long")
     void theAlertsPassTheirTests() throws IOException, InterruptedException {
         promtool("test", "rules", Sources.ROOT.resolve(ALERT_TESTS).toString());
     }
