@@ -16,7 +16,7 @@
     <!-- Java's options for the tests. From Java 24 on, protobuf needs the last one; java.options makes earlier versions ignore it. -->
     <argLine>@java.options --sun-misc-unsafe-memory-access=allow</argLine>
     <skipTests>false</skipTests>
-    <quorate.version>1.0.0</quorate.version>
+    <quorate.version>2.0.0-SNAPSHOT</quorate.version>
     <logback.version>1.6.10</logback.version>
   </properties>
 

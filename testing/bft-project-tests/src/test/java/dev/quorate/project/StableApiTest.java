@@ -52,8 +52,8 @@ class StableApiTest {
     void noStableSignatureDisappears() {
         assertNone(
                 Signatures.lost(listed("stable.txt"), CURRENT),
-                "Programs may use these signatures, which are gone or have changed. Restore them, deprecated if need be,"
-                        + " and add the new form beside them");
+                "Programs may use these signatures, which are gone or have changed. If users gain by that, put the"
+                        + " upgrade step into CHANGELOG.md, and remove these lines from stable.txt");
     }
 
     @Test
@@ -62,7 +62,8 @@ class StableApiTest {
         promised.addAll(listed("hooks.txt"));
         assertNone(
                 Signatures.newlyAbstract(promised, CURRENT),
-                "Programs that implement these types would no longer compile. Give these methods a default body");
+                "Programs that implement these types would no longer compile. Give these methods a default body, or"
+                        + " put the upgrade step into CHANGELOG.md and add them to stable.txt");
     }
 
     @Test
