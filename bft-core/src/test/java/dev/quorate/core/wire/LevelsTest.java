@@ -358,7 +358,8 @@ class LevelsTest {
                     .recoveries(new Recoveries(2, new TreeMap<>()).with(3, AT))
                     .build();
             ClusterConfig seventh = first.withVersions(new Versions(7, 0));
-            for (ClusterConfig config : List.of(first, second, third, fourth, named, fifth, sixth, seventh)) {
+            ClusterConfig eighth = first.withVersions(new Versions(8, 0));
+            for (ClusterConfig config : List.of(first, second, third, fourth, named, fifth, sixth, seventh, eighth)) {
                 String settings = config.toYaml().replaceAll("#.*", "").replaceAll("\\s+\n", "\n");
                 facts.add("configuration of " + protocol + " at level "
                         + config.versions().level() + (config.equals(named) ? " with a name" : "") + ": fingerprint "

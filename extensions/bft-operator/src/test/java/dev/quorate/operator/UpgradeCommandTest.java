@@ -40,7 +40,10 @@ class UpgradeCommandTest {
             assertThat(terminal.expect(0, "upgrade", "level", dir, "5")).contains("the level is 5 instead of 4");
             assertThat(terminal.expect(0, "upgrade", "level", dir, "6")).contains("the level is 6 instead of 5");
             assertThat(terminal.expect(0, "upgrade", "level", dir, "7")).contains("the level is 7 instead of 6");
-            assertThat(terminal.expect(2, "upgrade", "level", dir, "8")).contains("the newest of this release");
+            assertThat(terminal.expect(0, "status", dir)).contains("a raise is due", "upgrade level " + dir + " 8");
+            assertThat(terminal.expect(0, "upgrade", "level", dir, "8")).contains("the level is 8 instead of 7");
+            assertThat(terminal.expect(0, "status", dir)).doesNotContain("raise");
+            assertThat(terminal.expect(2, "upgrade", "level", dir, "9")).contains("the newest of this release");
 
             for (int number = 0; number < 3; number++) {
                 // Without a quorum that can run it, not even force helps.
@@ -51,13 +54,13 @@ class UpgradeCommandTest {
                 cluster.awaitCaughtUp();
             }
             assertThat(terminal.expect(1, "upgrade", "service", dir, "1"))
-                    .contains("replica 3 runs up to level 7 and service version 0");
+                    .contains("replica 3 runs up to level 8 and service version 0");
             cluster.stop(3);
             cluster.start(3, new Newer());
             cluster.awaitCaughtUp();
 
             terminal.expect(0, "upgrade", "service", dir, "1");
-            assertThat(terminal.expect(0, "upgrade", dir)).contains("level 7, service version 1");
+            assertThat(terminal.expect(0, "upgrade", dir)).contains("level 8, service version 1");
         }
     }
 }

@@ -1,5 +1,7 @@
 package dev.quorate.operator.status;
 
+import dev.quorate.core.Versions;
+import dev.quorate.operator.cli.Program;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
@@ -104,6 +106,7 @@ public final class StatusCommand implements Callable<Integer> {
         if (health.isAvailable()) {
             budgetHint(config, answers).ifPresent(out::println);
         }
+        raiseHint(config).ifPresent(out::println);
         long voting = answers.values().stream()
                 .filter(status -> status.rejoining().isEmpty())
                 .count();
@@ -112,6 +115,16 @@ public final class StatusCommand implements Callable<Integer> {
                 + " are needed to go on");
         out.println(health);
         return isGoodEnough(health) ? 0 : CliException.FAILURE;
+    }
+
+    /** Corrections that change results wait for a level, so a lower one keeps known faults. */
+    private Optional<String> raiseHint(ClusterConfig config) {
+        int level = config.versions().level();
+        return level < Versions.newestLevel()
+                ? Optional.of("a raise is due, because level " + level + " lacks corrections of level "
+                        + Versions.newestLevel() + ". Once all replicas run this release, run: "
+                        + Program.of(spec).startedAs() + " upgrade level " + Text.quote(key.path()) + " " + (level + 1))
+                : Optional.empty();
     }
 
     /** A spent budget leaves the replicas ready, so nothing else here would explain why calls time out. */
