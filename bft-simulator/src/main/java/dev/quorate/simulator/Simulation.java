@@ -129,7 +129,7 @@ public final class Simulation {
     }
 
     /**
-     * Creates a simulation of your service, at its newest version and the newest feature level.
+     * Creates a simulation of your service, at its newest version, with a new cluster's feature level and call budget.
      *
      * @param services creates a service in its initial state whenever a replica starts; instances must share nothing
      * @param operations generates the clients' operations

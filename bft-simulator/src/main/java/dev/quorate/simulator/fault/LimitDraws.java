@@ -27,18 +27,34 @@ final class LimitDraws {
     }
 
     static void ofNewCluster(PlanBuilder plan) {
-        Limits deployed = Limits.defaults().ofNewCluster(plan.replicas.size(), plan.versions);
-        for (Limit limit : List.of(
+        asDeployed(
+                plan,
                 Limit.CHECKPOINT_INTERVAL,
                 Limit.WINDOW,
                 Limit.PIPELINE_DEPTH,
                 Limit.MAX_BATCH_REQUESTS,
                 Limit.MAX_BATCH_BYTES,
                 Limit.SESSIONS_PER_CLIENT,
-                Limit.REQUESTS_PER_SESSION)) {
+                Limit.REQUESTS_PER_SESSION);
+        patientClients(plan);
+    }
+
+    /** These limits decide the outcomes of calls, so a user's service must meet the same ones as in production. */
+    static void callRulesOfNewCluster(PlanBuilder plan) {
+        asDeployed(
+                plan,
+                Limit.MAX_CALL_READS,
+                Limit.MAX_CALL_READ_BYTES,
+                Limit.MAX_CALL_NODE_BYTES,
+                Limit.KEYED_CALL_MIB,
+                Limit.MAX_PAGE_ENTRIES);
+    }
+
+    private static void asDeployed(PlanBuilder plan, Limit... limits) {
+        Limits deployed = Limits.defaults().ofNewCluster(plan.replicas.size(), plan.versions);
+        for (Limit limit : limits) {
             plan.limit(limit, deployed.get(limit));
         }
-        patientClients(plan);
     }
 
     /** With so little room for batches, the large requests of faulty clients use it up. */

@@ -167,7 +167,7 @@ public record RunPlan(
 
     /** Whether calls exceed their budgets, so that results depend on all that is in the map. */
     public boolean hasTightBudgets() {
-        return limits.get(Limit.MAX_CALL_READS) > 0;
+        return has(Feature.CALL_BUDGETS);
     }
 
     /** Whether a faulty replica follows a strategy. Without slowdowns, such a run goes on under sustained load. */

@@ -35,6 +35,9 @@ public final class Swarm {
         int replicas = draw.replicas().orElse(size(draw.protocol(), features, seed.stream("swarm: size")));
         PlanBuilder plan = new PlanBuilder(features, draw.firstVersions(seed, features), draw.protocol(), replicas);
         LimitDraws.usual(plan, seed.stream("swarm: limits"));
+        if (draw.service() == Feature.Service.USERS) {
+            LimitDraws.callRulesOfNewCluster(plan);
+        }
         timing(plan, seed.stream("swarm: timing"));
         if (!plan.has(Feature.UNDISTURBED)) {
             faultPhase(plan, seed.stream("swarm: fault phase"));

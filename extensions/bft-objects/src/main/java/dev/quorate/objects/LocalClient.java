@@ -8,7 +8,6 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limit;
-import dev.quorate.core.Limits;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
@@ -20,7 +19,6 @@ import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateProof;
-import dev.quorate.core.Versions;
 import dev.quorate.core.backup.OpenedBackup;
 import dev.quorate.core.map.FailedAssertionException;
 import dev.quorate.core.receipt.Receipt;
@@ -70,22 +68,15 @@ public final class LocalClient implements BftClient {
         this.self = self;
     }
 
-    /** Creates client 0 of a service. The agreed time stays at 2030-01-01T00:00:00Z until {@link #advance} moves it. */
+    /**
+     * Creates client 0 of a service, with a new cluster's feature level and limits, including its call budget. The agreed time stays
+     * at 2030-01-01T00:00:00Z until {@link #advance} moves it.
+     */
     public static LocalClient of(ReplicatedService service) {
-        Limits limits = Limits.defaults();
-        for (Limit size : List.of(Limit.MAX_OPERATION_BYTES, Limit.MAX_RESULT_BYTES, Limit.MAX_PREDICTION_BYTES)) {
-            limits = limits.with(size, size.max());
-        }
-        for (Limit offAtFirst : List.of(Limit.MAX_PAGE_ENTRIES, Limit.KEYED_CALL_MIB)) {
-            limits = limits.with(offAtFirst, CallRules.newest().limits().get(offAtFirst));
-        }
-        return of(service, new CallRules(Versions.newestLevel(), limits));
+        return of(service, CallRules.newest());
     }
 
-    /**
-     * Creates client 0 of a service under a cluster's rules, such as {@link CallRules#newest}. Without rules, calls have no
-     * budget, and arguments and results may be as large as in any cluster.
-     */
+    /** Creates client 0 of a service under exactly these rules, such as {@linkplain CallRules#of those of your cluster}. */
     public static LocalClient of(ReplicatedService service, CallRules rules) {
         return new LocalClient(new LocalHost(service, rules, Optional.empty()), new ClientId(0), false);
     }

@@ -3,7 +3,6 @@ package dev.quorate.objects.guide;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.quorate.core.CallRules;
 import dev.quorate.objects.LocalClient;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.ObjectService;
@@ -21,8 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** What the guide to objects shows without a cluster. */
 class LedgerTest {
-    private final LocalClient client =
-            LocalClient.of(ObjectService.of(Accounts.class, Ledger::new), CallRules.newest());
+    private final LocalClient client = LocalClient.of(ObjectService.of(Accounts.class, Ledger::new));
     private final Accounts treasurer = ObjectClient.of(Accounts.class, client);
     private final Accounts clerk = ObjectClient.of(Accounts.class, client.as(1));
 

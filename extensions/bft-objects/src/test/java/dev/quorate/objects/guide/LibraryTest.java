@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
-import dev.quorate.core.CallRules;
+import dev.quorate.core.Limit;
 import dev.quorate.objects.LocalClient;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.ObjectService;
@@ -88,8 +88,7 @@ class LibraryTest {
             .mapToObj(id -> new Book(id, "author " + id % 2000, "title " + id))
             .toList();
 
-    private final LocalClient client =
-            LocalClient.of(ObjectService.of(Lending.class, Library::new), CallRules.newest());
+    private final LocalClient client = LocalClient.of(ObjectService.of(Lending.class, Library::new));
     private final Lending library = ObjectClient.of(Lending.class, client);
 
     private static void load(List<Book> books, BftClient client) {
@@ -111,18 +110,18 @@ class LibraryTest {
     }
 
     @Test
-    void onlyTheGivenRulesLimitTheSizeOfArguments() {
+    void aTestCanRaiseTheLimitOnTheSizeOfArguments() {
         List<Book> large = LongStream.range(0, 4)
                 .mapToObj(id -> new Book(id, "ann", "a".repeat(500_000)))
                 .toList();
-        Lending unlimited =
-                ObjectClient.of(Lending.class, LocalClient.of(ObjectService.of(Lending.class, Library::new)));
 
         assertThatThrownBy(() -> library.addAll(large))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("maxOperationBytes");
-        unlimited.addAll(large);
-        assertThat(unlimited.by("ann")).isEqualTo(large);
+        client.setLimit(Limit.MAX_OPERATION_BYTES, 4 << 20);
+        client.setLimit(Limit.MAX_RESULT_BYTES, 4 << 20);
+        library.addAll(large);
+        assertThat(library.by("ann")).isEqualTo(large);
     }
 
     @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.BftClient;
-import dev.quorate.core.CallRules;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
@@ -27,8 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class PaymentsTest {
     private static final Transfer FIFTY = new Transfer("bank", "ann", 50);
 
-    private final LocalClient client =
-            LocalClient.of(ObjectService.of(Accounts.class, Ledger::new), CallRules.newest());
+    private final LocalClient client = LocalClient.of(ObjectService.of(Accounts.class, Ledger::new));
     private final Accounts accounts = ObjectClient.of(Accounts.class, client);
 
     @Test

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
-import dev.quorate.core.CallRules;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.LocalClient;
 import dev.quorate.objects.ObjectClient;
@@ -45,7 +44,7 @@ class SideEffectsTest {
 
     @Test
     void anOrderExpiresOnceAndCannotBeFilledEvenBeforeThat() {
-        LocalClient client = LocalClient.of(ObjectService.of(Orders.class, OrderBook::new), CallRules.newest());
+        LocalClient client = LocalClient.of(ObjectService.of(Orders.class, OrderBook::new));
         Orders orders = ObjectClient.of(Orders.class, client);
         Order late = place(client, "a").join();
         assertThat(orders.fill(place(client, "b").join())).isTrue();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.Limit;
 import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.LocalClient;
@@ -78,6 +79,8 @@ final class Scene implements Waiter {
     static Scene quick(ToolboxRules rules) {
         ObjectService service = Toolbox.service(rules);
         LocalClient client = LocalClient.of(service);
+        client.setLimit(Limit.MAX_OPERATION_BYTES, Limit.MAX_OPERATION_BYTES.max());
+        client.setLimit(Limit.MAX_RESULT_BYTES, Limit.MAX_RESULT_BYTES.max());
         return new Scene(List.of(service), client::as, client::advance);
     }
 
