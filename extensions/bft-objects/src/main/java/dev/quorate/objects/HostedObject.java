@@ -50,6 +50,7 @@ final class HostedObject {
         this.signatures = Signature.of(type);
         signatures.forEach(signature -> Access.open(signature.method()));
         signatures.forEach(signature -> Messages.requireStackTraces(signature.method()));
+        OrderRules.requireOrderedResults(signatures);
         Object other = create();
         Object object = create();
         this.fields = new StateFields(object, other, StoredFields::isStored, Agreed.class);

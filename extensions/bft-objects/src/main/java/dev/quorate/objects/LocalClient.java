@@ -205,18 +205,6 @@ public final class LocalClient implements BftClient {
         waiting.complete(null);
     }
 
-    /**
-     * Returns a remark for each collection whose stored order of keys, unlike their natural order, has decided which entries a call
-     * got. Each remark is also logged once.
-     *
-     * @since 1.0
-     */
-    public List<String> remarks() {
-        synchronized (host) {
-            return List.copyOf(host.remarks.values());
-        }
-    }
-
     /** Executes an operation. If the service fails, its exception becomes the cause of the {@link InvocationException}. */
     @Override
     public CompletableFuture<byte[]> invoke(byte[] operation) {

@@ -11,7 +11,6 @@ import dev.quorate.core.backup.OpenedBackup;
 import dev.quorate.core.map.ServiceMap;
 import dev.quorate.core.timer.TimerSource;
 import dev.quorate.core.wrapper.ForwardingService;
-import dev.quorate.core.wrapper.ServiceWrapper;
 import dev.quorate.objects.journal.JournalEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.LoggerFactory;
 
 /** The service that {@link LocalClient}s share, with the values that replicas would agree on. Its monitor stands for the service's thread. */
 final class LocalHost {
@@ -30,9 +28,6 @@ final class LocalHost {
     final Optional<TimerSource> timers;
     final Optional<OpenedBackup> backup;
     final Map<ClientId, String> names = new TreeMap<>();
-
-    /** The first for each stored collection. */
-    final Map<String, String> remarks = new TreeMap<>();
 
     CallRules rules;
 
@@ -61,14 +56,6 @@ final class LocalHost {
                 .flatMap(file -> file.config().clients().stream())
                 .forEach(client -> client.name().ifPresent(name -> names.put(client.id(), name)));
         map().ifPresent(ServiceMap::markUnwrapped);
-        ServiceWrapper.find(service, ObjectService.class)
-                .ifPresent(own -> own.objects().tables().checkKeyOrders(this::remark));
-    }
-
-    private void remark(String collection, String remark) {
-        if (remarks.putIfAbsent(collection, remark) == null) {
-            LoggerFactory.getLogger(LocalClient.class).warn(remark);
-        }
     }
 
     private Optional<ServiceMap> map() {

@@ -11,20 +11,17 @@ import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.check.ServiceWords;
 import dev.quorate.simulator.determinism.ReplaySubject;
 import java.io.IOException;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 /**
  * Runs replicated objects in the simulator: whole clusters with crashes, partitions and Byzantine replicas, on virtual time.
@@ -159,7 +156,6 @@ public final class ObjectSimulation {
             return operation;
         };
         Set<String> succeeded = ConcurrentHashMap.newKeySet();
-        Map<String, String> keyOrders = new ConcurrentSkipListMap<>();
         Supplier<ReplicatedService> simulated = () -> {
             ObjectService service = objectService(services.get());
             // A replica attaches its store. Comparing once is enough: in the unreplicated service that repeats all
@@ -170,13 +166,12 @@ public final class ObjectSimulation {
                     () -> objectService(services.get()),
                     () -> ownStore.equals(service.serviceMap().store()));
             service.simulate(new SimulatedCalls(service, twin, workload), succeeded);
-            service.objects().tables().checkKeyOrders(keyOrders::putIfAbsent);
             return service;
         };
         return Simulation.of(simulated, counted)
                 .reads(operation -> isRead(objects, operation))
                 .replayedAs(new Replayed(services, workload))
-                .describedBy(new Calls(objects, workload.setUp.isPresent(), drawn, succeeded, keyOrders.values()));
+                .describedBy(new Calls(objects, workload.setUp.isPresent(), drawn, succeeded));
     }
 
     private static ObjectService objectService(ReplicatedService service) {
@@ -215,24 +210,18 @@ public final class ObjectSimulation {
     }
 
     /** Reports calls as they are written. */
-    private record Calls(
-            HostedObjects objects,
-            boolean hasSetUp,
-            Set<String> drawn,
-            Set<String> succeeded,
-            Collection<String> keyOrders)
+    private record Calls(HostedObjects objects, boolean hasSetUp, Set<String> drawn, Set<String> succeeded)
             implements ServiceWords {
         @Override
         public List<String> remarks() {
-            Stream<String> untested = objects.signatures().stream()
+            return objects.signatures().stream()
                     .filter(method -> !method.isReadOnly() || drawn.contains(method.name()))
                     .map(Signature::name)
                     .distinct()
                     .filter(name -> !succeeded.contains(name))
-                    .map(
-                            name -> "No call of " + name
-                                    + " has succeeded, so the code after its checks is untested. Draw calls that get past them");
-            return Stream.concat(keyOrders.stream(), untested).toList();
+                    .map(name -> "No call of " + name
+                            + " has succeeded, so the code after its checks is untested. Draw calls that get past them")
+                    .toList();
         }
 
         @Override

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
  * }</pre>
  *
  * <p>Keys are strings, integers, {@code BigDecimal}s, times, enums, UUIDs, {@code byte[]}, or records of these, of up to 2,000
- * bytes. They are sorted in natural order. Enums are ordered by name, and records component by component, whatever their
- * {@code compareTo} says.
+ * bytes. They are sorted in natural order, and records component by component. A key with an enum or a {@code Comparable}
+ * record may need {@link StoredOrder}.
  *
  * <p>Values are immutable: {@link #get} returns a copy, whose collections are unmodifiable. To change a value, {@link #put}
  * another. A call that passes a null key or value, or anything else that cannot be stored, is refused. Use the map only during a

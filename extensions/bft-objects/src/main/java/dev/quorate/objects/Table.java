@@ -35,9 +35,6 @@ final class Table<K, V> {
 
     private WatchRule<K> rule = WatchRule.nobody();
 
-    /** Only in tests. */
-    private Optional<KeyOrderCheck<K>> keyOrder = Optional.empty();
-
     Table(NavigableMap<Integer, Layout<K, V>> layouts, Tables tables) {
         this.layouts = layouts;
         this.newest = layouts.lastEntry().getValue();
@@ -106,10 +103,6 @@ final class Table<K, V> {
             scan = (descends ? state.descending(start, Optional.of(end)) : state.range(start, Optional.of(end)))
                     .iterator();
         }
-        return keyOrder.isPresent() ? keyOrder.get().watch(scan, layout, prefix, span, descends) : stream(scan);
-    }
-
-    static Stream<StateMap.Entry> stream(Iterator<StateMap.Entry> scan) {
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(scan, Spliterator.ORDERED), false);
     }
 
@@ -143,7 +136,6 @@ final class Table<K, V> {
         }
         Optional<Bytes> before = state.get(at).map(Layout::versionOf);
         state.put(at, stored);
-        keyOrder.ifPresent(check -> check.onPut(at, key));
         counts.count(before, Optional.of(layout.version()));
     }
 
@@ -168,7 +160,6 @@ final class Table<K, V> {
         Optional<Bytes> before = state.get(at).map(Layout::versionOf);
         if (before.isPresent()) {
             state.delete(at);
-            keyOrder.ifPresent(check -> check.onRemove(at));
             tables.counts(this).count(before, Optional.empty());
         }
         return before.isPresent();
@@ -181,17 +172,6 @@ final class Table<K, V> {
         } catch (UnfitException e) {
             throw new UnfitException(this + ": " + e.getMessage());
         }
-    }
-
-    // --- tests
-
-    void checkKeyOrder() {
-        keyOrder = KeyOrderCheck.of(newest);
-    }
-
-    /** See {@link KeyOrderCheck#endCall}. */
-    Optional<String> remarkOnKeyOrder() {
-        return keyOrder.flatMap(KeyOrderCheck::endCall);
     }
 
     // --- watches

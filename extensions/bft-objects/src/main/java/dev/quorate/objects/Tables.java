@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 
 /** The stored collections of a service, and the map on which they work during a call. */
 final class Tables {
@@ -35,7 +34,6 @@ final class Tables {
     private boolean isWritable;
     private Thread caller;
     private ObjectTimers timers;
-    private Optional<BiConsumer<String, String>> remarks = Optional.empty();
     /** What has interrupted {@link #writeWhole} in this call, or null. */
     private RuntimeException interruption;
 
@@ -48,6 +46,7 @@ final class Tables {
         } else if (all.putIfAbsent(table.layout().name(), table) != null) {
             throw new UnfitException("another field is known as " + Names.of(field) + ": rename one");
         }
+        OrderRules.requireNaturalKeys(field, table.layout().keyType());
         return table;
     }
 
@@ -114,12 +113,6 @@ final class Tables {
         return timers;
     }
 
-    /** Gives each table a {@link KeyOrderCheck}, whose remarks go to {@code sink} with the table's name. For tests. */
-    void checkKeyOrders(BiConsumer<String, String> sink) {
-        remarks = Optional.of(sink);
-        all.values().forEach(Table::checkKeyOrder);
-    }
-
     // --- a call
 
     void begin(StateMap present, boolean mayWrite) {
@@ -152,8 +145,6 @@ final class Tables {
     }
 
     void end() {
-        remarks.ifPresent(sink ->
-                all.forEach((name, table) -> table.remarkOnKeyOrder().ifPresent(remark -> sink.accept(name, remark))));
         state = null;
         caller = null;
         interruption = null;

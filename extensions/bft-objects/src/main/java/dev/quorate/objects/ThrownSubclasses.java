@@ -7,6 +7,7 @@ import dev.quorate.objects.codec.UnknownCaseException;
 import dev.quorate.objects.codec.Version;
 import dev.quorate.objects.codec.Warnings;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
@@ -60,6 +61,11 @@ final class ThrownSubclasses {
     /** The shapes that a reply may name, sorted. */
     List<String> shapes() {
         return List.copyOf(byShape.keySet());
+    }
+
+    /** The fields of all these classes. */
+    Stream<Field> fields() {
+        return byShape.values().stream().flatMap(known -> known.fields().stream());
     }
 
     /** Writes the exception as its most specific known class below the declared one. Returns false if there is none. */

@@ -68,7 +68,9 @@ interface Archive {
     Contents contents();
 
     final class Stored implements Archive {
+        @StoredOrder
         private final StoredMap<Key, Item> items = new StoredMap<>();
+
         private final StoredSet<byte[]> seals = new StoredSet<>();
         private final StoredQueue<String> log = new StoredQueue<>();
         private final StoredValue<Integer> last = new StoredValue<>();

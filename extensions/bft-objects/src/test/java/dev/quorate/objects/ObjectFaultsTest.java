@@ -204,6 +204,7 @@ class ObjectFaultsTest {
         int count(Collection<String> names);
 
         @ReadOnly
+        @StoredOrder
         Collection<Long> amounts();
 
         @ReadOnly

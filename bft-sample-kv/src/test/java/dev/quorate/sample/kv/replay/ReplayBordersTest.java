@@ -17,6 +17,7 @@ import dev.quorate.objects.LocalClient;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.ReadOnly;
+import dev.quorate.objects.StoredOrder;
 import dev.quorate.objects.StoredTimers;
 import dev.quorate.objects.evolution.Migrating;
 import dev.quorate.objects.journal.JournalRules;
@@ -76,7 +77,10 @@ class ReplayBordersTest {
 
     static final class Pages implements Diary, Guarded, Migrating {
         private final List<String> lines = new ArrayList<>();
+
+        @StoredOrder
         private final StoredTimers<Alarm> alarms = new StoredTimers<>(this::ring);
+
         private final Agreed agreed;
 
         Pages(Agreed agreed) {

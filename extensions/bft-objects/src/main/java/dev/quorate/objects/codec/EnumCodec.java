@@ -44,6 +44,10 @@ final class EnumCodec implements Codec<Enum<?>> {
         return List.copyOf(constants.keySet());
     }
 
+    boolean isDeclaredInOrderOfNames() {
+        return List.copyOf(names.values()).equals(names());
+    }
+
     String nameOf(Enum<?> constant) {
         String name = names.get(constant);
         if (name == null) {

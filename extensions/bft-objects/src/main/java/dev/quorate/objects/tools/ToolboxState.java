@@ -3,6 +3,7 @@ package dev.quorate.objects.tools;
 import dev.quorate.core.ClientId;
 import dev.quorate.objects.Span;
 import dev.quorate.objects.StoredMap;
+import dev.quorate.objects.StoredOrder;
 import dev.quorate.objects.StoredSet;
 import dev.quorate.objects.StoredValue;
 import dev.quorate.objects.tools.Access.Grant;
@@ -81,7 +82,9 @@ abstract class ToolboxState {
 
     record Due(Instant at, ObjectId id) {}
 
+    @StoredOrder
     final StoredMap<ObjectId, Header> headers = new StoredMap<>();
+
     final StoredMap<Account, Usage> usages = new StoredMap<>();
     /** The source of all versions, item numbers and fencing tokens. */
     final StoredValue<Long> lastNumber = new StoredValue<>();
@@ -92,19 +95,35 @@ abstract class ToolboxState {
     final StoredMap<PartKey, byte[]> parts = new StoredMap<>();
     final StoredMap<String, Count> counters = new StoredMap<>();
 
+    @StoredOrder
     final StoredMap<Slot, Content> items = new StoredMap<>();
+
+    @StoredOrder
     final StoredSet<Slot> freeItems = new StoredSet<>();
+
+    @StoredOrder
     final StoredSet<Slot> rejectedItems = new StoredSet<>();
 
+    @StoredOrder
     final StoredMap<ObjectId, LineState> lines = new StoredMap<>(this::mayWatchLine);
+
+    @StoredOrder
     final StoredMap<TicketKey, Ticket> tickets = new StoredMap<>(ToolboxState::mayWatchTicket);
+
     /** By place. */
+    @StoredOrder
     final StoredMap<Slot, TicketKey> waiters = new StoredMap<>();
+
     /** By fencing token. */
+    @StoredOrder
     final StoredMap<Slot, TicketKey> holders = new StoredMap<>(this::mayWatchHolders);
+
     /** The tickets of each object by their ends. */
+    @StoredOrder
     final StoredMap<Expiry, TicketKey> expiries = new StoredMap<>();
+
     /** All objects by their {@link LineState#due}. */
+    @StoredOrder
     final StoredSet<Due> dues = new StoredSet<>();
 
     abstract Catalog catalog();

@@ -2,16 +2,28 @@ package dev.quorate.objects.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.YearMonth;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyCodecTest {
     enum Size {
@@ -47,6 +59,50 @@ class KeyCodecTest {
                     .isEqualTo(Integer.signum(ORDER.compare(keys.get(i - 1), keys.get(i))));
             assertThat(codec.read(ByteBuffer.wrap(bytes))).isEqualTo(keys.get(i));
         }
+    }
+
+    /** No service is refused for these types, so their stored order must be the natural one. */
+    @ParameterizedTest
+    @ValueSource(
+            classes = {
+                String.class,
+                Boolean.class,
+                Character.class,
+                Byte.class,
+                Short.class,
+                Integer.class,
+                Long.class,
+                BigDecimal.class,
+                UUID.class,
+                Instant.class,
+                Duration.class,
+                LocalDate.class,
+                LocalTime.class,
+                LocalDateTime.class,
+                OffsetDateTime.class,
+                YearMonth.class
+            })
+    <T extends Comparable<T>> void aBuiltInTypeSortsAsItsCompareToDoes(Class<T> type) {
+        Codec<T> values = Codecs.of(type);
+        KeyCodec keys = KeyCodec.of(values);
+        Random random = new HostileRandom(1);
+        SortedMap<byte[], T> stored = new TreeMap<>(Arrays::compareUnsigned);
+        SortedSet<T> natural = new TreeSet<>();
+        for (int i = 0; i < 500; i++) {
+            T key = values.sample(random);
+            try {
+                stored.put(keys.encode(key), key);
+                natural.add(key);
+            } catch (UnfitException e) {
+                // Null, or a decimal that is too large for a key.
+            }
+        }
+
+        assertThat(KeyCodec.unnaturalOrder(values)).isEmpty();
+        assertThat(stored.values())
+                .hasSizeGreaterThan(1)
+                .usingElementComparator(Comparator.<T>naturalOrder())
+                .containsExactlyElementsOf(natural);
     }
 
     @Test
