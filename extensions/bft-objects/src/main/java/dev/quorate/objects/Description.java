@@ -71,16 +71,8 @@ final class Description {
                                 + " If both have the same mark, raise the service version first");
             }
         }
-        objects.forEach((name, object) -> {
-            // Snapshots list an object without fields, but not always one with only stored fields.
-            if (object.hasOnlyStoredFields(version) && isWithoutFields(name, old)) {
-                mistakes.add("object " + name + ": it had no fields, so its first stored collection changes the state."
-                        + " Put that into a new object");
-            }
-        });
         for (String line : inForce) {
-            // A new stored collection leaves no trace until it is written.
-            if (!old.contains(line) && !line.startsWith("stored ")) {
+            if (!old.contains(line)) {
                 mistakes.add(shortened(line, old) + ": the earlier version lacks it. Mark what is new with "
                         + (line.startsWith("journal ") ? "JournalRules.since(" : "@SinceVersion(") + (version + 1)
                         + ")");
@@ -126,13 +118,6 @@ final class Description {
         return at <= name.length() + EXCERPT
                 ? line
                 : name + "..." + line.substring(at - EXCERPT, Math.min(line.length(), at + EXCERPT)) + "...";
-    }
-
-    private static boolean isWithoutFields(String object, List<String> lines) {
-        return lines.contains("object " + object)
-                && lines.stream()
-                        .noneMatch(line ->
-                                line.startsWith("field " + object + ".") || line.startsWith("stored " + object + "."));
     }
 
     private static List<String> parse(String earlier) {

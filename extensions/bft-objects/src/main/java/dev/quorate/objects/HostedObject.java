@@ -54,7 +54,7 @@ final class HostedObject {
         Object other = create();
         Object object = create();
         this.fields = new StateFields(object, other, StoredFields::isStored, Agreed.class);
-        this.stored = new StoredFields(name(), object.getClass(), tables);
+        this.stored = new StoredFields(name(), since(), object.getClass(), tables);
         stored.bind(object);
         this.state = fields.initial(object);
     }
@@ -89,7 +89,7 @@ final class HostedObject {
     }
 
     boolean hasOnlyStoredFields(int version) {
-        return fields.isEmptyIn(version) && !stored.isEmpty();
+        return fields.isEmptyIn(version) && !stored.isEmptyIn(version);
     }
 
     StateFields fields() {

@@ -372,6 +372,7 @@ final class HostedObjects {
     /** Checks a map that was restored. */
     void requireReadable(StateMap state) throws IOException {
         try {
+            tables.requireNoneWrittenEarly(state, inForce);
             description().requireReadable(Tables.declarationsInUse(state), inForce);
             new JournalStore(state).lastVersion().ifPresent(recorder::requireKept);
         } catch (UnfitException e) {

@@ -194,7 +194,7 @@ final class Methods {
             throw new UnfitException(
                     "its description is longer than " + maxDescription + " characters: upgrade the client");
         }
-        Match match = match(MethodShape.parse(description), rules);
+        Match match = match(MethodShape.parse(description), rules, !rules.has(Versions.Feature.ADVICE_FOR_CALLERS));
         return new Found(match.signature(), rules, () -> {
             Object[] arguments = Decoder.readAll(match.parameters(), in);
             if (!in.in().isAtEnd()) {
@@ -259,13 +259,13 @@ final class Methods {
         MethodShape earlier = MethodShape.parse(description);
         Signature same = byDescription.get(earlier.withoutConstants().toString());
         if (same == null) {
-            match(earlier, CallRules.newest());
+            match(earlier, CallRules.newest(), true);
         } else {
-            match(earlier, same, CallRules.newest()); // It may lack constants.
+            match(earlier, same, CallRules.newest(), true); // It may lack constants.
         }
     }
 
-    private Match match(MethodShape earlier, CallRules rules) {
+    private Match match(MethodShape earlier, CallRules rules, boolean advisesService) {
         List<Match> matches = new ArrayList<>();
         String reason = "the service has no such method. Rename a method with @KnownAs, and upgrade replicas before"
                 + " clients";
@@ -273,7 +273,7 @@ final class Methods {
             if (signature.name().equals(earlier.name())
                     && signature.parameters().size() == earlier.parameters().size()) {
                 try {
-                    matches.add(match(earlier, signature, rules));
+                    matches.add(match(earlier, signature, rules, advisesService));
                 } catch (UnfitException e) {
                     reason = e.getMessage();
                 }
@@ -285,9 +285,11 @@ final class Methods {
         return matches.get(0);
     }
 
-    private static Match match(MethodShape earlier, Signature signature, CallRules rules) {
+    private static Match match(MethodShape earlier, Signature signature, CallRules rules, boolean advisesService) {
         Evolution evolution = Evolution.forCalls(
-                rules.has(Versions.Feature.CONTAINED_CALLS), rules.has(Versions.Feature.EXPLAINED_MISMATCHES));
+                rules.has(Versions.Feature.CONTAINED_CALLS),
+                rules.has(Versions.Feature.EXPLAINED_MISMATCHES),
+                advisesService);
         List<Decoder<Object>> parameters = new ArrayList<>();
         for (Codec<Object> parameter : signature.parameters()) {
             int index = parameters.size();

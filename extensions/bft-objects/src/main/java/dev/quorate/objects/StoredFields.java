@@ -16,14 +16,18 @@ import java.util.stream.Stream;
 final class StoredFields {
     private final Map<Field, Table<?, ?>> fields = new LinkedHashMap<>();
 
-    /** Throws an {@link UnfitException} that names every such field that cannot be stored. */
-    StoredFields(String object, Class<?> type, Tables tables) {
+    /**
+     * Throws an {@link UnfitException} that names every such field that cannot be stored.
+     *
+     * @param since the first service version that has the object
+     */
+    StoredFields(String object, int since, Class<?> type, Tables tables) {
         List<String> mistakes = new ArrayList<>();
         for (Class<?> each = type; each != Object.class; each = each.getSuperclass()) {
             for (Field field : each.getDeclaredFields()) {
                 try {
                     if (isStored(field)) {
-                        fields.put(requireOwn(field), tables.add(object, field));
+                        fields.put(requireOwn(field), tables.add(object, since, field));
                     }
                 } catch (UnfitException e) {
                     mistakes.add(mistake(field, e));
@@ -35,8 +39,9 @@ final class StoredFields {
         }
     }
 
-    boolean isEmpty() {
-        return fields.isEmpty();
+    /** Whether a version of the service has none of them. */
+    boolean isEmptyIn(int version) {
+        return fields.values().stream().noneMatch(table -> table.existsIn(version));
     }
 
     boolean hasTimers() {

@@ -53,7 +53,9 @@ public final class StoredTimers<K> extends StoredCollection<K, Instant> {
      */
     public void set(K key, Instant deadline) {
         Table<K, Instant> table = table();
-        if (deadline == null) {
+        if (table.dropsWrite()) {
+            return;
+        } else if (deadline == null) {
             throw new UnfitException(this + ": a deadline is null: cancel the timer instead");
         }
         table.tables().timers().set(table, key, deadline);

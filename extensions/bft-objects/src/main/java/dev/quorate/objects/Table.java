@@ -19,12 +19,20 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** The entries of one stored collection at a replica. It keeps no state of its own between calls. */
+/**
+ * The entries of one stored collection at a replica. It keeps no state of its own between calls.
+ *
+ * <p>Below its first service version, it is empty and drops writes. Earlier code lacks it, so it then refuses no argument and spends
+ * none of the call's budget.
+ */
 final class Table<K, V> {
     /** By their first service versions. */
     private final NavigableMap<Integer, Layout<K, V>> layouts;
     /** Looks keys up, so that one with a later constant is merely absent. */
     private final Layout<K, V> newest;
+
+    /** The first service version that has this collection. */
+    private final int since;
 
     private final Tables tables;
     /** For the values of other versions, by version. Looked up only. */
@@ -33,9 +41,11 @@ final class Table<K, V> {
     /** That of the service version in effect. */
     private volatile Layout<K, V> layout;
 
+    private boolean exists = true;
     private WatchRule<K> rule = WatchRule.nobody();
 
-    Table(NavigableMap<Integer, Layout<K, V>> layouts, Tables tables) {
+    Table(NavigableMap<Integer, Layout<K, V>> layouts, int since, Tables tables) {
+        this.since = since;
         this.layouts = layouts;
         this.newest = layouts.lastEntry().getValue();
         this.layout = newest;
@@ -50,7 +60,12 @@ final class Table<K, V> {
         return layouts.floorEntry(version).getValue();
     }
 
+    boolean existsIn(int version) {
+        return since <= version;
+    }
+
     void enter(int version) {
+        exists = existsIn(version);
         layout = layoutIn(version);
         decoders.clear();
     }
@@ -59,22 +74,38 @@ final class Table<K, V> {
         return tables;
     }
 
+    /** Throws outside of a call, as every access does. */
+    private boolean isAbsent() {
+        tables.state();
+        return !exists;
+    }
+
+    /** Says that an earlier release has written this collection too early, and what to do. */
+    String writtenTooEarly() {
+        return this + " was written before service version " + since + ", because releases up to 1.0 ignored"
+                + " @SinceVersion there: remove that mark from the field, or from the methods of its new object";
+    }
+
     // --- reads
 
     Optional<V> get(K key) {
-        return tables.state().get(named(() -> newest.encodeKey(key))).map(this::decode);
+        return stored(key).map(this::decode);
     }
 
     boolean contains(K key) {
-        return tables.state().get(named(() -> newest.encodeKey(key))).isPresent();
+        return stored(key).isPresent();
+    }
+
+    private Optional<Bytes> stored(K key) {
+        return isAbsent() ? Optional.empty() : tables.state().get(named(() -> newest.encodeKey(key)));
     }
 
     long size() {
-        return tables.counts(this).size();
+        return isAbsent() ? 0 : tables.counts(this).size();
     }
 
     long added() {
-        return tables.counts(this).added();
+        return isAbsent() ? 0 : tables.counts(this).added();
     }
 
     Stream<Map.Entry<K, V>> entries(Span<K> span) {
@@ -95,6 +126,9 @@ final class Table<K, V> {
     }
 
     private Stream<StateMap.Entry> range(Prefix<K> prefix, Span<K> span, boolean descends) {
+        if (isAbsent()) {
+            return Stream.empty();
+        }
         StateMap state = tables.state();
         Bytes start = named(() -> newest.start(prefix, span));
         Bytes end = named(() -> newest.end(prefix, span));
@@ -120,12 +154,23 @@ final class Table<K, V> {
 
     // --- writes
 
+    /** Called before each write. Returns true, and notes that, if the service version in effect lacks this collection. */
+    boolean dropsWrite() {
+        if (isAbsent()) {
+            tables.noteDroppedWrite(this);
+        }
+        return !exists;
+    }
+
     void put(K key, V value) {
         put(key, value, at -> {});
     }
 
     /** @param first gets the key of the map once the entry is known to be valid, and may refuse it */
     void put(K key, V value, Consumer<Bytes> first) {
+        if (dropsWrite()) {
+            return;
+        }
         StateMap state = named(tables::writableState);
         Bytes at = named(() -> layout.encodeKey(key));
         Bytes stored = named(() -> layout.encodeValue(at, value));
@@ -148,10 +193,11 @@ final class Table<K, V> {
     }
 
     boolean remove(K key) {
-        return removeAt(named(() -> {
-            tables.writableState();
-            return newest.encodeKey(key);
-        }));
+        return !isAbsent()
+                && removeAt(named(() -> {
+                    tables.writableState();
+                    return newest.encodeKey(key);
+                }));
     }
 
     /** Removes the entry with this key of the map. */

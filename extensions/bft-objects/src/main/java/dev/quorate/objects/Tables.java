@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** The stored collections of a service, and the map on which they work during a call. */
 final class Tables {
@@ -37,9 +39,19 @@ final class Tables {
     /** What has interrupted {@link #writeWhole} in this call, or null. */
     private RuntimeException interruption;
 
-    /** Makes the table of a field. Throws an {@link UnfitException} if its types cannot be stored. */
-    Table<?, ?> add(String object, Field field) {
-        Table<?, ?> table = new Table<>(Version.forms(0, version -> layout(object, field, version)), this);
+    /** The first to which the present call has written in vain, or null. */
+    private Table<?, ?> dropped;
+
+    private Consumer<String> droppedWrites = report -> {};
+
+    /**
+     * Makes the table of a field. Throws an {@link UnfitException} if its types cannot be stored.
+     *
+     * @param objectSince the first service version that has the object
+     */
+    Table<?, ?> add(String object, int objectSince, Field field) {
+        int since = Math.max(objectSince, Version.since(field));
+        Table<?, ?> table = new Table<>(Version.forms(0, version -> layout(object, field, version)), since, this);
         if (!table.layoutIn(0).keyType().shape().equals(table.layout().keyType().shape())) {
             throw new UnfitException(
                     "its keys cannot gain a component: add a field with another record as its key, and move the entries");
@@ -142,12 +154,16 @@ final class Tables {
                 state.put(key, counts.encode());
             }
         });
+        if (dropped != null) {
+            droppedWrites.accept(dropped.writtenTooEarly());
+        }
     }
 
     void end() {
         state = null;
         caller = null;
         interruption = null;
+        dropped = null;
         entryCounts.clear();
         declarationsRead.clear();
     }
@@ -179,6 +195,34 @@ final class Tables {
         all.values().forEach(table -> table.enter(version));
     }
 
+    void noteDroppedWrite(Table<?, ?> table) {
+        if (dropped == null && isWritable) {
+            dropped = table;
+        }
+    }
+
+    /**
+     * Sets who learns of each call, timer or migration that succeeds after a write to a collection of a later service version. Releases
+     * up to 1.0 kept such a write, so a replay of their log must not drop it in silence.
+     *
+     * @param listener gets the field's name and the remedy, on the service's thread
+     */
+    void reportDroppedWritesTo(Consumer<String> listener) {
+        droppedWrites = listener;
+    }
+
+    /** Throws an {@link UnfitException} if a map has ever had entries of a collection that its service version lacks. */
+    void requireNoneWrittenEarly(StateMap map, int version) {
+        String mistakes = all.values().stream()
+                .filter(table -> !table.existsIn(version))
+                .filter(table -> map.get(table.layout().countsKey()).isPresent())
+                .map(Table::writtenTooEarly)
+                .collect(Collectors.joining("\n"));
+        if (!mistakes.isEmpty()) {
+            throw new UnfitException(mistakes);
+        }
+    }
+
     void declare(Layout<?, ?> layout) {
         if (declaration(state(), layout.version()).isEmpty()) {
             state.put(
@@ -207,6 +251,7 @@ final class Tables {
     /** The declarations in a version of the service. */
     List<String> declarations(int version) {
         return all.values().stream()
+                .filter(table -> table.existsIn(version))
                 .map(table -> table.layoutIn(version).declaration())
                 .toList();
     }

@@ -52,6 +52,8 @@ class SideBySideTest {
 
     static final class WithVersion implements Later.Accounts {
         private final StoredMap<String, First.Status> accounts = new StoredMap<>();
+
+        @SinceVersion(1)
         private final StoredSet<String> frozen = new StoredSet<>();
 
         @SinceVersion(1)
@@ -143,7 +145,7 @@ class SideBySideTest {
         assertThat(TwoReplicas.state(first)).isNotEqualTo(TwoReplicas.state(running));
 
         assertThatThrownBy(() -> first.requireSideBySideWith(running.description(), 0))
-                .hasMessageContainingAll("object Accounts", "new object");
+                .hasMessageContainingAll("stored Accounts.accounts", "@SinceVersion(1)");
     }
 
     @Test

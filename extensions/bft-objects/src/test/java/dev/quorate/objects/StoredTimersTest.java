@@ -186,7 +186,7 @@ class StoredTimersTest {
                 .hasMessageContaining("Alarms.alarms: this version has no such");
 
         ObjectService renamed = ObjectService.of(Later.class, Renamed::new);
-        renamed.requireSideBySideWith(without.description(), 0);
+        renamed.requireCompatibleWith(without.description());
         TwoReplicas.restore(renamed, TwoReplicas.state(service));
         LocalClient next = LocalClient.of(renamed);
         next.advance(Duration.ofSeconds(1));

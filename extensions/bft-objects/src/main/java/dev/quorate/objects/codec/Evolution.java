@@ -15,14 +15,23 @@ import java.util.Optional;
  */
 public final class Evolution {
     /** For replicas: refuses to discard anything that is not declared as dropped. */
-    public static final Evolution STRICT = new Evolution(true, false, false);
+    public static final Evolution STRICT = new Evolution(Unknown.REFUSED_WITH_ADVICE, false, false);
 
     /** For clients, which may be older than the writer: skips unknown components, and fails only at a value that it cannot make. */
-    public static final Evolution LENIENT = new Evolution(false, false, false);
+    public static final Evolution LENIENT = new Evolution(Unknown.SKIPPED, false, false);
+
+    /** What becomes of a component or a case that the reader lacks. */
+    private enum Unknown {
+        SKIPPED,
+        REFUSED,
+        /** The reader is the newer side, so the refusal says how to change its types. */
+        REFUSED_WITH_ADVICE
+    }
 
     private static final List<String> PRIMITIVE_INTEGERS = List.of("byte", "short", "int", "long");
     private static final List<String> BOXED_INTEGERS = List.of("Byte", "Short", "Integer", "Long");
 
+    private final Unknown unknown;
     private final boolean isStrict;
     /** Whether only {@link PlainConstructors} may give defaults. */
     private final boolean checksConstructors;
@@ -30,15 +39,21 @@ public final class Evolution {
     /** Whether messages use stored names, so that replicas before and after a rename refuse a call in the same words. */
     private final boolean usesStoredNames;
 
-    private Evolution(boolean isStrict, boolean checksConstructors, boolean usesStoredNames) {
+    private Evolution(Unknown unknown, boolean checksConstructors, boolean usesStoredNames) {
         this.usesStoredNames = usesStoredNames;
         this.checksConstructors = checksConstructors;
-        this.isStrict = isStrict;
+        this.unknown = unknown;
+        this.isStrict = unknown == Unknown.REFUSED || unknown == Unknown.REFUSED_WITH_ADVICE;
     }
 
-    /** Like {@link #STRICT}, for the arguments of calls. */
-    public static Evolution forCalls(boolean checksConstructors, boolean usesStoredNames) {
-        return new Evolution(true, checksConstructors, usesStoredNames);
+    /**
+     * Like {@link #STRICT}, for the arguments of calls.
+     *
+     * @param advisesService whether a refusal assumes that the service has lost what the client sends
+     */
+    public static Evolution forCalls(boolean checksConstructors, boolean usesStoredNames, boolean advisesService) {
+        return new Evolution(
+                advisesService ? Unknown.REFUSED_WITH_ADVICE : Unknown.REFUSED, checksConstructors, usesStoredNames);
     }
 
     /** Reads values of the shape {@code written} as values of {@code codec}. */
@@ -178,7 +193,7 @@ public final class Evolution {
             if (index >= 0) {
                 decoders.add(resolve(permitted, codec.codecs().get(index)));
             } else if (isStrict) {
-                throw new UnfitException(missing + " any more: keep it, or rename it with @KnownAs");
+                throw lacking(missing, "keep it, or rename it with @KnownAs");
             } else {
                 decoders.add(in -> {
                     throw new UnknownCaseException(missing + " in this version");
@@ -214,8 +229,7 @@ public final class Evolution {
         String record = codec.name(usesStoredNames);
         int index = codec.names().indexOf(name);
         if (index < 0 && isStrict && !Names.isDropped(codec.type(), name)) {
-            throw new UnfitException(record + " has no component " + name
-                    + " any more: rename it with @KnownAs, or name it in @Dropped");
+            throw lacking(record + " has no component " + name, "rename it with @KnownAs, or name it in @Dropped");
         }
         try {
             return index < 0
@@ -224,6 +238,10 @@ public final class Evolution {
         } catch (UnfitException e) {
             throw new UnfitException(record + "." + name + ": " + e.getMessage());
         }
+    }
+
+    private UnfitException lacking(String what, String advice) {
+        return new UnfitException(unknown == Unknown.REFUSED_WITH_ADVICE ? what + " any more: " + advice : what);
     }
 
     /** Reads past a collection or a map that is not null. */

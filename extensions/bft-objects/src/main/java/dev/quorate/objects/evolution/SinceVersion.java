@@ -14,17 +14,17 @@ import java.lang.annotation.Target;
  *   <li>A method of a replicated interface: its calls are refused until then.
  *   <li>A plain field: it is omitted from snapshots until then, and has its initial value when the migration to its version
  *       begins.
+ *   <li>A stored collection or {@code StoredTimers}: it stays empty and drops writes until then. A replica refuses a state in which
+ *       it has already been written, as releases up to 1.0 allowed: remove the annotation then.
  *   <li>A record component: replicas do not store or return it until then, and read it as its default. So it must be an {@code Optional},
  *       or the record needs a constructor without it. A call whose arguments have another value there is refused until then.
  *   <li>An enum constant, or a permitted type of a sealed interface: a call that takes, stores or returns it is refused until then.
  *   <li>An exception class: it counts as undeclared until then.
- *   <li>A new object needs the annotation on all methods of its interface. It exists from the first of their versions on.
+ *   <li>A new object needs the annotation on all methods of its interface. It and its stored collections exist from the first of
+ *       their versions on.
  * </ul>
  *
  * <p>Keep the annotations in types permanently, because they determine how calls are encoded.
- *
- * <p>A new stored collection needs no annotation, because it leaves no trace until it is written. The exception is an object that
- * had no fields at all, which cannot gain a collection this way.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -63,7 +63,10 @@ final class Next {
         private final Agreed agreed;
         private long lastId;
 
+        @SinceVersion(1)
         private final StoredSet<PayeeDeal> byPayee = new StoredSet<>();
+
+        @SinceVersion(1)
         private final StoredTimers<Long> indexing = new StoredTimers<>(this::indexFrom);
 
         Ledger(Agreed agreed) {
@@ -86,9 +89,7 @@ final class Next {
         }
 
         private void index(Deal deal) {
-            if (agreed.serviceVersion() >= 1) {
-                byPayee.add(new PayeeDeal(deal.terms().payee(), deal.id()));
-            }
+            byPayee.add(new PayeeDeal(deal.terms().payee(), deal.id()));
         }
 
         @Override
