@@ -74,7 +74,8 @@ import picocli.CommandLine;
  * the clusters of {@code 406e7bef} moved replica 1 and client 1 to external keys, whose secrets are in the files {@code *.ssh}.
  *
  * <p>A sample of level 7 runs the same service, but had only the two sessions, whose requests have deadlines. In {@code level-7-pbft},
- * all replicas have external keys, and the log holds a view change whose proposals and PREPAREs share signatures.
+ * all replicas have external keys, and the log holds a view change whose proposals and PREPAREs share signatures. The clusters of
+ * {@code 0aec9265} also stored the parcel "proven" between the sessions, and wrote {@code sample.proof} for it.
  */
 @Tag("long")
 class ClusterSamplesTest {
@@ -100,7 +101,7 @@ class ClusterSamplesTest {
     }
 
     static List<String> level7() {
-        return List.of("level-7-pbft", "level-7-minbft");
+        return List.of("level-7-pbft", "level-7-minbft", "0aec9265-pbft", "0aec9265-minbft");
     }
 
     static Stream<String> samples() {
@@ -263,6 +264,18 @@ class ClusterSamplesTest {
                 .isLessThan(change.configuration().length());
         assertThat(change.verify(recovered).limits().get(Limit.KEPT_RESULT_SECONDS))
                 .isEqualTo(3600);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0aec9265-pbft", "0aec9265-minbft"})
+    void theProofTheExportAndTheReceiptVerify(String sample) throws Exception {
+        unpack(sample);
+        Path export = directory.resolve("journal.jsonl");
+        assertThat(run("check-proof", directory, directory.resolve("sample.proof")))
+                .contains("proven", "MEDIUM");
+        assertThat(run("check-journal", directory, export)).contains("\"verified\": \"7\"");
+        assertThat(run("check-receipt", directory, directory.resolve("log.receipt"), "--journal", export))
+                .contains("log aa");
     }
 
     /** With replica 0 stopped, every quorum needs the external key of replica 1. */

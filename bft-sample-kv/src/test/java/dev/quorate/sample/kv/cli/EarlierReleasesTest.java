@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.core.CallKey;
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.Limit;
@@ -29,6 +30,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -63,6 +65,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>The clusters of {@code level-7} were not restarted. They were idle before each of their last two writes, and then killed. So
  * their logs hold TIME requests, and in MinBFT the newest state keeps the result EXPIRED.
+ *
+ * <p>The clusters of {@code 0aec9265} are at level 7, in RocksDB, and were not restarted. They proved key-1 and read it from replica 1
+ * alone, were backed up after key-15, and wrote key-19 last, with a receipt. They were killed two or three batches after a checkpoint.
  */
 class EarlierReleasesTest {
     /** Entries that take two steps of a migration. */
@@ -113,7 +118,9 @@ class EarlierReleasesTest {
                 "406e7bef-pbft",
                 "406e7bef-minbft",
                 "level-7-pbft",
-                "level-7-minbft"
+                "level-7-minbft",
+                "0aec9265-pbft",
+                "0aec9265-minbft"
             })
     @FirstCasesInGate(3)
     void allIsThereAndTheClusterGoesOn(String release) throws Exception {
@@ -160,7 +167,9 @@ class EarlierReleasesTest {
                 "406e7bef-pbft",
                 "406e7bef-minbft",
                 "level-7-pbft",
-                "level-7-minbft"
+                "level-7-minbft",
+                "0aec9265-pbft",
+                "0aec9265-minbft"
             })
     @FirstCasesInGate
     void theLevelIsRaisedRightAfterTheUpgrade(String release) throws Exception {
@@ -204,6 +213,47 @@ class EarlierReleasesTest {
                     .as("from the log")
                     .isTrue();
         }
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"0aec9265-pbft", "0aec9265-minbft"})
+    void theEvidenceVerifiesAndTheBackupIsRestored(String release) throws Exception {
+        String old = unpack(release).path().toString();
+        assertThat(output("check-proof", old, old + "/sample.proof")).contains("key-1", "value 1");
+        assertThat(output("check-receipt", old, old + "/sample.receipt")).contains("key-19", "value 19");
+
+        KvFolder restored = new KvFolder(directory.resolve("restored"));
+        output("restore", restored.path().toString(), old + "/sample.backup", "--from", old);
+        start(restored);
+        try (KvClient kv = connect(restored)) {
+            assertThat(await(kv.get(bytes("key-15")))).contains(bytes("value 15"));
+            assertThat(await(kv.get(bytes("key-16")))).isEmpty();
+        }
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"0aec9265-pbft", "0aec9265-minbft"})
+    void aPinnedKeyAdmitsOnlyItsReplica(String release) throws Exception {
+        KvFolder folder = unpack(release);
+        Path pin = directory.resolve("trusted-replica-1.txt");
+        Files.copy(pin, directory.resolve("trusted-replica-2.txt"));
+        start(folder);
+        try (KvClient kv = connect(folder)) {
+            requireAllThatWasWritten(kv);
+        }
+
+        output("get", directory.toString(), "key-1", "--read-from=1"); // It fails if the key is absent.
+        assertThat(Cli.run("get", directory.toString(), "key-1", "--read-from=2")
+                        .toString())
+                .contains("has another key");
+    }
+
+    private static String output(String... command) {
+        Cli.Ended ended = Cli.run(command);
+        assertThat(ended.exitCode()).as("%s", ended).isZero();
+        return ended.out();
     }
 
     @ParameterizedTest
@@ -357,6 +407,7 @@ class EarlierReleasesTest {
                     .cluster(config)
                     .identity(folder.files().replicaIdentity(config, id))
                     .service(stores.get(id))
+                    .localReaders(Set.of(new ClientId(0)))
                     .bootstrap(Files.deleteIfExists(folder.files().firstStart(id)))
                     .storage(FileStore.in(folder.files().storeDirectory(id)));
             if (config.protocol() == Protocol.MINBFT) {

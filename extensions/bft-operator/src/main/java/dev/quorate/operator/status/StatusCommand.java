@@ -1,7 +1,5 @@
 package dev.quorate.operator.status;
 
-import dev.quorate.core.Versions;
-import dev.quorate.operator.cli.Program;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
@@ -11,9 +9,11 @@ import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.Trouble;
+import dev.quorate.core.Versions;
 import dev.quorate.crypto.TextFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClientKey;
+import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Seconds;
 import dev.quorate.operator.cli.StatusProbe;
 import dev.quorate.operator.cli.Text;
