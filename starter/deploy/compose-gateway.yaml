@@ -23,8 +23,6 @@ services:
       - /data/tls.key
       - --name
       - gateway
-      # Recommended, so that no retry runs a write twice:
-      # - --require-idempotency-key
     ports: ["127.0.0.1:8400:8400"]
     restart: on-failure
     # A stop takes up to 5 s for --drain, 20 s for pooled connections, and 20 s for the last calls.

@@ -19,7 +19,7 @@ except seats.ApiException as e:
 watch = requests.get(url + "/Seats/names/watch", headers={"Authorization": "Bearer " + token}, stream=True)
 events = (json.loads(line[5:]) for line in watch.iter_lines(decode_unicode=True) if line.startswith("data:"))
 next(events)  # The start.
-api.seats_book(seats.SeatsBookRequest(seat="14C", name="Zoë\u2028Åberg\x85"))
+api.seats_book(seats.SeatsBookRequest(seat="14C", name="Zoë\u2028Åberg\x85"), idempotency_key="order-2")
 
 cursor = None
 while True:

@@ -80,6 +80,7 @@ public final class GatewayFigures {
                         folder.path().toString(),
                         "--client",
                         "" + CALLERS,
+                        "--no-require-idempotency-key", // The Java clients send none either.
                         "--http",
                         address)
                 .redirectError(ProcessBuilder.Redirect.INHERIT));

@@ -62,6 +62,8 @@ class GatewayProcessTest {
         default Seat seat(int arg0) {
             return seats().get(arg0);
         }
+
+        default void clean() {}
     }
 
     static final class Empty implements Hall {}
@@ -166,16 +168,31 @@ class GatewayProcessTest {
     }
 
     @Test
-    void itWarnsIfItRequiresKeysThatTheClusterRefuses() throws Exception {
+    void itLogsTheRateOfKeyedWritesAndDoesNotStartIfNoneCanSucceed() throws Exception {
         try (TestCluster cluster = open(Protocol.PBFT)) {
-            start("--require-idempotency-key");
-            assertThat(log()).contains("The gateway listens").doesNotContain("keyedCallMib");
-            gateway.destroyForcibly().waitFor();
-
             cluster.change(change -> change.limit(Limit.KEYED_CALL_MIB, 0));
-            start("--require-idempotency-key");
-            assertThat(log()).contains("The gateway listens", "Set keyedCallMib");
+            String stale = Files.readString(cluster.folder().configFile());
+            start();
+            assertThat(log()).contains("keyedCallMib is 0", "--no-require-idempotency-key");
+            assertThat(gateway.waitFor()).isEqualTo(2);
+            requireThatItStarts("--no-require-idempotency-key");
+            String writer = token();
+            Files.writeString(dir.resolve("data/gateway.token"), writer + " read-only");
+            requireThatItStarts();
+            Files.writeString(dir.resolve("data/gateway.token"), writer);
+
+            cluster.change(change -> change.limit(Limit.KEYED_CALL_MIB, 2048));
+            cluster.awaitCaughtUp();
+            Files.writeString(cluster.folder().configFile(), stale);
+            requireThatItStarts();
+            assertThat(log()).contains("sustains about 136 keyed writes a second");
         }
+    }
+
+    private void requireThatItStarts(String... options) throws Exception {
+        start(options);
+        assertThat(log()).contains("The gateway listens");
+        gateway.destroyForcibly().waitFor();
     }
 
     @Test

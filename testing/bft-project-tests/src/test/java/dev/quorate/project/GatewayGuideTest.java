@@ -98,7 +98,7 @@ class GatewayGuideTest {
                 Optional.empty(),
                 client,
                 Optional.empty(),
-                List.of(Api.of(Echo.class)),
+                List.of(Api.of(Echo.class).withOptionalKeys()),
                 new Guard(List.of(token), List.of()),
                 Capacity.of(Limits.defaults()))) {
             Files.copy(Path.of("src/test/resources/gateway/client.ts"), dir.resolve("client.ts"));
@@ -251,12 +251,12 @@ class GatewayGuideTest {
         running.add(watch);
         assertThat(watch.inputReader(UTF_8).lines().anyMatch("event: start"::equals))
                 .isTrue();
-        run(curl + "/Seats/book -d '{\"seat\": \"1A\", \"name\": \"Zo\\u00eb\"}'");
+        run(curl + "/Seats/book -H 'Idempotency-Key: 1A' -d '{\"seat\": \"1A\", \"name\": \"Zo\\u00eb\"}'");
         assertThat(watch.inputReader(UTF_8).lines().anyMatch(line -> line.contains("Zoë")))
                 .isTrue();
         Files.writeString(
                 dir.resolve("large.json"), "{\"seat\": \"1B\", \"name\": \"Ann\"" + " ".repeat(1_200_000) + "}");
-        run(curl + "/Seats/book -d @large.json");
+        run(curl + "/Seats/book -H 'Idempotency-Key: 1B' -d @large.json");
     }
 
     private void generate(String name, String url, String token) throws Exception {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.CallRules;
+import dev.quorate.gateway.api.Api;
 import dev.quorate.gateway.api.Body;
 import dev.quorate.gateway.api.Problem;
 import dev.quorate.gateway.api.Route;
@@ -16,8 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class KvApiTest {
-    private final Routes routes =
-            new Routes(LocalClient.of(KeyValueStore.onMap(1000), CallRules.newest()), KvApi.all());
+    private final LocalClient client = LocalClient.of(KeyValueStore.onMap(1000), CallRules.newest());
+    private Routes routes =
+            new Routes(client, KvApi.all().stream().map(Api::withOptionalKeys).toList());
 
     private CompletableFuture<Route.Reply> ask(
             String path, Map<String, List<String>> query, String body, String... header) {
@@ -44,6 +46,15 @@ class KvApiTest {
                 .rest()
                 .orElseThrow()
                 .get());
+    }
+
+    @Test
+    void byDefaultEveryWriteNeedsAKey() {
+        routes = new Routes(client, KvApi.all());
+        for (String write : List.of("/text/put", "/bytes/delete", "/text/compare-and-set/receipt")) {
+            assertThat(call(write, "{}")).contains("requires the header Idempotency-Key");
+        }
+        assertThat(call("/text/size", "")).isEqualTo("'0'");
     }
 
     @Test

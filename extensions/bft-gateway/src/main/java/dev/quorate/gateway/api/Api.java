@@ -27,11 +27,15 @@ import java.util.function.Function;
  */
 public record Api(String name, List<Call> calls, Map<String, Watchable<?, ?>> collections, boolean requiresKeys) {
     public Api(String name, List<Call> calls, Map<String, Watchable<?, ?>> collections) {
-        this(name, calls, collections, false);
+        this(name, calls, collections, true);
     }
 
-    public Api requiringKeys() {
-        return new Api(name, calls, collections, true);
+    public boolean hasWrites() {
+        return calls.stream().anyMatch(call -> !call.isReadOnly());
+    }
+
+    public Api withOptionalKeys() {
+        return new Api(name, calls, collections, false);
     }
 
     /**

@@ -109,8 +109,8 @@ final class CallRoute {
     private CompletableFuture<Route.Reply> answer(Route.Request request, boolean withReceipt) {
         Optional<CallKey> key = key(request);
         if (needsKey && key.isEmpty()) {
-            throw new Mistake("This gateway requires the header " + KEY
-                    + " for writes. Give each call a new key, such as a UUID, and send the same key with its retries");
+            throw new Mistake("This gateway requires the header " + KEY + " for writes, as in '" + KEY
+                    + ": order-17'. Give each call a new key, such as a UUID, and send the same key with its retries");
         }
         byte[] body = request.body().takeAll();
         Object values = arguments.reader().apply(body.length == 0 ? Json.object() : Json.read(body));

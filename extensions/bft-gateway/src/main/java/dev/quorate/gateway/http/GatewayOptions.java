@@ -92,8 +92,11 @@ public final class GatewayOptions {
 
     @Option(
             names = "--require-idempotency-key",
+            negatable = true,
+            defaultValue = "true",
+            fallbackValue = "true", // Otherwise picocli would swap the meanings of the two spellings.
             description =
-                    "Refuse writes without an Idempotency-Key header, which a retrying caller or proxy could run twice. Recommended.")
+                    "Refuse writes without an Idempotency-Key header, which a retrying caller or proxy could run twice (default: on).")
     private boolean requiresKeys;
 
     @Option(names = "--openapi", help = true, description = "Print the OpenAPI description, and exit. Needs no DIR.")
@@ -116,16 +119,13 @@ public final class GatewayOptions {
         Stream.of(Library.NETTY, Library.JACKSON, Library.MICROMETER)
                 .forEach(library -> library.require(GatewayOptions.class.getClassLoader()));
         List<Api> apis = served.get().stream()
-                .map(api -> requiresKeys ? api.requiringKeys() : api)
+                .map(api -> requiresKeys ? api : api.withOptionalKeys())
                 .toList();
         if (describes) {
             print(Routes.describe(apis).strip());
             return 0;
         }
         ClusterConfig config = key.config(spec);
-        if (requiresKeys) {
-            warnIfKeysAreRefused(config);
-        }
         warnIfReadOnly();
         apis.forEach(GatewayOptions::warnIfParametersLackNames);
         Library.warnOfRequestSmuggling(GatewayOptions.class.getClassLoader());
@@ -136,7 +136,10 @@ public final class GatewayOptions {
                 Stream.concat(names.stream(), Stream.of(address.getHostString()))
                         .toList());
         try (BftClient client = key.connect(config)) {
-            requireAdmitted(config);
+            ClusterConfig latest = requireAdmitted(config);
+            if (guard.admitsWriters() && apis.stream().anyMatch(Api::hasWrites)) {
+                OutcomeQuota.check(latest.limits(), requiresKeys);
+            }
             Optional<BftClient> local =
                     source.isChosen() ? Optional.of(source.open(client, key.path())) : Optional.empty();
             try (Server server = new Server(
@@ -179,24 +182,19 @@ public final class GatewayOptions {
         }
     }
 
-    /** Only warns, because the file may be out of date, and reads work anyway. Keys have no quota below the level that adds them. */
-    private static void warnIfKeysAreRefused(ClusterConfig config) {
-        if (config.limits().get(Limit.KEYED_CALL_MIB) == 0) {
-            LoggerFactory.getLogger(GatewayOptions.class)
-                    .warn(
-                            "No write can succeed, because cluster.yaml allows no idempotency keys. Set keyedCallMib, which"
-                                    + " needs feature level 3, or start without --require-idempotency-key");
-        }
-    }
-
-    /** A cluster that does not answer is no reason not to start, so this asks with a client that gives up soon. */
-    private void requireAdmitted(ClusterConfig config) throws IOException {
+    /**
+     * A cluster that does not answer is no reason not to start, so this asks with a client that gives up soon.
+     *
+     * @return the configuration that the client knows afterwards, which is newer than a stale file
+     */
+    private ClusterConfig requireAdmitted(ClusterConfig config) throws IOException {
         try (BftClient brief =
                 key.connect(config.withLimits(config.limits().with(Limit.CLIENT_TIMEOUT, KEY_CHECK_MILLIS)))) {
             Optional<String> refusal = Health.keyRefusal(brief).join();
             if (refusal.isPresent()) {
                 throw CliException.mistake(refusal.get());
             }
+            return brief.cluster();
         }
     }
 

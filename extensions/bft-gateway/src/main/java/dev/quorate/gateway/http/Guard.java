@@ -56,6 +56,10 @@ public final class Guard {
                 .collect(Collectors.toMap(words -> digest(words[0]), words -> words.length == 1, Boolean::logicalAnd));
     }
 
+    boolean admitsWriters() {
+        return tokens.containsValue(true);
+    }
+
     /** Makes a file with a new token, which only its owner can read, unless the file exists. */
     static void createIfMissing(Path file) throws IOException {
         if (!PrivateFiles.exists(file)) {

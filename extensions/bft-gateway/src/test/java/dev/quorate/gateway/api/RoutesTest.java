@@ -34,13 +34,15 @@ class RoutesTest {
     private static final String PAY = "{'transfer':{'from':'bank','to':'ann','cents':'9007199254740993'}}";
     private static final String OVERDRAW = "{'transfer':{'from':'bob','to':'ann','cents':'7'}}";
 
-    private Routes routes = new Routes(Bank.local(), List.of(Api.of(Bank.class)));
+    private static final List<Api> OPTIONAL_KEYS = List.of(Api.of(Bank.class).withOptionalKeys());
+
+    private Routes routes = new Routes(Bank.local(), OPTIONAL_KEYS);
 
     private IntConsumer reserve = bytes -> {};
 
     private ScriptedClient scripted() {
         ScriptedClient client = new ScriptedClient();
-        routes = new Routes(client, List.of(Api.of(Bank.class)));
+        routes = new Routes(client, OPTIONAL_KEYS);
         return client;
     }
 
@@ -89,9 +91,9 @@ class RoutesTest {
     }
 
     @Test
-    void whereKeysAreRequiredAWriteWithoutOneIsNotSent() {
+    void byDefaultAWriteWithoutOneIsNotSent() {
         ScriptedClient client = new ScriptedClient();
-        routes = new Routes(client, List.of(Api.of(Bank.class).requiringKeys()));
+        routes = new Routes(client, List.of(Api.of(Bank.class)));
 
         for (String path : List.of("transfer", "transfer/receipt")) {
             CompletableFuture<Route.Reply> reply = call(path, PAY);
@@ -101,8 +103,8 @@ class RoutesTest {
     }
 
     @Test
-    void whereKeysAreRequiredKeyedWritesAndAllReadsWork() {
-        routes = new Routes(Bank.local(), List.of(Api.of(Bank.class).requiringKeys()));
+    void byDefaultKeyedWritesAndAllReadsWork() {
+        routes = new Routes(Bank.local(), List.of(Api.of(Bank.class)));
 
         assertThat(text(call("transfer", PAY, "k"))).isEqualTo("'0'");
         assertThat(text(call("balance", "{'account':'ann'}"))).isEqualTo("'9007199254740993'");
@@ -111,8 +113,9 @@ class RoutesTest {
 
     @Test
     void theDescriptionSaysWhetherWritesNeedKeys() {
-        assertThat(pathsThatNeedAKey()).containsExactly("/outcome");
-        assertThat(pathsThatNeedAKey("--require-idempotency-key"))
+        assertThat(pathsThatNeedAKey("--no-require-idempotency-key")).containsExactly("/outcome");
+        assertThat(pathsThatNeedAKey())
+                .isEqualTo(pathsThatNeedAKey("--require-idempotency-key"))
                 .contains("/Bank/transfer", "/Bank/transfer/receipt", "/Bank/repeat_String")
                 .noneMatch(path -> path.startsWith("/Bank/balance"));
     }
@@ -135,7 +138,7 @@ class RoutesTest {
     void aKeyWithoutRoomForItsOutcomeMayBeRepeatedLater() {
         CallRules full = new CallRules(
                 CallRules.newest().level(), CallRules.newest().limits().with(Limit.KEYED_CALL_MIB, 0));
-        routes = new Routes(LocalClient.of(Bank.service(null), full), List.of(Api.of(Bank.class)));
+        routes = new Routes(LocalClient.of(Bank.service(null), full), OPTIONAL_KEYS);
         assertThat(text(call("transfer", PAY, "k"))).contains("429", "keyedCallMib");
     }
 
@@ -143,7 +146,7 @@ class RoutesTest {
     void aFullJournalNamesTheLimitToRaise() {
         ObjectService bank =
                 Bank.service(null).withJournal(JournalRules.since(0).bytesPerClient(1));
-        routes = new Routes(LocalClient.of(bank), List.of(Api.of(Bank.class)));
+        routes = new Routes(LocalClient.of(bank), OPTIONAL_KEYS);
         assertThat(text(call("transfer", PAY))).contains("409", "journalMib");
         assertThat(text(call("transfer", PAY, "k"))).contains("409", "journalMib");
     }
@@ -281,7 +284,7 @@ class RoutesTest {
 
     @Test
     void theDescriptionSuitsCommonGenerators() {
-        JsonNode document = Json.read(Routes.describe(List.of(Api.of(Bank.class))));
+        JsonNode document = Json.read(Routes.describe(OPTIONAL_KEYS));
         assertThat(document.at("/servers/0/url").asText()).isEqualTo("/");
         assertThat(document.at("/paths/~1Bank~1repeat_String/post/responses/200/content/application~1json/schema"))
                 .hasToString("{}");

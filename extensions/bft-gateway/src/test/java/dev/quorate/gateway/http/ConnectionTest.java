@@ -36,7 +36,7 @@ class ConnectionTest {
     private static final String WRITE = post("repeat_String", "{\"text\":\"a\"}");
     private static final String WATCH = "GET /Bank/balances/watch HTTP/1.1\r\n" + HEADERS + "\r\n";
     private static final int LARGE = 2 * Memory.SMALL_BYTES;
-    private static final List<Api> APIS = List.of(Api.of(Bank.class));
+    private static final List<Api> APIS = List.of(Api.of(Bank.class).withOptionalKeys());
 
     private final ScriptedClient client = new ScriptedClient();
     private final Guard guard = new Guard(List.of("secret", "reader read-only"), List.of("gateway.example"));

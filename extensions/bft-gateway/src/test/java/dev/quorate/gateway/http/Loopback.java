@@ -31,7 +31,7 @@ final class Loopback implements AutoCloseable {
                 Optional.empty(),
                 client,
                 Optional.empty(),
-                List.of(Api.of(type)),
+                List.of(Api.of(type).withOptionalKeys()),
                 new Guard(List.of("secret", "reader read-only"), List.of()),
                 capacity);
     }

@@ -142,7 +142,7 @@ class ReceiptRoutesTest {
                 () -> new Body(bytes -> {
                     throw Problem.resultDropped();
                 }));
-        return new Routes(client, List.of(Api.of(Club.class)))
+        return new Routes(client, List.of(Api.of(Club.class).withOptionalKeys()))
                 .find(path)
                 .answer(request)
                 .handle((reply, failure) -> Problem.of(failure).kind())

@@ -36,7 +36,7 @@ class ServerTest {
                 Optional.empty(),
                 client,
                 Optional.empty(),
-                List.of(Api.of(Bank.class)),
+                List.of(Api.of(Bank.class).withOptionalKeys()),
                 new Guard(List.of("secret"), List.of()),
                 Capacity.of(Limits.defaults()));
     }
