@@ -33,7 +33,7 @@ class ArchitectureTest {
                             "java..")
                     // For LocalClient, to check restores, and to let a test see a failed assertion.
                     .or(nameMatching("dev.quorate.core.map.(ServiceMap.*|UncontainedError|FailedAssertionException)"))
-                    .or(nameMatching("dev.quorate.core.service.(LogText|DueTimers)"))
+                    .or(nameMatching("dev.quorate.core.service.(LogText|StaticState|DueTimers)"))
                     // All blocking calls treat interrupts alike.
                     .or(nameMatching("dev.quorate.core.runtime.Blocking"))
                     // For LocalClient.open, which reuses the core's replay.

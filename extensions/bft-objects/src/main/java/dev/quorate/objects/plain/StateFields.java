@@ -1,6 +1,7 @@
 package dev.quorate.objects.plain;
 
 import dev.quorate.core.SnapshotReader;
+import dev.quorate.core.service.StaticState;
 import dev.quorate.objects.codec.Access;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Codecs;
@@ -8,7 +9,6 @@ import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.codec.Version;
-import dev.quorate.objects.codec.Warnings;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -22,7 +22,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
@@ -53,7 +52,7 @@ public final class StateFields {
     public StateFields(Object example, Object other, Predicate<Field> isStored, Class<?> agreed) {
         this.isStored = isStored;
         this.owner = example.getClass();
-        List<String> mistakes = new ArrayList<>();
+        List<String> mistakes = new ArrayList<>(StaticState.mistakes(owner));
         for (Class<?> type = example.getClass(); type != Object.class; type = type.getSuperclass()) {
             for (Field field : type.getDeclaredFields()) {
                 try {
@@ -121,13 +120,7 @@ public final class StateFields {
 
     private Optional<StateField> stateField(Field field, Object example, boolean isProvided) {
         int modifiers = field.getModifiers();
-        if (Modifier.isStatic(modifiers)) {
-            if (Modifier.isFinal(modifiers) || field.isSynthetic()) {
-                warnIfMutable(field);
-                return Optional.empty();
-            }
-            throw new UnfitException("static, so it would not be replicated: make it final, or an instance field");
-        } else if (isProvided) {
+        if (Modifier.isStatic(modifiers) || isProvided) {
             return Optional.empty();
         } else if (Modifier.isTransient(modifiers)) {
             hasCaches = true;
@@ -151,16 +144,6 @@ public final class StateFields {
             return Optional.empty();
         }
         throw new UnfitException("final, but its value is mutable and a restore must replace it: remove final");
-    }
-
-    /** Earlier releases accepted such a field, and one that only counts for a metric does no harm. So it is not refused. */
-    private static void warnIfMutable(Field field) {
-        String kind = field.getType().getName();
-        if (kind.startsWith("java.util.concurrent.") || RandomGenerator.class.isAssignableFrom(field.getType())) {
-            Warnings.logOnce(
-                    field.getDeclaringClass().getSimpleName() + "." + field.getName()
-                            + " is static and can change, but is not replicated. If a result depends on it, replicas will differ: make it a plain field");
-        }
     }
 
     private Codec<Object> codec(Field field) {
