@@ -20,9 +20,13 @@ public final class Evolution {
     /** For clients, which may be older than the writer: skips unknown components, and fails only at a value that it cannot make. */
     public static final Evolution LENIENT = new Evolution(Unknown.SKIPPED, false, false);
 
+    /** Like {@link #LENIENT}, for a client that writes the value back: fails at a component that it would discard. */
+    public static final Evolution LOSSLESS = new Evolution(Unknown.FAILS_WHEN_READ, false, false);
+
     /** What becomes of a component or a case that the reader lacks. */
     private enum Unknown {
         SKIPPED,
+        FAILS_WHEN_READ,
         REFUSED,
         /** The reader is the newer side, so the refusal says how to change its types. */
         REFUSED_WITH_ADVICE
@@ -228,8 +232,14 @@ public final class Evolution {
     private Decoder<?> component(String name, Shape written, RecordCodec<?> codec) {
         String record = codec.name(usesStoredNames);
         int index = codec.names().indexOf(name);
-        if (index < 0 && isStrict && !Names.isDropped(codec.type(), name)) {
-            throw lacking(record + " has no component " + name, "rename it with @KnownAs, or name it in @Dropped");
+        if (index < 0 && unknown != Unknown.SKIPPED && !Names.isDropped(codec.type(), name)) {
+            String missing = record + " has no component " + name;
+            if (isStrict) {
+                throw lacking(missing, "rename it with @KnownAs, or name it in @Dropped");
+            }
+            return in -> {
+                throw new UnfitException(missing);
+            };
         }
         try {
             return index < 0

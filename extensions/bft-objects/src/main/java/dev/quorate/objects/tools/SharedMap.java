@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
@@ -62,11 +63,15 @@ public final class SharedMap<V> {
      * @throws IllegalArgumentException if it was written with a type that this client cannot read
      */
     public Optional<Versioned<V>> get(String key) {
-        return caller.read(calls -> calls.get(name, stored(key))).map(this::decode);
+        return fetch(key).map(this::decode);
+    }
+
+    private Optional<Value> fetch(String key) {
+        return caller.read(calls -> calls.get(name, stored(key)));
     }
 
     /**
-     * Sets a value, and returns its version.
+     * Sets a value, whatever was there, and returns its version.
      *
      * @throws IllegalArgumentException if the map has a type that this client cannot read
      */
@@ -74,9 +79,25 @@ public final class SharedMap<V> {
         return put(key, value, Optional.empty());
     }
 
-    /** Sets a value if the key still has this version (0 means absent). Returns false if the version differs. */
+    /**
+     * Sets a value if the key still has this version (0 means absent). Returns false if the version differs.
+     *
+     * @throws IllegalArgumentException if the present value has a component that this client's type lacks
+     */
     public boolean replace(String key, long version, V value) {
+        if (version != 0) {
+            fetchIfPermitted(key).filter(old -> old.version() == version).ifPresent(type::decodeWhole);
+        }
         return put(key, value, Optional.of(version)) > 0;
+    }
+
+    /** A client that may only write cannot have derived its value from the present one. */
+    private Optional<Value> fetchIfPermitted(String key) {
+        return Caller.join(Caller.recover(
+                caller.sendIdempotent(calls -> calls.get(name, stored(key))),
+                failure -> Caller.refusal(failure, Refusal.Why.PERMISSION).isPresent()
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : CompletableFuture.failedFuture(failure)));
     }
 
     private long put(String key, V value, Optional<Long> version) {
@@ -88,12 +109,13 @@ public final class SharedMap<V> {
      * Computes a new value from the current one, and sets it. Concurrent updates by other clients are never lost.
      *
      * @param change may be called several times
+     * @throws IllegalArgumentException if the present value has a component that this client's type lacks. Nothing has changed then
      */
     public V update(String key, Function<Optional<V>, V> change) {
         while (true) {
-            Optional<Versioned<V>> old = get(key);
-            V value = change.apply(old.map(Versioned::value));
-            if (replace(key, old.map(Versioned::version).orElse(0L), value)) {
+            Optional<Value> old = fetch(key);
+            V value = change.apply(old.map(type::decodeWhole));
+            if (put(key, value, Optional.of(old.map(Value::version).orElse(0L))) > 0) {
                 return value;
             }
         }

@@ -43,7 +43,7 @@ final class Typed<T> {
 
     private Use accept(String type) {
         try {
-            decoder(type);
+            decoder(type, Evolution.LENIENT);
         } catch (UnfitException e) {
             throw new IllegalArgumentException("The " + id + " holds " + type + ", which cannot be read as "
                     + codec.shape() + ": use that type, or another name. " + e.getMessage());
@@ -58,12 +58,30 @@ final class Typed<T> {
 
     /** The value and its shape may come from a hostile client. Throws an {@link IllegalArgumentException} if it cannot be read. */
     T decode(Value value) {
+        return decode(value, Evolution.LENIENT);
+    }
+
+    /** Decodes a value that is about to be replaced. Also throws if it has a component that this client lacks, and so would erase. */
+    T decodeWhole(Value value) {
+        T known = decode(value);
+        try {
+            decode(value, Evolution.LOSSLESS);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "A value of the " + id + " was written as " + value.type() + ", and " + codec.shape()
+                            + " would erase a part of it: upgrade this client, or name a removed component in @Dropped",
+                    e.getCause());
+        }
+        return known;
+    }
+
+    private T decode(Value value, Evolution evolution) {
         if (value.type().isEmpty() || value.type().equals(codec.shape())) {
             return codec.decode(value.bytes(), Codec.Source::ofOtherClient);
         }
         try {
             CodedInputStream in = CodedInputStream.newInstance(value.bytes());
-            T read = decoder(value.type()).read(Codec.Source.ofOtherClient(in));
+            T read = decoder(value.type(), evolution).read(Codec.Source.ofOtherClient(in));
             if (!in.isAtEnd()) {
                 throw new IOException("bytes follow the value");
             }
@@ -76,7 +94,7 @@ final class Typed<T> {
         }
     }
 
-    private Decoder<T> decoder(String type) {
-        return Evolution.LENIENT.decoder(Shape.parse(type), codec);
+    private Decoder<T> decoder(String type, Evolution evolution) {
+        return evolution.decoder(Shape.parse(type), codec);
     }
 }
