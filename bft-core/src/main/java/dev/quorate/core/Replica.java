@@ -115,11 +115,8 @@ public interface Replica extends AutoCloseable {
 
         /**
          * Sets the store that lets this replica resume after a restart, usually {@code FileStore.in(directory)}. The replica
-         * needs exclusive access while it runs.
-         *
-         * <p>By default nothing is stored, and every start counts as the first. Use that only in tests: a replica that has
-         * forgotten its votes may contradict them, so every restarted replica counts towards <i>f</i>, and stopping all replicas
-         * loses all data.
+         * needs exclusive access while it runs. Required. A test that needs no data after a restart can choose
+         * {@code FileStore.in(directory, Durability.MEMORY)}. A new cluster also needs {@link #bootstrap}.
          */
         public Builder storage(StoreProvider store) {
             this.storage = Optional.of(store);
@@ -192,6 +189,11 @@ public interface Replica extends AutoCloseable {
         public Replica start() throws IOException {
             if (cluster == null || identity == null || service == null) {
                 throw new ConfigException("a replica needs a cluster, an identity and a service");
+            }
+            if (storage.isEmpty()) {
+                throw new ConfigException("a replica needs a store: call storage(FileStore.in(directory)), and at a"
+                        + " cluster's first start also bootstrap(true). In a test, FileStore.in(directory,"
+                        + " Durability.MEMORY) keeps nothing");
             }
             if (cluster.protocol() == Protocol.MINBFT && usig.isEmpty()) {
                 throw new ConfigException("minbft needs a USIG: set this replica's USIG directory with"

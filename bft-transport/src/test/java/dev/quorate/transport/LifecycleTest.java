@@ -25,6 +25,7 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.TimerId;
 import dev.quorate.core.smr.state.Bookkeeping;
+import dev.quorate.core.storage.MemoryStore;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.testing.ClusterKeys;
@@ -56,12 +57,14 @@ class LifecycleTest {
         cluster = ClusterKeys.of(4, 4);
     }
 
-    /** This class tests the builder and {@link Replica#close} themselves, on replicas without a store. */
+    /** This class tests the builder and {@link Replica#close} themselves, on replicas that keep nothing. */
     private Replica start(int id) throws IOException {
         return Replica.builder()
                 .cluster(cluster.config())
                 .identity(cluster.replica(id))
                 .service(new Counter())
+                .storage(owner -> MemoryStore.open())
+                .bootstrap(true)
                 .start();
     }
 
@@ -125,11 +128,24 @@ class LifecycleTest {
     }
 
     @Test
+    void aReplicaWithoutAChoiceOfStorageDoesNotStart() {
+        Replica.Builder builder = Replica.builder()
+                .cluster(cluster.config())
+                .identity(cluster.replica(0))
+                .service(new Counter());
+        assertThatThrownBy(() -> builder.start().close())
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("storage(FileStore.in(directory))");
+    }
+
+    @Test
     void keysThatAreNotInTheConfigurationAreRefused() {
         assertThatThrownBy(() -> Replica.builder()
                         .cluster(cluster.config())
                         .identity(ClusterKeys.newIdentity())
                         .service(new Counter())
+                        .storage(owner -> MemoryStore.open())
+                        .bootstrap(true)
                         .start())
                 .isInstanceOf(ConfigException.class);
         assertThatThrownBy(() -> BftClient.connect(cluster.config(), ClusterKeys.newIdentity()))

@@ -25,6 +25,7 @@ import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.storage.MemoryStore;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
@@ -327,6 +328,8 @@ class SmallHeapTest {
                     .identity(folder.replicaIdentity(config, id))
                     .usig(folder.usigDirectory(id))
                     .service(new Generous())
+                    .storage(owner -> MemoryStore.open())
+                    .bootstrap(true)
                     .start();
         }
 

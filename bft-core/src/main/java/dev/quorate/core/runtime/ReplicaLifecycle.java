@@ -204,10 +204,6 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
                     self,
                     whyStoreIsLost(store.found().condition()),
                     config().f());
-        } else if (setup.storage().isEmpty()) {
-            log.warn(
-                    "{} has no store, so it forgets everything when it stops. Outside of tests, give it one with storage(...)",
-                    self);
         } else if (store.isFirstStart()) {
             log.info("{} starts for the first time, as requested by bootstrap or its replica-N.new file", self);
             if (firstEvent.state().isEmpty() && config().epoch().begin().isAfter(SequenceNumber.ZERO)) {

@@ -13,9 +13,12 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.Versions;
+import dev.quorate.core.storage.FileStore;
 import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.SignatureScheme;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +33,7 @@ public final class CounterExample {
     private CounterExample() {}
 
     /** Adds 1, 2 and 3 to a counter on four replicas that listen on these ports; returns what the client was told. */
-    static long run(List<Integer> ports) throws Exception {
+    static long run(List<Integer> ports, Path stores) throws Exception {
         // tag::cluster[]
         SignatureScheme scheme = SignatureScheme.named(SignatureScheme.DEFAULT);
         SecureRandom random = new SecureRandom();
@@ -66,6 +69,8 @@ public final class CounterExample {
                         .cluster(cluster)
                         .identity(identity)
                         .service(new Counter())
+                        .storage(FileStore.in(stores.resolve("store-" + replicas.size())))
+                        .bootstrap(true)
                         .start());
             }
             // end::replica[]
@@ -89,6 +94,7 @@ public final class CounterExample {
 
     /** Runs the example on ports 18000 to 18003. */
     public static void main(String[] args) throws Exception {
-        System.out.println("The counter is " + run(List.of(18_000, 18_001, 18_002, 18_003)));
+        System.out.println(
+                "The counter is " + run(List.of(18_000, 18_001, 18_002, 18_003), Files.createTempDirectory("counter")));
     }
 }

@@ -64,11 +64,15 @@ final class Embedding {
         return ByteBuffer.wrap(client.read(new byte[0]).join()).getLong();
     }
 
-    static Replica startTraced(ClusterConfig cluster, Identity identity, BoundedTrace recorder) throws IOException {
+    static Replica startTraced(
+            ClusterConfig cluster, Identity identity, Path store, boolean isFirstStart, BoundedTrace recorder)
+            throws IOException {
         return Replica.builder()
                 .cluster(cluster)
                 .identity(identity)
                 .service(new Ledger())
+                .storage(FileStore.in(store))
+                .bootstrap(isFirstStart)
                 .observer(new ReplicaTrace(cluster, recorder))
                 .start();
     }

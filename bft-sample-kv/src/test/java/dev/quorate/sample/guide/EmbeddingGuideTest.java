@@ -22,6 +22,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.Versions;
+import dev.quorate.core.storage.MemoryStore;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.KeyFiles;
 import dev.quorate.crypto.PrivateKey;
@@ -73,7 +74,8 @@ class EmbeddingGuideTest {
     void theLedgerWorksAndItsReplicaIsTraced(@TempDir Path dir) throws Exception {
         ClusterConfig cluster = cluster();
         BoundedTrace recorder = new BoundedTrace(1000);
-        try (Replica replica = Embedding.startTraced(cluster, new Identity(replicaKey), recorder);
+        try (Replica replica =
+                        Embedding.startTraced(cluster, new Identity(replicaKey), dir.resolve("store"), true, recorder);
                 BftClient client = BftClient.connect(cluster, new Identity(clientKey))) {
             byte[] balance = client.invoke(Embedding.deposit("alice", 50)).join();
             assertThat(ByteBuffer.wrap(balance).getLong()).isEqualTo(50);
@@ -110,6 +112,8 @@ class EmbeddingGuideTest {
                 .cluster(cluster)
                 .identity(new Identity(replicaKey))
                 .service(new Ledger())
+                .storage(owner -> MemoryStore.open())
+                .bootstrap(true)
                 .listener(new Alarms(told::add))
                 .start()
                 .close();
@@ -123,6 +127,8 @@ class EmbeddingGuideTest {
                         .cluster(cluster)
                         .identity(new Identity(replicaKey))
                         .service(new Exchange(() -> 117))
+                        .storage(owner -> MemoryStore.open())
+                        .bootstrap(true)
                         .start();
                 BftClient client = BftClient.connect(cluster, new Identity(clientKey))) {
             byte[] ten = ByteBuffer.allocate(Long.BYTES).putLong(10).array();

@@ -40,13 +40,10 @@ import java.util.function.ToDoubleFunction;
  *     long balance(String account);
  * }
  *
- * Replica.builder()
- *         .cluster(cluster)
- *         .identity(identity)
- *         .service(ObjectService.of(Accounts.class, Ledger::new))
- *         .start();
+ * ClusterFolder folder = new ClusterFolder(directory);
+ * Replica replica = folder.start(0, ObjectService.of(Accounts.class, Ledger::new));
  *
- * Accounts accounts = ObjectClient.of(Accounts.class, BftClient.connect(cluster, identity));
+ * Accounts accounts = ObjectClient.of(Accounts.class, folder.connect(0));
  * accounts.deposit("ann", 100);
  * }</pre>
  *

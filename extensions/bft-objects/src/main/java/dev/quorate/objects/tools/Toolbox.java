@@ -22,7 +22,7 @@ import java.util.Optional;
  * has a toolbox:
  *
  * <pre>{@code
- * Replica.builder().service(Toolbox.service(ToolboxRules.forNewCluster())). ...
+ * new ClusterFolder(directory).start(0, Toolbox.service(ToolboxRules.forNewCluster()));
  *
  * Toolbox tools = Toolbox.of(client, "worker-7");
  * long invoice = tools.counters().add("invoices", 1);

@@ -8,6 +8,7 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.storage.MemoryStore;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.Ports;
 import dev.quorate.operator.cli.StatusProbe;
@@ -43,6 +44,8 @@ class WiringTest {
                         .cluster(own)
                         .identity(wiring.folder(id).files().replicaIdentity(own, id))
                         .service(new KeyValueStore())
+                        .storage(owner -> MemoryStore.open())
+                        .bootstrap(true)
                         .start());
             }
             awaitIsolated(kv, status -> status.connectedReplicas().size() == 3);
