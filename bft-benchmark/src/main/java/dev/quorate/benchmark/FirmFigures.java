@@ -75,7 +75,7 @@ public final class FirmFigures {
 
     private static ObjectService service(boolean hasJournal) {
         ObjectService service = ObjectService.of(Values.class, Stored::new);
-        return hasJournal ? service.withJournal(JournalRules.since(0)) : service;
+        return hasJournal ? service.withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30))) : service;
     }
 
     private static Turns.Caller puts(BftClient client) {

@@ -25,6 +25,7 @@ import dev.quorate.objects.WatchRule;
 import dev.quorate.objects.journal.JournalRules;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +61,9 @@ final class Wholesaler implements OrderEntry {
     /** With a journal from that service version on, whose quota no run reaches. */
     static ObjectService service(int journalSince) {
         return ObjectService.of(OrderEntry.class, Wholesaler::new)
-                .withJournal(JournalRules.since(journalSince).bytesPerClient(1L << 40));
+                .withJournal(JournalRules.since(journalSince)
+                        .keptFor(Duration.ofDays(30))
+                        .bytesPerClient(1L << 40));
     }
 
     @Override

@@ -29,6 +29,11 @@ final class JournalVersions {
     private boolean hasCheckedDefaults;
 
     void add(JournalRules more) {
+        if (!more.setsKeptFor() && written.floorKey(more.since()) == null) {
+            throw new UnfitException("the journal's first rules must say how long entries are kept: add keptFor(...) to"
+                    + " them, and pass them to withJournal before any later rules. A journal that has run without"
+                    + " keptFor needs keptFor(Duration.ofDays(30))");
+        }
         if (written.putIfAbsent(more.since(), more) != null) {
             throw new UnfitException(
                     "the journal has rules for service version " + more.since() + " already: give these a later one");

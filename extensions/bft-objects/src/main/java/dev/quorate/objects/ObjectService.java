@@ -127,6 +127,8 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     /**
      * Records each call that is not {@link ReadOnly}, and each timer, in a {@link dev.quorate.objects.journal.Journal}. To change the rules
      * of a running service, call this again with a new service version. Call only before the service starts.
+     *
+     * @throws dev.quorate.objects.UnfitException if these are the first rules, and do not set {@code keptFor}
      */
     public ObjectService withJournal(JournalRules rules) {
         objects.recorder().rules().add(rules);

@@ -13,6 +13,7 @@ import dev.quorate.objects.evolution.KnownAs;
 import dev.quorate.objects.evolution.SinceVersion;
 import dev.quorate.objects.journal.Journal;
 import dev.quorate.objects.journal.JournalRules;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -190,12 +191,14 @@ class AdditionsTest {
     }
 
     private static ObjectService oldCode() {
-        return ObjectService.of(Old.Shop.class, OldShop::new).withJournal(JournalRules.since(0));
+        return ObjectService.of(Old.Shop.class, OldShop::new)
+                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)));
     }
 
     /** A {@link LocalClient} runs it in version 0 until it is {@linkplain #raise raised}. */
     private static ObjectService newCode() {
-        return ObjectService.of(New.Shop.class, NewShop::new).withJournal(JournalRules.since(0));
+        return ObjectService.of(New.Shop.class, NewShop::new)
+                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)));
     }
 
     private static void raise(ObjectService service, int version) throws Exception {
@@ -299,7 +302,7 @@ class AdditionsTest {
     @Test
     void theJournalShowsEachCallWithTheTypesThatWereInForce() throws Exception {
         ObjectService audited = ObjectService.of(New.Shop.class, NewShop::new)
-                .withJournal(JournalRules.since(0).readableBy(any -> true));
+                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).readableBy(any -> true));
         LocalClient auditor = LocalClient.of(audited);
         Old.Shop shop = ObjectClient.of(Old.Shop.class, auditor);
         shop.put(OLD_ITEM, Set.of());

@@ -40,7 +40,9 @@ class DecodedCallTest {
 
     private final LocalClient client = LocalClient.of(
             ObjectService.of(Bank.class, Vault::new)
-                    .withJournal(JournalRules.since(0).readableBy(any -> true)),
+                    .withJournal(JournalRules.since(0)
+                            .keptFor(java.time.Duration.ofDays(30))
+                            .readableBy(any -> true)),
             new CallRules(5, Limits.defaults().with(Limit.KEYED_CALL_MIB, 1)));
     private final CallKey key = new CallKey("k");
     private final Bank bank = ObjectClient.of(Bank.class, key.on(client));

@@ -264,9 +264,9 @@ class JournalTest {
     void retentionShrinksOnlyOnRequestFromLevelFiveOn(
             int level, int firstDays, Integer laterDays, int age, int missed) {
         JournalRules later = JournalRules.since(2).readableBy(any -> true);
-        ObjectService service = service(laterDays == null ? later : later.keptFor(Duration.ofDays(laterDays)))
+        ObjectService service = service(RULES.keptFor(Duration.ofDays(firstDays)))
+                .withJournal(laterDays == null ? later : later.keptFor(Duration.ofDays(laterDays)))
                 .withJournal(JournalRules.since(1))
-                .withJournal(RULES.keptFor(Duration.ofDays(firstDays)))
                 .serviceVersions(0, 2);
         LocalClient client = LocalClient.of(service, new CallRules(level, Limits.defaults()));
         runs(client, file("a"));
@@ -288,6 +288,13 @@ class JournalTest {
         assertThatThrownBy(() -> unnamed.requireSideBySideWith(earlier, 5)).hasMessageContaining("keptFor");
         named.requireSideBySideWith(earlier, 5);
         unnamed.requireSideBySideWith(unnamed.description(), 6);
+    }
+
+    @Test
+    void theFirstRulesMustSetTheRetention() {
+        assertThatThrownBy(() -> service(JournalRules.since(0))).hasMessageContaining("add keptFor");
+        ObjectService later = service(JournalRules.since(2).keptFor(Duration.ofDays(1)));
+        assertThatThrownBy(() -> later.withJournal(JournalRules.since(1))).hasMessageContaining("add keptFor");
     }
 
     @Test
@@ -398,7 +405,7 @@ class JournalTest {
     void movingTheRulesToALaterVersionDoesNotSwitchTheJournalOff() {
         ObjectService old = service(RULES);
         runs(LocalClient.of(old), file("a"));
-        ObjectService moved = service(JournalRules.since(1));
+        ObjectService moved = service(JournalRules.since(1).keptFor(Duration.ofDays(30)));
         assertThatThrownBy(() -> TwoReplicas.restore(moved, TwoReplicas.state(old)))
                 .hasMessageContaining("call withJournal");
     }
@@ -504,14 +511,15 @@ class JournalTest {
 
     @Test
     void nobodyReadsByDefault() {
-        assertThatThrownBy(() -> entries(LocalClient.of(service(JournalRules.since(0)))))
+        assertThatThrownBy(() ->
+                        entries(LocalClient.of(service(JournalRules.since(0).keptFor(Duration.ofDays(30))))))
                 .hasMessageContaining("client 0 may not read the journal");
     }
 
     @Test
     void newCodeActsLikeTheOldUntilItsVersion() {
         ObjectService old = ObjectService.of(Desk.class, Clerk::new);
-        ObjectService next = service(JournalRules.since(1));
+        ObjectService next = service(JournalRules.since(1).keptFor(Duration.ofDays(30)));
         for (ObjectService each : List.of(old, next)) {
             runs(LocalClient.of(each), file("a"));
             assertThatThrownBy(() -> entries(LocalClient.of(each))).hasMessageContaining("keeps no journal");

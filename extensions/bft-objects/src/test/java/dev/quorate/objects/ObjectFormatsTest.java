@@ -71,7 +71,8 @@ class ObjectFormatsTest {
     /** The last link covers both entries, with their salts and inputs. */
     @Test
     void theChainKeepsItsBytes() {
-        ObjectService service = ObjectService.of(A.class, Alarms::new).withJournal(JournalRules.since(0));
+        ObjectService service = ObjectService.of(A.class, Alarms::new)
+                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)));
         callAndFire(service, 6);
 
         assertThat(service.state().get(Bytes.fromHex("0502")).orElseThrow().toHex())
@@ -84,7 +85,7 @@ class ObjectFormatsTest {
     @Test
     void timersAndTheJournalOfLevelFiveKeepTheirBytes() {
         ObjectService service = ObjectService.of(A.class, Alarms::new)
-                .withJournal(JournalRules.since(0).readableBy(any -> true));
+                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).readableBy(any -> true));
         LocalClient client = callAndFire(service, 5);
 
         List<String> entries = new ArrayList<>();

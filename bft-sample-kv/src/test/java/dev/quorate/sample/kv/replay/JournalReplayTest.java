@@ -121,7 +121,7 @@ class JournalReplayTest {
 
     private static ObjectService reporter(long lastTotal) {
         return ObjectService.of(Report.class, () -> new Reporter(lastTotal))
-                .withJournal(JournalRules.since(0).readableBy(client -> true));
+                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).readableBy(client -> true));
     }
 
     @Test

@@ -25,6 +25,7 @@ import dev.quorate.operator.OperatorCommand;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -140,7 +141,7 @@ class ReplayBordersTest {
     private static ReplicatedService service() {
         return new ForwardingService(ObjectService.of(Diary.class, Pages::new)
                 .serviceVersions(0, 1)
-                .withJournal(JournalRules.since(0).readableBy(client -> true))
+                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).readableBy(client -> true))
                 .predicting(Long.class, System::nanoTime, any -> true)) {};
     }
 

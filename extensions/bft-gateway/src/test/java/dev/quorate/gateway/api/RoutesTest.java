@@ -19,6 +19,7 @@ import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.journal.JournalRules;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -144,8 +145,8 @@ class RoutesTest {
 
     @Test
     void aFullJournalNamesTheLimitToRaise() {
-        ObjectService bank =
-                Bank.service(null).withJournal(JournalRules.since(0).bytesPerClient(1));
+        ObjectService bank = Bank.service(null)
+                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).bytesPerClient(1));
         routes = new Routes(LocalClient.of(bank), OPTIONAL_KEYS);
         assertThat(text(call("transfer", PAY))).contains("409", "journalMib");
         assertThat(text(call("transfer", PAY, "k"))).contains("409", "journalMib");

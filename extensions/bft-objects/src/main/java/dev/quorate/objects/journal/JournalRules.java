@@ -13,6 +13,9 @@ import java.util.function.Predicate;
 public final class JournalRules {
     private static final Duration LONGEST = Duration.ofDays(36_500);
 
+    /** Part of the declarations and of replicated results, so it can never change. */
+    private static final Duration LEAST_INHERITED = Duration.ofDays(30);
+
     private final int since;
 
     // Empty unless these rules name the bound.
@@ -37,8 +40,8 @@ public final class JournalRules {
     }
 
     /**
-     * Creates rules that apply from a service version on. The defaults are a retention of 30 days, 1 GiB per client, and no
-     * readers. See also {@link #after}.
+     * Creates rules that apply from a service version on. A journal's first rules must set {@link #keptFor(Duration)}. The
+     * defaults are 1 GiB per client, and no readers. See also {@link #after}.
      */
     public static JournalRules since(int serviceVersion) {
         return new JournalRules(serviceVersion, Optional.empty(), OptionalLong.empty(), client -> false);
@@ -62,8 +65,18 @@ public final class JournalRules {
         return new JournalRules(since, Optional.of(age), bytesPerClient, readers);
     }
 
+    /** Returns the retention. Later rules that do not set it keep entries {@linkplain #after as long as before}, and at least 30 days. */
     public Duration keptFor() {
-        return keptFor.orElse(Duration.ofDays(30));
+        return keptFor.orElse(LEAST_INHERITED);
+    }
+
+    /**
+     * Returns whether these rules set the retention themselves.
+     *
+     * @since 2.0
+     */
+    public boolean setsKeptFor() {
+        return keptFor.isPresent();
     }
 
     /**

@@ -76,7 +76,7 @@ class RecoveredBoxOfficeTest {
 
     private static ObjectService service() {
         return ObjectService.of(Holds.class, Office::new)
-                .withJournal(JournalRules.since(0).readableBy(any -> true));
+                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).readableBy(any -> true));
     }
 
     private TestClusterBuilder cluster(String folder) {

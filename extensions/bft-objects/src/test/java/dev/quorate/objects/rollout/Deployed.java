@@ -5,6 +5,7 @@ import dev.quorate.objects.ReadOnly;
 import dev.quorate.objects.StoredMap;
 import dev.quorate.objects.WatchRule;
 import dev.quorate.objects.journal.JournalRules;
+import java.time.Duration;
 import java.util.List;
 
 /** An escrow ledger in service version 0. */
@@ -50,7 +51,7 @@ final class Deployed {
 
     static ObjectService service() {
         return ObjectService.of(Escrows.class, Ledger::new)
-                .withJournal(JournalRules.since(0).readableBy(client -> true))
+                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).readableBy(client -> true))
                 .provingTo(client -> true);
     }
 }

@@ -13,6 +13,7 @@ import dev.quorate.objects.evolution.KnownAs;
 import dev.quorate.objects.evolution.Migrating;
 import dev.quorate.objects.evolution.SinceVersion;
 import dev.quorate.objects.journal.JournalRules;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -123,7 +124,7 @@ final class Next {
     static ObjectService service() {
         return ObjectService.of(Escrows.class, Ledger::new)
                 .serviceVersions(0, 1)
-                .withJournal(JournalRules.since(0).readableBy(client -> true))
+                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).readableBy(client -> true))
                 .provingTo(client -> true);
     }
 }

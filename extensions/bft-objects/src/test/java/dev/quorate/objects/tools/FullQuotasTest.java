@@ -28,7 +28,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FullQuotasTest {
     private static ObjectService service() {
         return Toolbox.service(ToolboxRules.forNewCluster().quota(new Quota(1, 1 << 20, 1)))
-                .withJournal(JournalRules.since(0).bytesPerClient(3000).readableBy(any -> true));
+                .withJournal(JournalRules.since(0)
+                        .keptFor(Duration.ofDays(30))
+                        .bytesPerClient(3000)
+                        .readableBy(any -> true));
     }
 
     private static void fill(Toolbox tools) {

@@ -127,7 +127,8 @@ class JournalScriptTest {
 
     private final PlayedCluster cluster = new PlayedCluster(
             () -> ObjectService.of(Everything.class, Sink::new)
-                    .withJournal(JournalRules.since(0).readableBy(client -> true)),
+                    .withJournal(
+                            JournalRules.since(0).keptFor(Duration.ofDays(30)).readableBy(client -> true)),
             Protocol.PBFT,
             1,
             Versions.newestLevel());
