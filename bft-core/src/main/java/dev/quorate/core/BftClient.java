@@ -15,7 +15,7 @@ import java.util.function.Function;
 /**
  * A client of a cluster. Thread-safe.
  *
- * <p>Each client object has its own session. Its operations are executed in the order of the calls, each exactly once; at most
+ * <p>Each client object has its own session. Its operations are executed in the order of the calls, each at most once; at most
  * {@code requestsPerSession} are in flight at a time, and further ones wait their turn. Large operations also wait while the
  * cluster is slow to answer, so that they do not pile up in the replicas.
  *

@@ -1,7 +1,9 @@
 package dev.quorate.core;
 
+import dev.quorate.core.InvocationException.Fate;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.core.runtime.ClientView;
+import dev.quorate.core.runtime.Fates;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.nio.charset.StandardCharsets;
@@ -88,7 +90,9 @@ public record CallKey(String text) {
                 byte[] call = KeyedFormat.call(digest(), operation);
                 boolean needsNewLimits = isTooOld(client)
                         && call.length > client.cluster().limits().get(Limit.MAX_OPERATION_BYTES);
-                return needsNewLimits ? sendWhenUpToDate(client, call) : send(client, call);
+                return Fates.amend(
+                        needsNewLimits ? sendWhenUpToDate(client, call) : send(client, call),
+                        CallKey::fateOfAllAttempts);
             }
 
             @Override
@@ -98,7 +102,8 @@ public record CallKey(String text) {
 
             @Override
             public CompletableFuture<Receipt> invokeWithReceipt(byte[] operation) {
-                return client.invokeWithReceipt(KeyedFormat.call(digest(), operation));
+                return Fates.amend(
+                        client.invokeWithReceipt(KeyedFormat.call(digest(), operation)), CallKey::fateOfAllAttempts);
             }
         };
     }
@@ -141,6 +146,11 @@ public record CallKey(String text) {
                 .map(request -> Digest.of(request.key().toArray()));
     }
 
+    /** An attempt that was not sent tells nothing about an earlier one, which another process may have made. */
+    private static Fate fateOfAllAttempts(InvocationException failure) {
+        return failure.reason() == InvocationException.Reason.OVERLOADED ? Fate.UNKNOWN : failure.fate();
+    }
+
     private Digest digest() {
         return Digest.sha256(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -154,8 +164,10 @@ public record CallKey(String text) {
             return client.invoke(operation);
         }
         CompletableFuture<byte[]> call = client.invoke(operation);
-        CompletableFuture<byte[]> result = call.handle((answer, failure) -> isAnswer(failure) && isTooOld(client))
-                .thenCompose(isRefused -> isRefused ? CompletableFuture.failedFuture(levelTooLow()) : call);
+        CompletableFuture<byte[]> result = call.handle((answer, failure) -> isAnswer(failure) && isTooOld(client)
+                        ? CompletableFuture.<byte[]>failedFuture(levelTooLow(failure))
+                        : call)
+                .thenCompose(ended -> ended);
         var unused = result.whenComplete((answer, failure) -> call.cancel(false));
         return result;
     }
@@ -171,9 +183,12 @@ public record CallKey(String text) {
                         isTooOld(client) ? CompletableFuture.failedFuture(failure) : client.invoke(operation));
     }
 
-    private static InvocationException levelTooLow() {
+    /** @param failure null if the service has returned, in which case it may have executed the key as part of the call */
+    private static InvocationException levelTooLow(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         return InvocationException.refused(
-                "Calls with a key need level 3: raise the cluster's level".getBytes(StandardCharsets.UTF_8));
+                        "Calls with a key need level 3: raise the cluster's level".getBytes(StandardCharsets.UTF_8))
+                .withFate(cause instanceof InvocationException e ? e.fate() : Fate.UNKNOWN);
     }
 
     /** Whether a call that has ended with this failure, or with null, has reached the service. */

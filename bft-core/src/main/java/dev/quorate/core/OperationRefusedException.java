@@ -6,6 +6,9 @@ import java.nio.charset.StandardCharsets;
  * Thrown by a service to refuse an operation, for example because funds are insufficient or a name is taken. May be subclassed.
  * The client gets the reason with its {@link InvocationException}, the replicas log nothing, and no stack trace is captured.
  *
+ * <p>The client is told that the operation has had {@linkplain InvocationException.Fate#NO_EFFECT no effect}, so throw it before
+ * changing any state that is not rolled back. Replicated objects and a {@link MapService}'s map are rolled back.
+ *
  * <p>The reason is part of the reply, so it must be the same at all replicas, like any result. An exception of another type
  * counts as a failure of the service: the client learns only that there was one, and the replicas log it.
  */

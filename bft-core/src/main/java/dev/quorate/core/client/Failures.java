@@ -144,7 +144,7 @@ public final class Failures {
         return switch (reason) {
             case REFUSED -> "the service refused the operation";
             case SERVICE_FAILED -> "the service threw an exception; the replicas' logs have it";
-            case RESULT_TOO_LARGE -> "executed, but its result exceeds the limit maxResultBytes";
+            case RESULT_TOO_LARGE -> "the call has run, but its reply exceeds the limit maxResultBytes";
             case SESSION_EVICTED ->
                 "the cluster has evicted this session, because too many others use the same key. The client continues "
                         + "with a new session: give each program its own key, or raise sessionsPerClient";

@@ -75,14 +75,7 @@ public final class Blocking {
             thrown.fillInStackTrace();
             return thrown;
         }
-        byte[] refusal = failure.refusal();
-        InvocationException copy = refusal.length > 0
-                ? InvocationException.refused(refusal)
-                : new InvocationException(failure.reason(), failure.getMessage());
-        if (failure.getCause() != null) {
-            copy.initCause(failure.getCause());
-        }
-        return copy;
+        return failure.withFate(failure.fate());
     }
 
     /** Returns whether a future has ended, in whichever way, within {@code timeout}. The thread keeps its interrupt flag. */

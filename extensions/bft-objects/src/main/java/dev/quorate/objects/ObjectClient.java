@@ -3,8 +3,13 @@ package dev.quorate.objects;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.InvocationException.Fate;
+import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.core.runtime.Blocking;
+import dev.quorate.core.runtime.Fates;
+import dev.quorate.objects.codec.NotRolledBack;
 import dev.quorate.objects.codec.UnfitException;
+import dev.quorate.objects.journal.JournalEntry;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -25,8 +30,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * }</pre>
  *
  * <p>A proxy is thread-safe. A call returns what the object returned, and throws the declared exceptions that the object threw.
- * Any other failure, such as too few replicas answering, is an {@link InvocationException}, which tells whether the call may have
- * been executed. If the calling thread is interrupted, the call gets one more second, and then fails with
+ * Any other failure, such as too few replicas answering, is an {@link InvocationException}, whose {@linkplain
+ * InvocationException#fate fate} tells whether the call has taken effect. If the calling thread is interrupted, the call gets one more second, and then fails with
  * {@link InvocationException.Reason#CLOSED}.
  *
  * <p>A method that returns a {@link CompletableFuture} returns immediately, and the future completes in the same ways. A blocking
@@ -97,7 +102,7 @@ public final class ObjectClient {
      * @throws dev.quorate.objects.UnfitException unless the interface has exactly one method of that name. Retry the call instead
      */
     public static Object resultOf(Class<?> type, CallKey.Outcome outcome) throws Exception {
-        byte[] result = outcome.result();
+        byte[] result = RecordedCall.replyOf(outcome);
         List<Signature> named = Signature.of(type).stream()
                 .filter(signature -> signature.name().equals(outcome.method()))
                 .toList();
@@ -106,6 +111,70 @@ public final class ObjectClient {
                     + ": retry the call to get its result");
         }
         return named.get(0).answer(result);
+    }
+
+    /**
+     * Returns the arguments of a call in the journal, in the types that the interface has today. They are renamed, converted and given
+     * defaults like stored data.
+     *
+     * @throws dev.quorate.objects.UnfitException if the entry is a timer or a malformed call, or does not fit the interface.
+     *     {@link DecodedCall} reads any entry
+     * @since 2.0
+     */
+    public static List<Object> argumentsOf(Class<?> type, JournalEntry entry) {
+        return callIn(entry).arguments(type);
+    }
+
+    /**
+     * Like {@link #argumentsOf(Class, JournalEntry)}, for the call that a receipt proves.
+     *
+     * @since 2.0
+     */
+    public static List<Object> argumentsOf(Class<?> type, ExecutedCall call) {
+        return new RecordedCall(call.operation()).arguments(type);
+    }
+
+    /**
+     * Returns the result of a call in the journal, converted like {@linkplain #argumentsOf(Class, JournalEntry) its arguments}, or null
+     * for a void method.
+     *
+     * @throws Exception the declared exception or the {@link InvocationException} that the call threw
+     * @since 2.0
+     */
+    public static Object resultOf(Class<?> type, JournalEntry entry) throws Exception {
+        byte[] reply = RecordedCall.replyOf(new CallKey.Outcome("", entry.time(), entry.outcome(), entry.value()));
+        return callIn(entry).result(type, reply);
+    }
+
+    /**
+     * Like {@link #resultOf(Class, JournalEntry)}, for the call that a receipt proves.
+     *
+     * @since 2.0
+     */
+    public static Object resultOf(Class<?> type, ExecutedCall call) throws Exception {
+        byte[] reply = RecordedCall.replyOf(new CallKey.Outcome("", call.time(), call.outcome(), call.value()));
+        return new RecordedCall(call.operation()).result(type, reply);
+    }
+
+    /**
+     * Returns the key of a timer in the journal, converted like {@linkplain #argumentsOf(Class, JournalEntry) an argument}.
+     *
+     * @throws dev.quorate.objects.UnfitException if the entry is no timer, a recovery refused it, or its key has another type
+     * @since 2.0
+     */
+    @SuppressWarnings("unchecked") // Class.cast would refuse a primitive type.
+    public static <K> K timerKeyOf(Class<K> keyType, JournalEntry entry) {
+        if (!entry.isTimer()) {
+            throw new UnfitException("entry " + entry.number() + " is no timer: use argumentsOf");
+        }
+        return (K) new RecordedCall(entry.operation()).timerKey(keyType);
+    }
+
+    private static RecordedCall callIn(JournalEntry entry) {
+        if (entry.isTimer()) {
+            throw new UnfitException("entry " + entry.number() + " is a timer: use timerKeyOf");
+        }
+        return new RecordedCall(entry.operation());
     }
 
     private record Handler(Class<?> view, Map<Method, Signature> signatures, BftClient client)
@@ -117,10 +186,25 @@ public final class ObjectClient {
                 return ofObject(proxy, method, arguments);
             }
             byte[] call = signature.call(arguments);
-            CompletableFuture<byte[]> answer = signature.isReadOnly() ? client.read(call) : client.invoke(call);
+            CompletableFuture<byte[]> answer = Fates.amend(
+                    signature.isReadOnly() ? client.read(call) : client.invoke(call),
+                    failure -> fateOf(failure, signature));
             return method.getReturnType() == CompletableFuture.class
                     ? later(signature, answer)
                     : signature.answer(Blocking.join(answer));
+        }
+
+        /** Below level 5, a declared exception that is too large is lost in the same way as a result. */
+        private Fate fateOf(InvocationException failure, Signature signature) {
+            return switch (failure.reason()) {
+                case SERVICE_FAILED ->
+                    signature.method().isAnnotationPresent(NotRolledBack.class) ? Fate.UNKNOWN : Fate.NO_EFFECT;
+                case RESULT_TOO_LARGE ->
+                    signature.exceptions().isEmpty() && !Fates.mayHideRefusals(client)
+                            ? Fate.TOOK_EFFECT
+                            : Fate.UNKNOWN;
+                default -> failure.fate();
+            };
         }
 
         /** Cancelling the result cancels the call. */

@@ -34,8 +34,8 @@ class ArchitectureTest {
                     // For LocalClient, to check restores, and to let a test see a failed assertion.
                     .or(nameMatching("dev.quorate.core.map.(ServiceMap.*|UncontainedError|FailedAssertionException)"))
                     .or(nameMatching("dev.quorate.core.service.(LogText|StaticState|DueTimers)"))
-                    // All blocking calls treat interrupts alike.
-                    .or(nameMatching("dev.quorate.core.runtime.Blocking"))
+                    // All blocking calls treat interrupts alike, and all views amend a fate alike.
+                    .or(nameMatching("dev.quorate.core.runtime.(Blocking|Fates)"))
                     // For LocalClient.open, which reuses the core's replay.
                     .or(nameMatching("dev.quorate.core.backup.OpenedBackup"))
                     .and(com.tngtech.archunit.base.DescribedPredicate.not(nameMatching(SIMULATION))))

@@ -109,7 +109,9 @@ final class AppProcess implements Application.Guest, Waiter {
         try {
             return Optional.of(call.call());
         } catch (InvocationException e) {
-            if (e.reason().isExecuted() || e.reason() == InvocationException.Reason.CLOSED) {
+            if (e.reason().isExecuted()
+                    || e.reason() == InvocationException.Reason.REFUSED
+                    || e.reason() == InvocationException.Reason.CLOSED) {
                 throw e;
             }
             return Optional.empty();

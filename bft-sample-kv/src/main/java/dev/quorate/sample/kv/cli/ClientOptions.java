@@ -82,10 +82,18 @@ final class ClientOptions {
             }
             return result;
         } catch (InvocationException e) {
-            throw e.reason() == InvocationException.Reason.TIMEOUT ? noQuorum(e) : e;
+            throw e.reason() == InvocationException.Reason.TIMEOUT ? noQuorum(e) : explained(e);
         } catch (IllegalArgumentException e) {
             throw CliException.mistake(e.getMessage(), e);
         }
+    }
+
+    /** Exit code 1 alone does not tell a refusal from an unknown outcome. */
+    static RuntimeException explained(InvocationException failure) {
+        return failure.fate() == InvocationException.Fate.UNKNOWN
+                ? CliException.failure(
+                        failure.getMessage() + ". A write may have taken effect: read before you repeat it")
+                : failure;
     }
 
     private CliException noQuorum(InvocationException failure) {

@@ -5,6 +5,7 @@ import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.receipt.Receipt;
+import dev.quorate.core.runtime.Fates;
 import dev.quorate.gateway.json.Json;
 import dev.quorate.gateway.json.Mapping;
 import dev.quorate.gateway.json.Mappings;
@@ -149,7 +150,7 @@ final class CallRoute {
     }
 
     boolean mayThrow() {
-        return !call.exceptions().isEmpty();
+        return !call.exceptions().isEmpty() || Fates.mayHideRefusals(client);
     }
 
     private Json.Content resultWith(Receipt receipt) {

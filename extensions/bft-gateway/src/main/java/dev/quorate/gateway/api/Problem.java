@@ -84,7 +84,7 @@ public final class Problem extends RuntimeException {
                 cause);
     }
 
-    /** @param mayThrow whether the method declares exceptions. Below level 5, one that is too large is lost in the same way as a result */
+    /** @param mayThrow whether a reply that is too large may have been a refusal, or a declared exception below level 5 */
     static Problem of(Throwable failure, boolean mayThrow) {
         return mayThrow
                         && failure instanceof InvocationException e
@@ -99,7 +99,12 @@ public final class Problem extends RuntimeException {
 
     private static Problem of(InvocationException failure, String why) {
         return switch (failure.reason()) {
-            case REFUSED -> new Problem(refusal(failure), String.valueOf(why));
+            case REFUSED ->
+                new Problem(
+                        refusal(failure),
+                        failure.fate() == InvocationException.Fate.NO_EFFECT ? "refused" : "unknown",
+                        String.valueOf(why),
+                        null);
             case OVERLOADED ->
                 new Problem(
                         ProblemKind.OVERLOADED,

@@ -112,7 +112,7 @@ class ReceiptRoutesTest {
         ObjectClient.of(Club.class, new CallKey("k").on(cluster.client(0)))
                 .invite(new LinkedHashSet<>(List.of("bob", "ann")));
         assertThat(gateway.post("/Club/invite", KEYED, GUESTS)).endsWith("\r\n2\n");
-        assertThat(gateway.post(INVITE, KEYED, GUESTS)).contains("'status':409", "no receipt");
+        assertThat(gateway.post(INVITE, KEYED, GUESTS)).contains("'status':409,'outcome':'unknown'", "no receipt");
     }
 
     @Test

@@ -8,7 +8,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * One call or timer in a {@link Journal}. Its bytes describe their own types, so a reader needs none of the service's classes.
+ * One call or timer in a {@link Journal}. Its bytes describe their own types, so {@link dev.quorate.objects.DecodedCall} needs none of the service's
+ * classes. {@link dev.quorate.objects.ObjectClient#argumentsOf(Class, JournalEntry)} and {@code resultOf} convert it to them.
  *
  * @param number counts from 0, without gaps
  * @param client the caller, or the client that set the timer

@@ -8,6 +8,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.runtime.Blocking;
+import dev.quorate.core.runtime.Fates;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.tools.Refusal.Why;
 import dev.quorate.objects.tools.ToolboxCalls.Later;
@@ -120,7 +121,7 @@ final class Caller {
         return recover(
                 send(call),
                 failure -> attempts > 1 && isForgotten(failure)
-                        ? sendIdempotent(call, attempts - 1)
+                        ? Fates.amend(sendIdempotent(call, attempts - 1), Fates::afterUnknown)
                         : CompletableFuture.failedFuture(failure));
     }
 
@@ -200,12 +201,14 @@ final class Caller {
     /** Whether the same call may succeed later. */
     static boolean isPassing(Throwable failure) {
         return cause(failure) instanceof InvocationException e
-                && e.reason() != Reason.CLOSED
-                && !e.reason().isExecuted();
+                && (e.reason() == Reason.TIMEOUT
+                        || e.reason() == Reason.OVERLOADED
+                        || e.reason().isForgotten());
     }
 
     /** Makes a call that is safe to retry, until it has an answer. Throws if one fails after {@code deadline}. */
     <T> T untilKnown(Function<Later, CompletableFuture<T>> call, long deadline) throws InterruptedException {
+        boolean mayHaveRun = false;
         while (true) {
             CompletableFuture<T> answer = sendIdempotent(call);
             waiter.await(answer, Waiter.NEVER);
@@ -213,8 +216,9 @@ final class Caller {
                 return resultOf(answer);
             } catch (InvocationException e) {
                 if (!isPassing(e) || waiter.now() >= deadline) {
-                    throw e;
+                    throw mayHaveRun ? Fates.amend(e, Fates.afterUnknown(e)) : e;
                 }
+                mayHaveRun |= e.fate() != InvocationException.Fate.NO_EFFECT;
                 waiter.pauseUntil(Math.min(deadline, waiter.deadline(Feed.RETRY)));
             }
         }

@@ -9,6 +9,7 @@ import dev.quorate.core.StateMap;
 import dev.quorate.core.timer.MapTimers;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.TestCluster;
+import dev.quorate.objects.DecodedCall;
 import dev.quorate.objects.LocalClient;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.ObjectService;
@@ -42,8 +43,21 @@ class BoxOfficeTest {
         return page.next();
     }
 
+    static String describe(JournalEntry entry) throws Exception {
+        return switch (entry.method()) {
+            case "Holds.hold" -> {
+                String seat =
+                        (String) ObjectClient.argumentsOf(Holds.class, entry).get(0);
+                boolean isHeld = (Boolean) ObjectClient.resultOf(Holds.class, entry);
+                yield seat + (isHeld ? " is held" : " was taken");
+            }
+            case "Holds.expiries" -> ObjectClient.timerKeyOf(String.class, entry) + " is free again";
+            default -> DecodedCall.of(entry).toString();
+        };
+    }
+
     @Test
-    void aHoldEndsAfterThePrimaryIsKilledAndTheJournalSaysSo() {
+    void aHoldEndsAfterThePrimaryIsKilledAndTheJournalSaysSo() throws Exception {
         try (TestCluster cluster = TestCluster.of(BoxOfficeTest::service)
                 .clientNames("ann")
                 .fastReads(true)
@@ -61,6 +75,10 @@ class BoxOfficeTest {
             assertThat(archive)
                     .map(entry -> entry.clientName().orElseThrow() + " " + entry.method())
                     .containsExactly("ann Holds.buy", "ann Holds.expiries");
+            assertThat(describe(archive.get(1))).isEqualTo("a is free again");
+            assertThat(describe(
+                            Journal.read(cluster.client(3), 0).join().entries().get(0)))
+                    .isEqualTo("a is held");
         }
     }
 

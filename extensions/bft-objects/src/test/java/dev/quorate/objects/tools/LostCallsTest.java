@@ -3,6 +3,7 @@ package dev.quorate.objects.tools;
 import static dev.quorate.objects.tools.Scene.MINUTE;
 import static dev.quorate.objects.tools.Scene.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.BftClient;
@@ -25,6 +26,7 @@ class LostCallsTest {
     private final Toolbox bob = scene.tools(1, "bob");
     private final Toolbox ann = new Toolbox(unlucky(scene.client(0)), "ann", scene);
     private Reason reason;
+    private Reason reasonOfRetries;
     private int failuresLeft;
     private int failures;
 
@@ -38,7 +40,8 @@ class LostCallsTest {
                     }
                     failuresLeft--;
                     failures++;
-                    return CompletableFuture.failedFuture(new InvocationException(reason, reason.name()));
+                    Reason why = failures > 1 && reasonOfRetries != null ? reasonOfRetries : reason;
+                    return CompletableFuture.failedFuture(new InvocationException(why, why.name()));
                 });
     }
 
@@ -85,6 +88,17 @@ class LostCallsTest {
         fail(Reason.SESSION_EVICTED, 1);
 
         assertThat(ann.counters().get("bills")).isEqualTo(2);
+    }
+
+    @Test
+    void anUnsentRetryDoesNotDenyTheFirstAttempt() {
+        fail(Reason.SESSION_EVICTED, 2);
+        reasonOfRetries = Reason.OVERLOADED;
+
+        assertThatExceptionOfType(InvocationException.class)
+                .isThrownBy(() -> ann.counters().get("bills"))
+                .extracting(InvocationException::reason, InvocationException::fate)
+                .containsExactly(Reason.OVERLOADED, InvocationException.Fate.UNKNOWN);
     }
 
     @Test
