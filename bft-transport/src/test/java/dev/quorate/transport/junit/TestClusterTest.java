@@ -7,6 +7,7 @@ import dev.quorate.core.BftClient;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.Versions;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.junit.TestClusterBuilder;
 import dev.quorate.testing.Counter;
@@ -57,6 +58,17 @@ class TestClusterTest {
             cluster.reconnect(primary);
             cluster.awaitCaughtUp();
             assertThat(valueAt(cluster, primary)).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void byDefaultItHasTheLevelAndTheCallBudgetOfANewCluster() {
+        try (TestCluster cluster = TestCluster.of(Counter::new).manualStart().open()) {
+            assertThat(cluster.config().versions().level()).isEqualTo(Versions.newestLevel());
+            assertThat(cluster.config().limits().changed())
+                    .containsEntry(Limit.MAX_CALL_READS, 250_000)
+                    .containsEntry(Limit.MAX_CALL_READ_BYTES, 32 << 20)
+                    .containsEntry(Limit.MAX_CALL_NODE_BYTES, 64 << 20);
         }
     }
 
