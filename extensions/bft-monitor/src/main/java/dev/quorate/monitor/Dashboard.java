@@ -67,7 +67,8 @@ public final class Dashboard implements AutoCloseable {
      * Starts serving the page with buttons, and shows their effects.
      *
      * @param conditions returns labels for conditions known only to the caller; {@code killed}, {@code paused}, {@code isolated}
-     *     and {@code liar} have their own colors. Must not block
+     *     and {@code liar} have their own colors. A label that begins with {@code "liar: "} also describes the lie. Must not
+     *     block
      */
     public static Dashboard start(
             InetSocketAddress address,

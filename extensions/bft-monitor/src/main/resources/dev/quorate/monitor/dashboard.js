@@ -131,7 +131,7 @@ function showReplica(row, cluster, r) {
   write(part('.name small'), r.leads ? 'primary' : '');
   const tags = [...r.conditions, health, ...r.caught ? ['faulty'] : []];
   part('.tags').replaceChildren(...tags.map(tag => element('span', words(tag), 'tag ' + tag)));
-  write(part('.state small'), r.behind?.text ?? (health === 'ready' || !answers(r) ? '' : sentence(r.reason)));
+  write(part('.state small'), r.lie ? sentence(r.lie) : r.behind?.text ?? (health === 'ready' || !answers(r) ? '' : sentence(r.reason)));
   Object.assign(part('progress'), { hidden: !r.behind, value: r.behind?.done ?? 0 });
   for (const name of ['view', 'executed', 'pending', 'clients']) write(part('.' + name), r[name]?.toLocaleString() ?? '–');
   write(part('.peers span'), answers(r) ? numbers(cluster, r.connected) || 'none' : '–');
@@ -201,12 +201,21 @@ function showLatency(latency, now) {
 
 // --- each second
 
+// Splits a condition "liar: …" into its label and the lie.
+function separateLie(r) {
+  const prefix = 'liar: ';
+  r.lie = r.conditions.find(label => label.startsWith(prefix))?.slice(prefix.length);
+  r.conditions = r.conditions.map(label => label.startsWith(prefix) ? 'liar' : label);
+}
+
 function showChanges(cluster) {
   if (last.cluster.epoch.number !== cluster.epoch.number) event(`epoch ${cluster.epoch.number} has begun: ${cluster.epoch.changes.join('; ')}`);
   for (const r of cluster.replicas) {
     const was = before(r);
     if (was && was.health !== r.health) event(`replica ${r.number}: ${words(was.health)} → ${words(r.health)}`);
-    if (r.conditions.includes('liar') && !was?.conditions.includes('liar')) event(`replica ${r.number} gives a false answer, and is outvoted`);
+    if (r.conditions.includes('liar') && !was?.conditions.includes('liar')) {
+      event(`replica ${r.number} gives a false answer, and is outvoted` + (r.lie ? `: it ${r.lie}` : ''));
+    }
     if (!r.conditions.includes('liar') && was?.conditions.includes('liar') && r.health === 'ready') event(`replica ${r.number} gives true answers again`);
     if (r.caught && !was?.caught) event(`replica ${r.number} is accused by its peers`);
     if (r.leads && !was?.leads) event(`replica ${r.number} is the primary`);
@@ -215,6 +224,7 @@ function showChanges(cluster) {
 }
 
 function show(cluster) {
+  cluster.replicas.forEach(separateLie);
   const now = performance.now(), known = [reached(cluster, 'executed'), last?.cluster.executed].filter(Number.isFinite);
   cluster.executed = known.length ? Math.max(...known) : undefined;
   for (const r of cluster.replicas) {

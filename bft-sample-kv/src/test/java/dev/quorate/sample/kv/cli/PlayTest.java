@@ -46,6 +46,11 @@ class PlayTest {
 
         press("lie replica 2");
         eventually().until(() -> marks(2).contains("liar"));
+        assertThat(marks(2)).containsPattern("Answers 1000000; the client accepts \\d+");
+        assertThat(browser.text("#events")).containsPattern("it answers 1000000; the client accepts \\d+");
+        assertThat(browser.evaluate(
+                        "document.querySelector('#events').offsetTop < document.querySelector('#rates').offsetTop"))
+                .isEqualTo("true");
         assertThat(isDisabled("lie replica 1")).isTrue();
         assertThat(browser.evaluate("document.querySelectorAll('.tag.liar').length"))
                 .isEqualTo("1");

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -25,8 +26,8 @@ final class Faults {
 
     private final Set<ReplicaProcess> toldToLie = ConcurrentHashMap.newKeySet();
 
-    /** The replicas whose last answer differed from the accepted balance. */
-    private final Set<ReplicaProcess> caughtLying = ConcurrentHashMap.newKeySet();
+    /** The replicas whose last answer differed from the accepted balance, with a description of both. */
+    private final Map<ReplicaProcess, String> caughtLying = new ConcurrentHashMap<>();
 
     private volatile boolean isEnabled;
 
@@ -56,13 +57,13 @@ final class Faults {
 
     /** A second liar would exceed what the cluster tolerates, and could get the honest replicas marked. */
     private boolean areAllHonest() {
-        return Stream.concat(toldToLie.stream(), caughtLying.stream()).noneMatch(ReplicaProcess::isAlive);
+        return Stream.concat(toldToLie.stream(), caughtLying.keySet().stream()).noneMatch(ReplicaProcess::isAlive);
     }
 
     /** Notes whether a replica's answer differed from the accepted one. */
-    void onAnswer(ReplicaId id, boolean isFalse) {
-        if (isFalse) {
-            caughtLying.add(cluster.replica(id));
+    void onAnswer(ReplicaId id, String answer, String accepted) {
+        if (!answer.equals(accepted)) {
+            caughtLying.put(cluster.replica(id), "answers " + answer + "; the client accepts " + accepted);
         } else {
             caughtLying.remove(cluster.replica(id));
         }
@@ -77,8 +78,9 @@ final class Faults {
         if (cluster.replica(id) != null && !runs(id)) {
             conditions.add("killed");
         }
-        if (runs(id) && caughtLying.contains(cluster.replica(id))) {
-            conditions.add("liar");
+        String lie = runs(id) ? caughtLying.get(cluster.replica(id)) : null;
+        if (lie != null) {
+            conditions.add("liar: " + lie);
         }
         if (isPaused(id)) {
             conditions.add("paused");

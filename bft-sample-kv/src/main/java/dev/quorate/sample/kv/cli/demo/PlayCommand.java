@@ -112,7 +112,7 @@ public final class PlayCommand implements Callable<Integer> {
         for (ReplicaInfo replica : kv.bft().cluster().replicas()) {
             if (asked.add(replica.id())) {
                 var unused = balance.accordingTo(replica.id())
-                        .thenAccept(answer -> faults.onAnswer(replica.id(), !answer.equals(accepted)))
+                        .thenAccept(answer -> faults.onAnswer(replica.id(), answer, accepted))
                         .whenComplete((done, failure) -> asked.remove(replica.id()));
             }
         }
