@@ -163,8 +163,8 @@ groups:
           or max by (job, instance) (quorate_timers_failed_total > 0 unless quorate_timers_failed_total offset 1h)
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} reports a failed timer, which will not be retried"
-          description: "Its log names the key. Fix the handler, and set the timer again."
+          summary: "{{ $labels.instance }} reports a timer whose handler fails"
+          description: "Its log names the key. The timer is retried until you fix the handler or cancel it. Below level 8, set it again."
 
       - alert: QuorateTimersPaused
         expr: max by (job, instance) (quorate_timers_paused) == 1

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The results that replaying the log changes or discards, although clients may have received them. Replicas record one digest per
+ * The results and writes that replaying the log changes or discards, although clients may rely on them. Replicas record digests per
  * batch, so a position stands for all its calls.
  *
  * @param calls the calls at each affected position; none if the position is not executed again

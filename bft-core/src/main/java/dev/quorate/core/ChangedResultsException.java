@@ -12,7 +12,7 @@ public final class ChangedResultsException extends IOException {
     private final transient ChangedResults changes;
 
     ChangedResultsException(ChangedResults changes) {
-        super("the service's results differ from the replicas' at the positions " + changes.positions()
+        super("the service's results or writes differ from the replicas' at the positions " + changes.positions()
                 + ". Use the release of the service and the settings that they ran, or accept these changes");
         this.changes = changes;
     }

@@ -1,6 +1,7 @@
 package dev.quorate.core;
 
 import dev.quorate.core.message.Origin;
+import dev.quorate.core.service.KeySupport;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.io.ByteArrayOutputStream;
@@ -38,6 +39,9 @@ public final class KeyedCalls {
             "The first call with this key has run without a receipt, or had its collections in another form, so there is no receipt. Repeat the call without a receipt to get its outcome";
     static final String OVER_QUOTA =
             "No more outcomes of calls with a key can be kept for this client, so the call has not run. Wait until old ones expire, or raise keyedCallMib";
+
+    private static final String UNSUPPORTED =
+            "The service does not support this idempotency key, so the call has not run. Give a call at most one key, and add KeyedCalls to the service";
 
     /** Precedes the digest of the exact bytes and the {@link Origin} of a call with a receipt, before its outcome. No outcome begins with it: times are positive. */
     private static final byte HAS_ORIGIN = -1;
@@ -137,7 +141,9 @@ public final class KeyedCalls {
      * there are.
      */
     byte[] refuse(Operation operation, OperationRefusedException refusal) throws Exception {
-        if (!hasKey(operation)) {
+        if (refusal.equals(KeySupport.PROBE)) {
+            return new byte[0];
+        } else if (!hasKey(operation)) {
             throw refusal;
         }
         return execute(
@@ -155,6 +161,19 @@ public final class KeyedCalls {
                             "The refused call of {} at {} has an idempotency key, but the service stores no outcome, so a retry may run it. A wrapper must forward answerRefused",
                             refused.client(),
                             refused.sequenceNumber());
+        }
+    }
+
+    /**
+     * Refuses a keyed call, or a question for an outcome, where nothing would take the key off.
+     *
+     * @hidden
+     */
+    public static void requireNoKey(Operation operation) throws OperationRefusedException {
+        if (operation.rules().has(Versions.Feature.CHECKED_KEYS)
+                && !operation.isTimer()
+                && request(operation).isPresent()) {
+            throw new OperationRefusedException(UNSUPPORTED);
         }
     }
 

@@ -103,9 +103,13 @@ public abstract class MapService implements ReplicatedService {
         return true;
     }
 
-    /** Runs {@link #execute(Operation, StateMap)} as a transaction. */
+    /**
+     * Runs {@link #execute(Operation, StateMap)} as a transaction. Refuses an operation that has an idempotency key: to support
+     * keys, override this method as {@link KeyedCalls} shows.
+     */
     @Override
     public byte[] execute(Operation operation) throws Exception {
+        KeyedCalls.requireNoKey(operation);
         return map.transact(operation, state -> execute(operation, state));
     }
 

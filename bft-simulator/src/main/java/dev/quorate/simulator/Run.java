@@ -105,7 +105,7 @@ final class Run {
         this.backups = cluster.backupClient().map(client -> new Backups(world, cluster, client, this::runUntil));
         this.keptTenures = new TenureChecker(world, plan, model, tenures);
         this.repeats = new RepeatsChecker(world, plan, model);
-        this.timers = new TimerWatch(world);
+        this.timers = new TimerWatch(world, plan.service().hasTimersAndReceipts());
         world.observe(new PrimaryReplacementChecker(world, plan, model, tenures)::observe);
         world.observe(keptTenures::observe);
         world.observe(tenures::observe);

@@ -1,7 +1,9 @@
 package dev.quorate.simulator;
 
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.Event;
+import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.situation.Situation;
@@ -16,13 +18,16 @@ final class TimerWatch {
     private static final long LONGEST_IDLE_NANOS = 20_000_000_000L;
 
     private final World world;
+    private final boolean hasAlarms;
     private SequenceNumber farthest = SequenceNumber.ZERO;
     private long deadlineMillis = Event.NO_DEADLINE;
     private long agreedMillis;
     private int batches;
     private long firedNanos;
 
-    TimerWatch(World world) {
+    /** @param hasAlarms whether the service checks its own timers */
+    TimerWatch(World world, boolean hasAlarms) {
+        this.hasAlarms = hasAlarms;
         this.world = world;
         world.observe(this::observe);
     }
@@ -41,6 +46,9 @@ final class TimerWatch {
                 firedNanos = world.now();
                 world.situations()
                         .reached(batch.results().isEmpty() ? Situation.TIMER_IN_PULSE : Situation.TIMER_BEFORE_CALL);
+            }
+            if (hasAlarms && batch.timers().contains(Result.error(Result.Outcome.SERVICE_FAILED))) {
+                world.judged(Invariant.KEEPS_TIMERS);
             }
             onReached(batch.sequenceNumber(), batch.deadlineMillis());
         }

@@ -12,10 +12,12 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Trouble;
 import dev.quorate.core.View;
+import dev.quorate.core.map.Writes;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.ProposedValues;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.message.Results;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.Statement;
 import dev.quorate.core.runtime.OfflineParts;
@@ -47,6 +49,7 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /** Executes a tail on a service, with the code that replicas use, and takes the state with which an epoch begins. */
 final class Replay {
@@ -94,6 +97,7 @@ final class Replay {
     private final NavigableSet<SequenceNumber> unrecorded = new TreeSet<>();
     private final List<NamedCall> refused = new ArrayList<>();
     private final List<NamedCall> repeated = new ArrayList<>();
+    private final Set<String> droppedWrites = new TreeSet<>();
     private final DecidedRefusals refusals = new DecidedRefusals();
 
     /** Those of the batch that is being executed. */
@@ -309,7 +313,8 @@ final class Replay {
             if (effect instanceof Effect.Halt halt) {
                 throw new IOException(halt.reason());
             } else if (effect instanceof Effect.Execute execute) {
-                List<Digest> digests = new ArrayList<>(List.of(ReplayCheck.NONE));
+                List<Digest> digests = new ArrayList<>(List.of(Results.NONE));
+                List<Writes> writes = new ArrayList<>();
                 timers.clear();
                 call(execute, event -> {
                     Event.Executed executed = requireExecuted(event);
@@ -320,10 +325,11 @@ final class Replay {
                         }
                         digests.add(ReplayCheck.extend(digests.get(index), result));
                     }
+                    writes.add(executed.writes());
                     parts.execution().complete(executed, View.ZERO).ifPresent(atCheckpoint::add);
                     parts.effects().take(); // Nobody gets the notices.
                 });
-                compare(execute.sequenceNumber(), digests, batch);
+                compare(execute.sequenceNumber(), digests, writes, batch);
             }
         }
         SequenceNumber checkpoint = parts.execution().executed(); // After a marker, this lies beyond its position.
@@ -355,11 +361,21 @@ final class Replay {
         throw new UncheckedIOException(new IOException("the map that was just written is damaged: check the disk"));
     }
 
-    /** @param digests of the batch's results so far, after each of them: replicas record large results in portions */
-    private void compare(SequenceNumber at, List<Digest> digests, Batch batch) {
+    /**
+     * @param digests of the batch's results so far, after each of them: replicas record large results in portions
+     * @param writes after each portion
+     */
+    private void compare(SequenceNumber at, List<Digest> digests, List<Writes> writes, Batch batch) {
         Set<Digest> unmet = new TreeSet<>(Objects.requireNonNullElse(recorded.remove(at), Set.of()));
         boolean isWhole = digests.size() == 1 || unmet.contains(digests.get(digests.size() - 1));
-        digests.forEach(unmet::remove);
+        Writes all = writes.get(writes.size() - 1);
+        if (all.dropped().isPresent() && !unmet.contains(Results.digestOfWrites(at, all.digest())) && isWhole) {
+            // Only a release up to 1.0 records results alone, so its record stays unmet.
+            all.dropped().filter(droppedWrites::add).ifPresent(LoggerFactory.getLogger(Replay.class)::warn);
+        } else {
+            digests.forEach(unmet::remove);
+        }
+        writes.forEach(portion -> unmet.remove(Results.digestOfWrites(at, portion.digest())));
         if (unmet.isEmpty() && !isWhole) {
             unrecorded.add(at);
         }

@@ -22,7 +22,6 @@ import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.runtime.OfflineParts;
 import dev.quorate.core.runtime.StoredReplica;
 import dev.quorate.core.smr.Window;
-import dev.quorate.core.smr.execution.ReplayCheck;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Envelope;
@@ -50,6 +49,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * What frames from the logs of one epoch prove: stable checkpoints, a batch for each position, and the results that replicas gave. It chooses the batch as a view
@@ -164,7 +164,7 @@ final class Tail {
             vote(choice(commit.prepare()), commit.replica(), frame);
         } else if (message instanceof MinBegin begin) {
             beginnings.put(begin.beginning().view(), verified.as(MinBegin.class));
-        } else if (message instanceof Results voiding && voiding.digest().equals(ReplayCheck.NONE)) {
+        } else if (message instanceof Results voiding && voiding.isVoiding()) {
             results.remove(voiding.replica());
         } else if (message instanceof Results given) {
             resultsOf(given.replica()).put(given, frame);
@@ -209,22 +209,24 @@ final class Tail {
         return Collections.unmodifiableNavigableMap(certificates);
     }
 
-    /** The digests of the results that replicas have given after {@code low}, by position. None can lie more than a window beyond the batches. */
+    /** The digests of the results and writes that replicas have recorded after {@code low}, by position. None can lie more than a window beyond the batches. */
     NavigableMap<SequenceNumber, Set<Digest>> resultsAfter(SequenceNumber low) {
         SequenceNumber reached = Collections.max(List.of(end(low), certificates.lastKey()));
         NavigableMap<SequenceNumber, Set<Digest>> all = new TreeMap<>();
         results.values()
                 .forEach(ofOne -> ofOne.keySet()
-                        .forEach(given -> all.computeIfAbsent(given.sequenceNumber(), at -> new TreeSet<>())
+                        .forEach(given -> all.computeIfAbsent(given.position(), at -> new TreeSet<>())
                                 .add(given.digest())));
         return all.subMap(low, false, reached.plus(config.limits().get(Limit.WINDOW)), true);
     }
 
-    /** Whether some replica is said to have given results with one of these digests at a position. */
+    /** Whether some replica is said to have recorded one of these digests at a position. */
     boolean records(SequenceNumber at, Set<Digest> digests) {
         return results.entrySet().stream()
                 .anyMatch(ofOne -> digests.stream()
-                        .anyMatch(digest -> ofOne.getValue().containsKey(new Results(ofOne.getKey(), at, digest))));
+                        .flatMap(digest -> Stream.of(
+                                new Results(ofOne.getKey(), at, digest), Results.ofWrites(ofOne.getKey(), at, digest)))
+                        .anyMatch(ofOne.getValue()::containsKey));
     }
 
     /** Whether the frames of another tail would change nothing that this one proves after {@code low}. */
@@ -338,7 +340,7 @@ final class Tail {
         }
         results.values()
                 .forEach(ofOne -> ofOne.forEach((given, frame) -> {
-                    if (given.sequenceNumber().isAfter(low)) {
+                    if (given.position().isAfter(low)) {
                         frames.add(frame);
                     }
                 }));

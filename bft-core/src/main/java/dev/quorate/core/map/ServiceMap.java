@@ -110,6 +110,8 @@ public final class ServiceMap {
 
     private List<Change> lastWrites = List.of();
 
+    private Writes writes = Writes.NONE;
+
     private boolean isUnwrapped;
 
     /** That of the last batch. */
@@ -145,6 +147,7 @@ public final class ServiceMap {
             });
             history.add(operation.sequenceNumber(), transaction.changes());
             lastWrites = transaction.changes();
+            lastWrites.forEach(change -> writes = writes.with(change.key(), change.value()));
             return result;
         } catch (Transaction.LimitException e) {
             throw new OperationRefusedException(e.getMessage());
@@ -225,6 +228,23 @@ public final class ServiceMap {
         List<Change> writes = lastWrites;
         lastWrites = List.of();
         return writes;
+    }
+
+    /** What operations have written since the last call of this method. */
+    public Writes takeWrites() {
+        Writes taken = writes;
+        writes = Writes.NONE;
+        return taken;
+    }
+
+    /** The running operation has changed a field outside the map. Equal changes must have equal bytes. */
+    public void onFieldWritten(Bytes field, Bytes change) {
+        writes = writes.with(field, Optional.of(change));
+    }
+
+    /** See {@link Writes#dropped}. */
+    public void onWriteDropped(String write) {
+        writes = writes.dropping(write);
     }
 
     /** Runs a migration after the last batch. If it throws, the map stays as it was. Watches see a gap, if there are any writes. */

@@ -22,7 +22,7 @@ import dev.quorate.core.map.FailedAssertionException;
 import dev.quorate.core.map.MapDamagedException;
 import dev.quorate.core.map.QuotaGauges;
 import dev.quorate.core.map.ServiceMap;
-import dev.quorate.core.map.SharedWarnings;
+import dev.quorate.core.map.Writes;
 import dev.quorate.core.message.Origin;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
@@ -33,6 +33,7 @@ import dev.quorate.core.smr.execution.ReplayCheck;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.timer.TimerSource;
 import dev.quorate.core.wrapper.ForwardingService;
+import dev.quorate.core.wrapper.ServiceWrapper;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.io.IOException;
@@ -43,7 +44,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -67,16 +67,20 @@ public final class ServiceRunner {
     private final Migrator migrator;
     private final FailureLog failures;
     private final Refusals refusals;
+    private final KeySupport keys;
 
     /** Empty unless the service is a {@link MapService}. */
     private final Optional<ServiceMap> map;
+
+    /** Also one that a wrapper hides. */
+    private final Optional<ServiceMap> writtenMap;
 
     private final Optional<TimerSource> timers;
     private final MapRunner maps;
     private final ServiceStates states;
     private final CallLog calls = new CallLog();
     private final QuotaSampler quotas;
-    private final AtomicLong failedTimers = new AtomicLong();
+    private final FailedTimers failedTimers = new FailedTimers(this::describeTimer);
 
     /** Those of the present epoch. An ordered operation brings its own. */
     private volatile CallRules rules;
@@ -115,7 +119,9 @@ public final class ServiceRunner {
         map = ForwardingService.unwrap(service) instanceof MapService own
                 ? Optional.of(own.serviceMap())
                 : Optional.empty();
+        writtenMap = ServiceWrapper.find(service, MapService.class).map(MapService::serviceMap);
         timers = service.timerSource();
+        keys = new KeySupport(service);
         quotas = new QuotaSampler(service, client -> fastRead(client, Bytes.EMPTY));
         maps = new MapRunner(map);
         states = new ServiceStates(service, map, maps);
@@ -186,9 +192,9 @@ public final class ServiceRunner {
         return quotas.soonestFull();
     }
 
-    /** How many timers have failed or were refused. On any thread. */
+    /** How often timers have failed or were refused. On any thread. */
     public long failedTimers() {
-        return failedTimers.get();
+        return failedTimers.count();
     }
 
     /** Names a timer with its key, which is for operators only: any client can read what {@link #named} gives in a status. */
@@ -310,6 +316,8 @@ public final class ServiceRunner {
     public Event.Executed execute(Effect.Execute effect, Consumer<Event.Executed> first) {
         List<Result> results = new ArrayList<>();
         long bytes = 0;
+        Writes writes = Writes.NONE;
+        var unused = takeWrites(); // What the service wrote before it was started belongs to no batch.
 
         CallLog.Entry logged = new CallLog.Entry(effect.operations().size());
         CallMeter meter = new CallMeter(clock);
@@ -319,7 +327,8 @@ public final class ServiceRunner {
         for (Operation operation : effect.operations()) {
             if (bytes >= PORTION_BYTES) {
                 meter.pause(); // The replica may make the service wait.
-                first.accept(new Event.Executed(effect.sequenceNumber(), results));
+                writes = writes.followedBy(takeWrites());
+                first.accept(new Event.Executed(effect.sequenceNumber(), results, writes));
                 results = new ArrayList<>();
                 bytes = 0;
             }
@@ -327,6 +336,9 @@ public final class ServiceRunner {
             meter.onResult(result);
             results.add(result);
             bytes += result.value().length();
+        }
+        if (!results.isEmpty() || !fired.isEmpty()) {
+            writes = writes.followedBy(takeWrites());
         }
         Event.Spent spent = meter.finish();
         calls.add(effect.sequenceNumber(), logged);
@@ -342,7 +354,12 @@ public final class ServiceRunner {
                 isUndone,
                 fired,
                 deadlineMillis(),
-                spent);
+                spent,
+                writes);
+    }
+
+    private Writes takeWrites() {
+        return writtenMap.map(ServiceMap::takeWrites).orElse(Writes.NONE);
     }
 
     /** Measuring a quota reads the map, and may be the first to find it damaged. */
@@ -419,7 +436,7 @@ public final class ServiceRunner {
                         .onRefused(
                                 timer,
                                 new OperationRefusedException(refusal.value().toArray()));
-                onTimerFailed(timer, "a decision has refused it");
+                failedTimers.onDropped(timer, "a decision has refused it");
                 return refusal;
             }
             timers.orElseThrow().fire(timer);
@@ -427,25 +444,20 @@ public final class ServiceRunner {
         } catch (Exception e) {
             // Nobody gets a timer's result, so a refusal is logged, too.
             Throwable cause = e instanceof FailedAssertionException failed ? failed.error() : e;
-            failures.log("will not repeat its failed timer,", named(timer, false), cause);
+            failures.log("failed at", named(timer, false), cause);
             onTimerFailed(timer, cause.getClass().getName());
             return Result.error(Result.Outcome.SERVICE_FAILED);
         }
     }
 
-    /** Logs each one, unlike {@link FailureLog}: without a journal, nothing else tells which work was left undone. */
     private void onTimerFailed(Operation timer, String cause) {
-        if (!maps.hasFault()) {
-            long number = failedTimers.incrementAndGet();
-            if (!SharedWarnings.areShared()) {
-                LOG.warn(
-                        "A timer was dropped: {} by {} at position {}: {}. Timers dropped so far: {}",
-                        describeTimer(timer),
-                        timer.client(),
-                        timer.sequenceNumber().value(),
-                        cause,
-                        number);
-            }
+        if (maps.hasFault()) {
+            return; // The service is not to blame.
+        }
+        if (timer.rules().has(Versions.Feature.RETRIED_TIMERS)) {
+            failedTimers.onFailed(timer, cause);
+        } else {
+            failedTimers.onDropped(timer, cause);
         }
     }
 
@@ -482,6 +494,7 @@ public final class ServiceRunner {
                                 operation)
                         : refusal;
             }
+            keys.requireFor(operation);
             return result(service.execute(operation), operation);
         } catch (FailedAssertionException e) {
             failures.log("failed an assertion in", named(operation, false), e.error());

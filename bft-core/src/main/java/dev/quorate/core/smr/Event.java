@@ -6,6 +6,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.map.ChangedKeys;
 import dev.quorate.core.map.NodeImport;
+import dev.quorate.core.map.Writes;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.NodeRequest;
 import dev.quorate.core.message.RequestId;
@@ -175,6 +176,7 @@ public sealed interface Event {
      * @param timers the outcomes of the timers that have fired in the batch; only in its last event
      * @param deadlineMillis that of the earliest timer after the batch; only in its last event
      * @param spent for the whole batch; only in its last event
+     * @param writes those of the batch so far
      */
     record Executed(
             SequenceNumber sequenceNumber,
@@ -183,7 +185,8 @@ public sealed interface Event {
             boolean isMigrationUndone,
             List<Result> timers,
             long deadlineMillis,
-            Spent spent)
+            Spent spent,
+            Writes writes)
             implements Event {
         public Executed(
                 SequenceNumber sequenceNumber,
@@ -192,7 +195,15 @@ public sealed interface Event {
                 boolean isMigrationUndone,
                 List<Result> timers,
                 long deadlineMillis) {
-            this(sequenceNumber, results, changed, isMigrationUndone, timers, deadlineMillis, Spent.NOTHING);
+            this(
+                    sequenceNumber,
+                    results,
+                    changed,
+                    isMigrationUndone,
+                    timers,
+                    deadlineMillis,
+                    Spent.NOTHING,
+                    Writes.NONE);
         }
 
         public Executed(
@@ -202,6 +213,11 @@ public sealed interface Event {
 
         public Executed(SequenceNumber sequenceNumber, List<Result> results, ChangedKeys changed) {
             this(sequenceNumber, results, changed, false);
+        }
+
+        /** An early portion of a batch's results. */
+        public Executed(SequenceNumber sequenceNumber, List<Result> results, Writes writes) {
+            this(sequenceNumber, results, ChangedKeys.NONE, false, List.of(), NO_DEADLINE, Spent.NOTHING, writes);
         }
 
         public Executed(SequenceNumber sequenceNumber, List<Result> results) {

@@ -1,7 +1,6 @@
 package dev.quorate.core.timer;
 
 import dev.quorate.core.ClientId;
-import dev.quorate.core.KeyRange;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
@@ -10,15 +9,16 @@ import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.Iterator;
+import java.util.Comparator;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds timers to a {@link MapService}, storing them in its map. A timer fires once, never before its deadline, and needs no
- * client to trigger it.
+ * Adds timers to a {@link MapService}, storing them in its map. A timer never fires before its deadline, and needs no client to
+ * trigger it. It stays set until its handler returns or it is cancelled: a handler that throws is rolled back and retried.
  *
  * <pre>{@code
  * private final MapTimers timers = new MapTimers(this, Bytes.fromHex("fe"), (timer, state) -> state.delete(timer.bytes()));
@@ -33,30 +33,34 @@ import org.slf4j.LoggerFactory;
  * <p>A timer takes two entries, so it counts against the limits of the call that sets it, and is rolled back with that call:
  *
  * <pre>
- * prefix, 0, key                        deadline in ms (8)
+ * prefix, 0, key                        deadline in ms (8), and for a retry the delay before it in seconds (4)
  * prefix, 1, deadline in ms (8), key    client (4), and from level 5 on the owner (4) if that is another client
+ * prefix, 2, deadline in ms (8), key    the same for a retry, in place of the entry above
  * </pre>
  */
 public final class MapTimers implements TimerSource {
     private static final byte BY_KEY = 0;
-    private static final byte BY_DEADLINE = 1;
+    private static final byte FIRST_ATTEMPTS = 1;
+    private static final byte RETRIES = 2;
+
+    /** The delay before a retry begins at a second, and doubles up to this. Results depend on it. */
+    private static final int LONGEST_DELAY_SECONDS = 600;
 
     /** Handles a due timer. It runs as a transaction, within the call budget. */
     @FunctionalInterface
     public interface Handler {
-        /** Runs at the deadline. The operation has the timer's key as its bytes. */
+        /** Runs at the deadline. The operation has the timer's key as its bytes. To give up, return instead of throwing. */
         void fire(Operation timer, StateMap state) throws Exception;
     }
 
     private final MapService service;
     private final Bytes prefix;
-    private final KeyRange byDeadline;
+    private final Schedule firstAttempts;
+    private final Schedule retries;
     private final Handler handler;
 
     /** Stays false if a service that wraps this one hides the timers. */
     private boolean isPolled;
-
-    private DueIndex due;
 
     /** What {@link #earliestDue} has returned, until it is removed. */
     private Optional<Timer> offered = Optional.empty();
@@ -64,11 +68,28 @@ public final class MapTimers implements TimerSource {
     /** The timer that was removed last, whose handler runs next. */
     private Optional<Firing> firing = Optional.empty();
 
-    private record Firing(Operation timer, ClientId owner) {
+    /** @param delaySeconds the delay before this attempt; 0 for the first */
+    private record Firing(Operation timer, ClientId owner, int delaySeconds) {
         boolean is(Operation other) {
             return other.isTimer()
                     && other.sequenceNumber().equals(timer.sequenceNumber())
                     && other.bytes().equals(timer.bytes());
+        }
+    }
+
+    /** A timer's entry under its key. */
+    private record Pending(Instant deadline, int delaySeconds) {
+        static Pending decode(Bytes value) {
+            ByteBuffer in = value.unsafeBuffer();
+            return new Pending(Instant.ofEpochMilli(in.getLong()), in.hasRemaining() ? in.getInt() : 0);
+        }
+
+        Bytes encode() {
+            ByteBuffer out = ByteBuffer.allocate(Long.BYTES + Integer.BYTES).putLong(deadline.toEpochMilli());
+            if (delaySeconds > 0) {
+                out.putInt(delaySeconds);
+            }
+            return Bytes.read(out.flip(), out.remaining());
         }
     }
 
@@ -80,15 +101,14 @@ public final class MapTimers implements TimerSource {
     public MapTimers(MapService service, Bytes prefix, Handler handler) {
         this.service = service;
         this.prefix = prefix;
-        this.byDeadline = KeyRange.withPrefix(Bytes.wrap(entry(BY_DEADLINE, 0).array()));
+        this.firstAttempts = new Schedule(entry(FIRST_ATTEMPTS, Bytes.EMPTY));
+        this.retries = new Schedule(entry(RETRIES, Bytes.EMPTY));
         this.handler = Objects.requireNonNull(handler, "handler");
         service.fireTimersWith(this);
-        resetIndex();
-        service.serviceMap().whenReplaced(this::resetIndex);
-    }
-
-    private void resetIndex() {
-        due = new DueIndex(byDeadline.from());
+        service.serviceMap().whenReplaced(() -> {
+            firstAttempts.resetIndex();
+            retries.resetIndex();
+        });
     }
 
     /**
@@ -110,7 +130,8 @@ public final class MapTimers implements TimerSource {
         put(
                 state,
                 new Timer(key, deadline.isBefore(earliest) ? earliest : deadline, operation.client()),
-                ownerFor(operation, state, key));
+                ownerFor(operation, state, key),
+                0);
     }
 
     /** A moved timer keeps its owner, and a handler passes its owner on. Otherwise a client could pull another's timer behind its own backlog. */
@@ -118,88 +139,72 @@ public final class MapTimers implements TimerSource {
         if (!operation.rules().has(Versions.Feature.FAIR_TIMERS)) {
             return operation.client();
         }
-        return deadline(state, key)
-                .flatMap(deadline -> storedOwner(state, key, deadline))
-                .or(() -> firing.filter(last -> last.is(operation)).map(Firing::owner))
+        return pending(state, key)
+                .flatMap(timer -> scheduleAfter(timer.delaySeconds()).ownerOf(state, key, timer.deadline()))
+                .or(() -> firing(operation).map(Firing::owner))
                 .orElse(operation.client());
-    }
-
-    private Optional<ClientId> storedOwner(StateMap state, Bytes key, Instant deadline) {
-        return state.get(byDeadline(deadline.toEpochMilli(), key)).map(DueIndex::ownerIn);
     }
 
     /** Sets or reschedules a timer in a migration, which has no operation. */
     public void put(StateMap state, Timer timer) {
-        put(state, timer, timer.client());
+        put(state, timer, timer.client(), 0);
     }
 
-    private void put(StateMap state, Timer timer, ClientId owner) {
-        long millis = timer.deadline().toEpochMilli();
+    private void put(StateMap state, Timer timer, ClientId owner, int delaySeconds) {
         cancel(state, timer.key());
-        Bytes ordered = byDeadline(millis, timer.key());
-        ByteBuffer clients =
-                ByteBuffer.allocate(2 * Integer.BYTES).putInt(timer.client().value());
-        if (!owner.equals(timer.client())) {
-            clients.putInt(owner.value());
-        }
         // The longer key comes first: if it is too long, neither entry is written.
-        state.put(ordered, Bytes.read(clients.flip(), clients.remaining()));
-        due.onPut(ordered);
-        state.put(
-                byKey(timer.key()),
-                Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(millis).array()));
+        scheduleAfter(delaySeconds).add(state, timer, owner);
+        state.put(entry(BY_KEY, timer.key()), new Pending(timer.deadline(), delaySeconds).encode());
     }
 
     /** Cancels the timer with the given key, and returns whether one was pending. */
     public boolean cancel(StateMap state, Bytes key) {
-        Optional<Instant> deadline = deadline(state, key);
-        if (deadline.isPresent()) {
-            state.delete(byDeadline(deadline.get().toEpochMilli(), key));
-            state.delete(byKey(key));
-        }
-        return deadline.isPresent();
+        Optional<Pending> pending = pending(state, key);
+        pending.ifPresent(timer -> {
+            scheduleAfter(timer.delaySeconds()).remove(state, key, timer.deadline());
+            state.delete(entry(BY_KEY, key));
+        });
+        return pending.isPresent();
     }
 
-    /** Returns the deadline of the timer with this key, or empty if none is pending. */
+    /** Returns the deadline of the timer with this key, or empty if none is pending. After a failure, that is the time of its retry. */
     public Optional<Instant> deadline(StateMap state, Bytes key) {
-        return state.get(byKey(key))
-                .map(millis -> Instant.ofEpochMilli(millis.unsafeBuffer().getLong()));
+        return pending(state, key).map(Pending::deadline);
     }
 
     @Override
     public Optional<Timer> earliest() {
         isPolled = true;
-        Iterator<StateMap.Entry> entries =
-                service.state().range(byDeadline.from(), byDeadline.to()).iterator();
-        return entries.hasNext() ? Optional.of(timerOf(entries.next())) : Optional.empty();
+        return Stream.of(firstAttempts, retries)
+                .flatMap(schedule -> schedule.earliest(service.state()).stream())
+                .min(Comparator.comparing(Timer::deadline).thenComparing(Timer::key));
     }
 
+    /** Returns a retry only if no first attempt is due, so that timers which keep failing cannot delay the others. */
     @Override
     public Optional<Timer> earliestDue(Instant now, Predicate<ClientId> clients) {
-        offered = earliest().filter(first -> !first.deadline().isAfter(now));
-        if (offered.isEmpty()) {
-            resetIndex();
-        } else if (!clients.test(offered.get().client())) {
-            offered = due.first(service.state(), byDeadline(now.toEpochMilli() + 1, Bytes.EMPTY), clients)
-                    .map(this::timerOf);
-        }
+        isPolled = true;
+        offered = firstAttempts
+                .earliestDue(service.state(), now, clients)
+                .or(() -> retries.earliestDue(service.state(), now, clients));
         return offered;
     }
 
     @Override
     public ClientId ownerOf(Timer timer) {
-        return storedOwner(service.state(), timer.key(), timer.deadline()).orElse(timer.client());
+        return scheduleAfter(delayBefore(timer))
+                .ownerOf(service.state(), timer.key(), timer.deadline())
+                .orElse(timer.client());
     }
 
-    private Timer timerOf(StateMap.Entry entry) {
-        ByteBuffer key = entry.key()
-                .last(entry.key().length() - byDeadline.from().length())
-                .unsafeBuffer();
-        Instant deadline = Instant.ofEpochMilli(key.getLong());
-        return new Timer(
-                Bytes.read(key, key.remaining()),
-                deadline,
-                new ClientId(entry.value().unsafeBuffer().getInt()));
+    /** The schedules decide, because a service that has swallowed the end of its writes may have left no entry under the key. */
+    private int delayBefore(Timer timer) {
+        StateMap state = service.state();
+        return firstAttempts.ownerOf(state, timer.key(), timer.deadline()).isPresent()
+                ? 0
+                : Math.max(
+                        1,
+                        pending(state, timer.key()).map(Pending::delaySeconds).orElse(0));
     }
 
     @Override
@@ -210,38 +215,68 @@ public final class MapTimers implements TimerSource {
                 .or(() -> deadline(service.state(), timer.bytes())
                         .map(due -> new Timer(timer.bytes(), due, timer.client())))
                 .orElseThrow();
+        int delaySeconds = delayBefore(removed);
         offered = Optional.empty();
-        firing = Optional.of(new Firing(timer, ownerOf(removed)));
-        // A service that has swallowed the end of its writes may have left only this one of the two entries.
-        Bytes first = byDeadline(removed.deadline().toEpochMilli(), timer.bytes());
+        firing = Optional.of(new Firing(timer, ownerOf(removed), delaySeconds));
         service.serviceMap().keepBooks(timer.sequenceNumber(), state -> {
-            state.delete(first);
-            state.delete(byKey(timer.bytes()));
+            scheduleAfter(delaySeconds).remove(state, timer.bytes(), removed.deadline());
+            state.delete(entry(BY_KEY, timer.bytes()));
         });
     }
 
     @Override
     public void fire(Operation timer) throws Exception {
-        service.serviceMap().transact(timer, state -> {
-            handler.fire(timer, state);
-            return new byte[0];
-        });
+        try {
+            service.serviceMap().transact(timer, state -> {
+                handler.fire(timer, state);
+                return new byte[0];
+            });
+        } catch (Exception e) {
+            if (timer.rules().has(Versions.Feature.RETRIED_TIMERS)) {
+                retry(timer);
+            }
+            throw e;
+        }
     }
 
-    private Bytes byKey(Bytes key) {
-        return Bytes.wrap(entry(BY_KEY, key.length()).put(key.unsafeBuffer()).array());
+    /**
+     * Sets the timer that was removed last for its next attempt. Only for a source that runs handlers itself, in place of {@link #fire}.
+     *
+     * @hidden
+     */
+    public void retry(Operation timer) throws Exception {
+        Firing failed = firing(timer).orElseThrow();
+        int delaySeconds = Math.min(Math.max(1, 2 * failed.delaySeconds()), LONGEST_DELAY_SECONDS);
+        Timer next = new Timer(timer.bytes(), timer.time().plusSeconds(delaySeconds), timer.client());
+        service.serviceMap().keepBooks(timer.sequenceNumber(), state -> put(state, next, failed.owner(), delaySeconds));
     }
 
-    private Bytes byDeadline(long millis, Bytes key) {
-        return Bytes.wrap(entry(BY_DEADLINE, Long.BYTES + key.length())
-                .putLong(millis)
+    /**
+     * Returns whether the operation is the timer that is firing, and its handler has failed before.
+     *
+     * @hidden
+     */
+    public boolean isRetry(Operation timer) {
+        return firing(timer).filter(attempt -> attempt.delaySeconds() > 0).isPresent();
+    }
+
+    private Optional<Firing> firing(Operation operation) {
+        return firing.filter(last -> last.is(operation));
+    }
+
+    private Schedule scheduleAfter(int delaySeconds) {
+        return delaySeconds == 0 ? firstAttempts : retries;
+    }
+
+    private Optional<Pending> pending(StateMap state, Bytes key) {
+        return state.get(entry(BY_KEY, key)).map(Pending::decode);
+    }
+
+    private Bytes entry(byte kind, Bytes key) {
+        return Bytes.wrap(ByteBuffer.allocate(prefix.length() + 1 + key.length())
+                .put(prefix.unsafeBuffer())
+                .put(kind)
                 .put(key.unsafeBuffer())
                 .array());
-    }
-
-    private ByteBuffer entry(byte index, int moreBytes) {
-        return ByteBuffer.allocate(prefix.length() + 1 + moreBytes)
-                .put(prefix.unsafeBuffer())
-                .put(index);
     }
 }

@@ -24,7 +24,7 @@ public interface TimerSource {
     Optional<Timer> earliest();
 
     /**
-     * Returns the earliest due timer that one of these clients {@linkplain #ownerOf owns} or has set last. Override this so that
+     * Returns the next due timer that one of these clients {@linkplain #ownerOf owns} or has set last. Override this so that
      * one client's backlog does not delay the timers of others: the default never looks beyond {@link #earliest}. A predicate
      * that has rejected a client must keep rejecting it. If this throws, the replica stops.
      */
@@ -45,7 +45,10 @@ public interface TimerSource {
      */
     void remove(Operation timer) throws Exception;
 
-    /** Runs the timer that was just removed. An exception is logged, and the timer is not retried. */
+    /**
+     * Runs the timer that was just removed. An exception is logged and counted. Before throwing one, set the timer again for a
+     * later time, as {@link MapTimers} does: the replica keeps no timers of its own.
+     */
     void fire(Operation timer) throws Exception;
 
     /** Runs in place of {@link #fire} if a {@link dev.quorate.core.Decision} refuses the timer. It does nothing by default. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.map.ChangedKeys;
+import dev.quorate.core.map.Writes;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.ReqViewChange;
@@ -59,7 +60,8 @@ class LaggingPrimaryServiceTest {
                 false,
                 List.of(),
                 Event.NO_DEADLINE,
-                new Event.Spent(spent, 0));
+                new Event.Spent(spent, 0),
+                Writes.NONE);
     }
 
     private void call(int client) {

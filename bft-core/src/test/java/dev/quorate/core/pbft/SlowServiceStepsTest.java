@@ -9,6 +9,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.map.ChangedKeys;
+import dev.quorate.core.map.Writes;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.ReqViewChange;
@@ -64,7 +65,8 @@ class SlowServiceStepsTest {
                 List.of(),
                 Event.NO_DEADLINE,
                 new Event.Spent(
-                        Map.of(batch.requests().get(0).client(), nanos, new ClientId(3), timerNanos), timerNanos)));
+                        Map.of(batch.requests().get(0).client(), nanos, new ClientId(3), timerNanos), timerNanos),
+                Writes.NONE));
         return proposals();
     }
 

@@ -49,6 +49,7 @@ class MapTimersTest {
     private final List<String> fired = new ArrayList<>();
     private final Reminders service = new Reminders();
     private boolean refusesSetter;
+    private boolean isFixed;
     private final ServiceRunner runner =
             new ServiceRunner(service, RULES, 0, (client, any) -> refusesSetter && client.equals(SETTER));
     private SequenceNumber position = SequenceNumber.ZERO;
@@ -75,7 +76,7 @@ class MapTimersTest {
             if (timer.asString().matches("again|fail")) {
                 timers.set(timer, state, timer.bytes(), Instant.MIN);
             }
-            if (timer.asString().equals("fail")) {
+            if (timer.asString().endsWith("fail") && !isFixed) {
                 throw new IllegalStateException("on purpose");
             } else if (timer.asString().equals("halt")) {
                 throw new StackOverflowError();
@@ -142,6 +143,60 @@ class MapTimersTest {
         assertThat(at(5).deadlineMillis()).isEqualTo(6);
         at(6);
         assertThat(fired).containsExactly("again", "fail", "other", "again");
+    }
+
+    @Test
+    void aFailedTimerIsRetriedWithAGrowingBoundedDelayUntilItSucceeds() {
+        long now = at(0, "fail 1").deadlineMillis();
+        List<Long> delays = new ArrayList<>();
+        while (delays.size() < 12) {
+            assertThat(at(now - 1).hasFiredTimers()).isFalse();
+            long next = at(now).deadlineMillis();
+            delays.add((next - now) / 1000);
+            now = next;
+        }
+        assertThat(delays).containsExactly(1L, 2L, 4L, 8L, 16L, 32L, 64L, 128L, 256L, 512L, 600L, 600L);
+        assertThat(runner.failedTimers()).isEqualTo(12);
+
+        isFixed = true;
+        assertThat(at(now).deadlineMillis()).as("it has set itself").isEqualTo(now + 1);
+        isFixed = false;
+        assertThat(at(now + 1).deadlineMillis()).as("the delay starts over").isEqualTo(now + 1001);
+    }
+
+    @Test
+    void atLevel7AFailedTimerIsDropped() {
+        useLevel(7);
+        at(0, "fail 1");
+        assertThat(at(1).deadlineMillis()).isEqualTo(Event.NO_DEADLINE);
+        assertThat(service.state().size()).isZero();
+    }
+
+    @Test
+    void aRetryCanBeMovedCancelledOrRefused() {
+        at(0, "a-fail 1", "b-fail 1", "c-fail 1");
+        at(1, "a-fail 500", "b-fail");
+        isFixed = true;
+        assertThat(firedAt(500)).isEqualTo("a");
+
+        refusesSetter = true;
+        assertThat(at(1001).timers()).hasSize(1);
+        assertThat(fired).containsExactly("a-fail");
+        assertThat(service.state().size()).isZero();
+    }
+
+    @Test
+    void retriesWaitForFirstAttemptsAndTakeTurns() {
+        useTurnsOf(2);
+        for (int client = 1; client <= 2; client++) {
+            caller = new ClientId(client);
+            at(0, client + "a-fail 1", client + "b-fail 1", client + "c-fail 1");
+        }
+        assertThat(List.of(firedAt(1), firedAt(1))).containsExactly("1122", "12");
+
+        caller = new ClientId(1);
+        at(1, "new 5000");
+        assertThat(List.of(firedAt(5000), firedAt(5000))).containsExactly("n122", "112");
     }
 
     private void useTurnsOf(int timers) {
@@ -306,11 +361,11 @@ class MapTimersTest {
             if (restores) {
                 restore(snapshot());
             }
-            long now = batch / 3;
+            long now = 400L * (batch / 3);
             caller = new ClientId(random.nextInt(3));
             Stream<String> calls = random.ints(batch % 4 == 0 ? 20 : 0, 0, 100)
                     .mapToObj(key -> key < 5 ? "again" : key < 10 ? "fail" : "k" + key)
-                    .map(key -> random.nextInt(5) == 0 ? key : key + " " + (now + random.nextInt(-2, 4)));
+                    .map(key -> random.nextInt(5) == 0 ? key : key + " " + (now + 400L * random.nextInt(-2, 4)));
             at(now, calls.toArray(String[]::new));
             fired.add("end of batch");
         }

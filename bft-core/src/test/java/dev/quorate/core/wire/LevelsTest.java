@@ -4,6 +4,7 @@ import static dev.quorate.core.wire.WireFixture.messages;
 import static dev.quorate.core.wire.WireFixture.seal;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.AgreedValues;
 import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
@@ -36,6 +37,7 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Reservation;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.message.Results;
 import dev.quorate.core.message.Statement;
 import dev.quorate.core.proof.Excerpt;
 import dev.quorate.core.receipt.Recoveries;
@@ -63,6 +65,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
@@ -109,6 +112,7 @@ class LevelsTest {
                         states(),
                         closedSessions(),
                         receiptsAndTimers(),
+                        retriesAndWrites(),
                         shortNewViews(),
                         stripes(),
                         signersLines(),
@@ -308,6 +312,38 @@ class LevelsTest {
         timed.state()
                 .range(Bytes.EMPTY, Optional.empty())
                 .forEach(entry -> facts.add("entry of a timer: " + entry.key().toHex() + " "
+                        + entry.value().toHex()));
+        return facts;
+    }
+
+    private static List<String> retriesAndWrites() throws Exception {
+        MapService failing = new MapService() {
+            private final MapTimers timers = new MapTimers(this, Bytes.fromHex("fe"), (timer, state) -> {
+                throw new IllegalStateException("on purpose");
+            });
+
+            @Override
+            protected byte[] execute(Operation operation, StateMap state) {
+                timers.put(state, new Timer(operation.bytes(), Instant.EPOCH, operation.client()));
+                timers.put(state, new Timer(operation.bytes(), Instant.ofEpochMilli(1), operation.client()));
+                return new byte[0];
+            }
+        };
+        CallRules rules = new CallRules(8, Limits.defaults());
+        ServiceRunner runner = new ServiceRunner(failing, rules, 0);
+        Operation call = Operation.of(new ClientId(1), AT, Bytes.fromHex("0102"), rules);
+        Digest writes = runner.execute(new Effect.Execute(AT, List.of(call)), first -> {})
+                .writes()
+                .digest();
+        Effect.Execute.TimerTurn turn = new Effect.Execute.TimerTurn(
+                new AgreedValues(Instant.ofEpochMilli(3), Bytes.EMPTY, Bytes.EMPTY), rules, Map.of());
+        runner.execute(new Effect.Execute(AT.next(), List.of(), OptionalInt.empty(), Optional.of(turn)), first -> {});
+
+        List<String> facts = new ArrayList<>(List.of("record of writes: "
+                + seal(Results.ofWrites(new ReplicaId(1), AT, writes)).frame().toHex()));
+        failing.state()
+                .range(Bytes.EMPTY, Optional.empty())
+                .forEach(entry -> facts.add("entry of a retry: " + entry.key().toHex() + " "
                         + entry.value().toHex()));
         return facts;
     }

@@ -2,6 +2,7 @@ package dev.quorate.sample.guide;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quorate.core.KeyedCalls;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
@@ -15,6 +16,14 @@ import java.util.List;
 /** Accounts with a balance each. Operations and results are text. */
 public final class Bank extends MapService {
     private static final int MAX_LISTED = 100;
+    private static final Bytes OUTCOMES = Bytes.fromHex("ff"); // After all accounts, whose keys are UTF-8.
+
+    private final KeyedCalls keyed = new KeyedCalls(this, OUTCOMES);
+
+    @Override
+    public byte[] execute(Operation operation) throws Exception {
+        return keyed.execute(operation, super::execute); // A retry with an idempotency key runs once.
+    }
 
     @Override
     protected byte[] execute(Operation operation, StateMap state) throws OperationRefusedException {
@@ -47,10 +56,10 @@ public final class Bank extends MapService {
     private static String list(StateMap state, String prefix) {
         List<String> accounts = new ArrayList<>();
         for (StateMap.Entry entry : state.withPrefix(key(prefix))) {
-            accounts.add(new String(entry.key().toArray(), UTF_8) + "=" + number(entry.value()));
-            if (accounts.size() == MAX_LISTED) {
+            if (accounts.size() == MAX_LISTED || entry.key().compareTo(OUTCOMES) >= 0) {
                 break; // The rest is never read from disk.
             }
+            accounts.add(new String(entry.key().toArray(), UTF_8) + "=" + number(entry.value()));
         }
         return String.join(" ", accounts);
     }

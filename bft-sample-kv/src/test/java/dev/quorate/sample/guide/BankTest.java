@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.BftClient;
+import dev.quorate.core.CallKey;
 import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Operation;
@@ -42,6 +43,19 @@ class BankTest {
         }
         assertThat(execute("list b")).startsWith("b100=1 ").endsWith(" b199=1");
         assertThatThrownBy(() -> execute("transfer alice b100 -1")).hasMessageContaining("digits");
+    }
+
+    @Test
+    @Tag("long")
+    void aRetriedDepositRunsOnceAndItsOutcomeIsNoAccount() {
+        try (TestCluster cluster = TestCluster.of(Bank::new).replicas(1).open()) {
+            BftClient once = new CallKey("deposit-17").on(cluster.client(0));
+            once.invoke("deposit alice 50".getBytes(UTF_8)).join();
+            once.invoke("deposit alice 50".getBytes(UTF_8)).join();
+            assertThat(cluster.client(0).read("list ".getBytes(UTF_8)).join())
+                    .asString(UTF_8)
+                    .isEqualTo("alice=50");
+        }
     }
 
     @Test

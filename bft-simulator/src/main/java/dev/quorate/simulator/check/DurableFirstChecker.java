@@ -20,7 +20,6 @@ import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Results;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.ViewChange;
-import dev.quorate.core.smr.execution.ReplayCheck;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Verified;
@@ -192,7 +191,7 @@ public final class DurableFirstChecker implements Checker {
 
     private boolean maySyncLater(Message record, ReplicaId machine) {
         return record instanceof PrePrepare
-                || (record instanceof Results results && !results.digest().equals(ReplayCheck.NONE))
+                || (record instanceof Results results && !results.isVoiding())
                 || ((record instanceof MinPrepare || record instanceof MinCommit) && !isOwn(record, machine));
     }
 

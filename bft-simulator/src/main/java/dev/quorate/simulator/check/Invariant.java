@@ -34,6 +34,7 @@ public enum Invariant {
     CROSS_CHECKS,
     USIG_BUDGET,
     TRUE_REMOVAL,
+    KEEPS_TIMERS,
 
     // Applications
     CALLS_END,

@@ -1,10 +1,25 @@
 package dev.quorate.simulator.check;
 
+import dev.quorate.core.map.UncontainedError;
 import java.util.Optional;
 
 /** A correct replica never finds its own state broken. */
 public final class NoHaltChecker implements Checker {
     private boolean hasAssertionFailed;
+
+    private static final class Finding extends Exception {
+        private static final long serialVersionUID = 1;
+        private final Invariant invariant;
+
+        Finding(Invariant invariant) {
+            this.invariant = invariant;
+        }
+    }
+
+    /** What a simulated service throws if it finds an invariant broken. */
+    public static AssertionError haltFor(Invariant invariant, String explanation) {
+        return new UncontainedError(explanation, new Finding(invariant));
+    }
 
     @Override
     public Optional<Violation> observe(Observation observation) {
@@ -13,7 +28,10 @@ public final class NoHaltChecker implements Checker {
         }
         Optional<Throwable> assertion = halted.thrown().filter(AssertionError.class::isInstance);
         hasAssertionFailed |= assertion.isPresent();
-        return Optional.of(Invariant.NO_HALT.violated(explain(halted, assertion.map(Throwable::getMessage))));
+        Invariant broken = assertion.map(Throwable::getCause).orElse(null) instanceof Finding finding
+                ? finding.invariant
+                : Invariant.NO_HALT;
+        return Optional.of(broken.violated(explain(halted, assertion.map(Throwable::getMessage))));
     }
 
     private static String explain(Observation.ReplicaHalted halted, Optional<String> assertion) {

@@ -14,7 +14,6 @@ import dev.quorate.core.backup.Seeding;
 import dev.quorate.core.backup.StoreBackup;
 import dev.quorate.core.backup.Trust;
 import dev.quorate.core.message.Results;
-import dev.quorate.core.smr.execution.ReplayCheck;
 import dev.quorate.core.storage.LogEntry;
 import dev.quorate.core.storage.ReplicaStore;
 import dev.quorate.core.storage.StoppedStore;
@@ -166,7 +165,7 @@ public final class Exchange {
                         + random.between(
                                 truth.checkpoint().value(), truth.position().value()));
                 forgedAt.add(at);
-                Digest digest = random.chance(0.3) ? ReplayCheck.NONE : Digest.sha256(new byte[left]);
+                Digest digest = random.chance(0.3) ? Results.NONE : Digest.sha256(new byte[left]);
                 records.add(new LogEntry.Logged(
                         at,
                         Envelope.unsignedFrame(

@@ -19,7 +19,7 @@ final class UnsyncedResults {
     void observe(Observation observation) {
         if (observation instanceof Observation.Kept kept && !kept.durable()) {
             for (Verified<? extends Message> record : kept.records()) {
-                if (record.message() instanceof Results results) {
+                if (record.message() instanceof Results results && !results.isOfWrites()) {
                     ofLastRun
                             .computeIfAbsent(kept.replica(), any -> new TreeSet<>())
                             .add(results.sequenceNumber());

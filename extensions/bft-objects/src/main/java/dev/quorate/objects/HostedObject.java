@@ -11,6 +11,7 @@ import dev.quorate.objects.codec.Access;
 import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.codec.NotRolledBack;
 import dev.quorate.objects.codec.UnfitException;
+import dev.quorate.objects.codec.Version;
 import dev.quorate.objects.evolution.Migrating;
 import dev.quorate.objects.plain.PlainState;
 import dev.quorate.objects.plain.StateFields;
@@ -23,6 +24,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -34,7 +36,10 @@ final class HostedObject {
     private final List<Signature> signatures;
     private final StateFields fields;
     private final StoredFields stored;
+    private final ObjLongConsumer<String> fieldChanges;
     private PlainState state;
+    /** The service version in effect. */
+    private int inForce = Version.NEWEST;
     /** Whether a fast read, a guard or a watch rule has run since the last ordered call. None of them may change the state. */
     private boolean isDistrusted;
     /** Whether a guard, a watch rule or an ordered read was among them. Then a fast read looks for changes, too, which takes its time. */
@@ -43,8 +48,12 @@ final class HostedObject {
     /** Null unless a log is being rehearsed. */
     private List<String> earlierCalls;
 
-    /** @param objects makes a new one in its initial state */
-    HostedObject(Class<?> type, Supplier<?> objects, Tables tables) {
+    /**
+     * @param objects makes a new one in its initial state
+     * @param fieldChanges see {@link PlainState#settle(int, ObjLongConsumer)}
+     */
+    HostedObject(Class<?> type, Supplier<?> objects, Tables tables, ObjLongConsumer<String> fieldChanges) {
+        this.fieldChanges = fieldChanges;
         this.type = type;
         this.objects = objects;
         this.signatures = Signature.of(type);
@@ -129,6 +138,24 @@ final class HostedObject {
         return ordered(call, invocation);
     }
 
+    /** Executes a {@link ReadOnly} call, fast or ordered, and refuses it if it changes a plain field. */
+    byte[] read(Call call, Callable<byte[]> invocation) throws Exception {
+        undoStrayChanges();
+        distrust();
+        byte[] reply = invocation.call();
+        if (state.isUnchanged()) {
+            trust();
+            return reply;
+        }
+        Optional<String> field = state.changedField(inForce);
+        if (field.isPresent()) {
+            // This text is a replicated result, so it must not change.
+            throw new OperationRefusedException(call.signature().name() + " is @ReadOnly, but changes the field "
+                    + field.get() + ", so the call has changed nothing. Remove @ReadOnly, or make a cache transient");
+        }
+        return reply;
+    }
+
     Stream<String> timerFields() {
         return stored.timerFields();
     }
@@ -169,6 +196,10 @@ final class HostedObject {
         if (isDistrusted && !state.isUnchanged()) {
             renew(); // The fields may have changed at this replica only.
         }
+        trust();
+    }
+
+    private void trust() {
         isDistrusted = false;
         hasCheckedRights = false;
     }
@@ -178,7 +209,8 @@ final class HostedObject {
      *
      * @param changesTables whether a stored collection gets another type
      */
-    void enter(int inForce, boolean changesTables) {
+    void enter(int next, boolean changesTables) {
+        inForce = next;
         int version = Math.max(inForce, since());
         if (!state.hasTypesOf(version)) {
             state = state.moveTo(bound(), version, version);
@@ -255,7 +287,7 @@ final class HostedObject {
 
     /** Takes the plain fields as the last good state, and does not roll back if that fails. */
     void keep() {
-        if (state.settle() && fields.mayCacheElements()) {
+        if (state.settle(inForce, fieldChanges) && fields.mayCacheElements()) {
             renew(); // Otherwise a cache would go on using elements that are no longer in the state.
         }
     }

@@ -11,6 +11,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
+import dev.quorate.core.Versions;
 import dev.quorate.core.map.ServiceMap;
 import dev.quorate.core.map.UncontainedError;
 import dev.quorate.crypto.Bytes;
@@ -21,6 +22,9 @@ import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.codec.Version;
 import dev.quorate.objects.journal.store.JournalStore;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -32,6 +36,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -49,6 +54,8 @@ final class HostedObjects {
     private final IdentityHashMap<Signature, HostedObject> targets = new IdentityHashMap<>();
 
     private final Set<String> keptIfTooLarge = new TreeSet<>();
+
+    private ServiceMap map;
 
     /** When anything may have changed last. */
     private SequenceNumber lastChanged = SequenceNumber.ZERO;
@@ -82,14 +89,14 @@ final class HostedObjects {
 
     HostedObjects() {
         // This object has no state, so it is served but not listed in snapshots.
-        serve(new HostedObject(Declarations.class, () -> new Catalogue(tables), tables));
+        serve(new HostedObject(Declarations.class, () -> new Catalogue(tables), tables, this::onFieldChanged));
     }
 
     void add(Class<?> type, Supplier<?> object) {
         if (objects.containsKey(Names.of(type))) {
             throw new UnfitException("two interfaces are named " + Names.of(type) + ": rename one");
         }
-        HostedObject hosted = new HostedObject(type, object, tables);
+        HostedObject hosted = new HostedObject(type, object, tables, this::onFieldChanged);
         objects.put(hosted.name(), hosted);
         serve(hosted);
     }
@@ -115,6 +122,18 @@ final class HostedObjects {
                 .filter(object -> object.existsIn(version) && (withMap || !object.hasOnlyStoredFields(version)))
                 .map(HostedObject::name)
                 .toList();
+    }
+
+    /** From now on, this map learns of the writes that it does not see itself. */
+    void reportWritesTo(ServiceMap own) {
+        map = own;
+        tables.reportDroppedWritesTo(own::onWriteDropped);
+    }
+
+    private void onFieldChanged(String field, long change) {
+        map.onFieldWritten(
+                Bytes.wrap(field.getBytes(StandardCharsets.UTF_8)),
+                Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(change).array()));
     }
 
     CurrentCall agreed() {
@@ -204,11 +223,14 @@ final class HostedObjects {
             }
             return reply;
         });
-        return contained(
-                call.signature().name(),
-                () -> isSimulated() && mode != CallMode.WRITE
-                        ? target.checkedRead(call, invocation)
-                        : target.call(call, invocation, mode));
+        return contained(call.signature().name(), () -> {
+            if (mode != CallMode.WRITE && isSimulated()) {
+                return target.checkedRead(call, invocation);
+            } else if (mode != CallMode.WRITE && operation.rules().has(Versions.Feature.CHECKED_READS)) {
+                return target.read(call, invocation);
+            }
+            return target.call(call, invocation, mode);
+        });
     }
 
     private byte[] contained(String method, Callable<byte[]> call) throws Exception {
@@ -243,11 +265,12 @@ final class HostedObjects {
         }
     }
 
-    /** Removes a due timer from its field. That stays, whatever becomes of the handler. */
-    byte[] removeTimer(Operation timer, StateMap state) throws Exception {
+    /** Changes the field of a due timer, outside its handler. */
+    @SuppressWarnings("unchecked") // The values of such a field are deadlines.
+    byte[] changeTimers(Operation timer, StateMap state, Consumer<Table<?, Instant>> change) throws Exception {
         lastChanged = timer.sequenceNumber();
         return within(timer, state, CallMode.WRITE, () -> {
-            tables.find(timer.bytes()).ifPresent(table -> table.removeAt(timer.bytes()));
+            tables.find(timer.bytes()).ifPresent(table -> change.accept((Table<?, Instant>) table));
             return new byte[0];
         });
     }

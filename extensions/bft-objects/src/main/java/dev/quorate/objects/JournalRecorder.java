@@ -209,6 +209,9 @@ final class JournalRecorder {
         if (mustRelease) {
             subject = null;
             throw new OperationRefusedException(JournalStore.FULL);
+        } else if (operation.isTimer() && diversion.isEmpty() && tables.timers().isRetry(operation)) {
+            subject = null; // Its first failure is recorded. Recording each one would fill the journal.
+            return;
         }
         if (call == null
                 && !operation.isTimer()

@@ -1,6 +1,7 @@
 package dev.quorate.objects;
 
 import dev.quorate.core.AgreedValues;
+import dev.quorate.core.CallKey;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Operation;
 import dev.quorate.core.map.FailedAssertionException;
@@ -175,6 +176,10 @@ public final class JournalReplay implements Closeable {
             execute(entry, operation, inputs.randomSeed());
         } else {
             host.afterOperation();
+        }
+        // The entry decides, because the level may have been raised after the backup.
+        if (inputs.isRetried() && entry.outcome() != CallKey.Outcome.Kind.RETURNED) {
+            service.timers().retry(operation);
         }
     }
 

@@ -153,7 +153,7 @@ public final class LocalClient implements BftClient {
         }
     }
 
-    /** Moves the agreed time forward in one step, and fires the timers that become due. A timer that fails is logged. */
+    /** Moves the agreed time forward in one step, and fires the timers that become due. A timer that fails is logged, and retried later. */
     public void advance(Duration time) {
         if (time.isNegative()) {
             throw new IllegalArgumentException("the agreed time never goes back");
@@ -213,7 +213,7 @@ public final class LocalClient implements BftClient {
             host.rules.limits().requireOperationFits(operation.length);
             fireDueTimers();
             host.position = host.position.plus(1);
-            result = answer(() -> host.service.execute(agree(Bytes.copyOf(operation))));
+            result = answer(() -> host.execute(agree(Bytes.copyOf(operation))));
             result = result.isCompletedExceptionally() ? result : unlessTooLarge(result.join());
             fireDueTimers();
         }
@@ -279,7 +279,7 @@ public final class LocalClient implements BftClient {
         }
         synchronized (host) {
             host.requireOpen();
-            return answer(() -> host.service.execute(agree(Bytes.copyOf(operation))));
+            return answer(() -> host.execute(agree(Bytes.copyOf(operation))));
         }
     }
 

@@ -9,6 +9,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
 import dev.quorate.core.backup.OpenedBackup;
 import dev.quorate.core.map.ServiceMap;
+import dev.quorate.core.service.KeySupport;
 import dev.quorate.core.service.StaticState;
 import dev.quorate.core.timer.TimerSource;
 import dev.quorate.core.wrapper.ForwardingService;
@@ -28,6 +29,7 @@ final class LocalHost {
     final ReplicatedService service;
     final Optional<TimerSource> timers;
     final Optional<OpenedBackup> backup;
+    private final KeySupport keys;
     final Map<ClientId, String> names = new TreeMap<>();
 
     CallRules rules;
@@ -50,6 +52,7 @@ final class LocalHost {
         this.service = service;
         this.rules = rules;
         this.backup = backup;
+        keys = new KeySupport(service);
         timers = service.timerSource().filter(any -> rules.has(Versions.Feature.TIMERS));
         version = backup.map(file -> file.config().versions().service()).orElseGet(service::newestServiceVersion);
         position = backup.map(OpenedBackup::position).orElse(SequenceNumber.ZERO);
@@ -64,6 +67,11 @@ final class LocalHost {
         return ForwardingService.unwrap(service) instanceof MapService own
                 ? Optional.of(own.serviceMap())
                 : Optional.empty();
+    }
+
+    byte[] execute(Operation call) throws Exception {
+        keys.requireFor(call);
+        return service.execute(call);
     }
 
     void requireOpen() {

@@ -74,6 +74,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
                 .setQuotaRetention(
                         Limit.JOURNAL_MIB,
                         read -> objects.recorder().rules().of(read).map(JournalRules::keptFor));
+        objects.reportWritesTo(serviceMap());
         serviceMap().checkRestoredWith(objects::requireReadable);
         serviceMap().watchEarlierCallsWith(objects::firstChangedIn);
     }

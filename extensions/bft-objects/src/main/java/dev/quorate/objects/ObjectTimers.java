@@ -5,6 +5,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.StateMap;
+import dev.quorate.core.Versions;
 import dev.quorate.core.timer.MapTimers;
 import dev.quorate.core.timer.Timer;
 import dev.quorate.core.timer.TimerSource;
@@ -12,6 +13,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.UnfitException;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -22,6 +24,9 @@ final class ObjectTimers implements TimerSource {
     private final ObjectService service;
     private final HostedObjects objects;
     private final MapTimers schedule;
+
+    /** What its field held for the timer that was removed last. */
+    private Optional<Instant> removedDeadline = Optional.empty();
 
     ObjectTimers(ObjectService service, HostedObjects objects) {
         this.service = service;
@@ -81,16 +86,42 @@ final class ObjectTimers implements TimerSource {
         return schedule.ownerOf(timer);
     }
 
-    /** A transaction, so that watches see it, and under rules without a budget, so that it cannot fail. */
+    /** Whether the handler of this timer, which is firing, has failed before. */
+    boolean isRetry(Operation timer) {
+        return schedule.isRetry(timer);
+    }
+
     @Override
     public void remove(Operation timer) throws Exception {
         schedule.remove(timer);
-        service.serviceMap().transact(timer.withRules(CallRules.FIRST), state -> objects.removeTimer(timer, state));
+        changeField(timer, table -> {
+            removedDeadline = table.getAt(timer.bytes());
+            table.removeAt(timer.bytes());
+        });
     }
 
     @Override
     public void fire(Operation timer) throws Exception {
-        service.execute(timer);
+        try {
+            service.execute(timer);
+        } catch (Exception e) {
+            if (timer.rules().has(Versions.Feature.RETRIED_TIMERS)) {
+                retry(timer);
+            }
+            throw e;
+        }
+    }
+
+    /** The field gets its deadline back. So nothing that the service sees depends on the retries, which the journal omits. */
+    void retry(Operation timer) throws Exception {
+        schedule.retry(timer);
+        changeField(timer, table -> removedDeadline.ifPresent(deadline -> table.putAt(timer.bytes(), deadline)));
+    }
+
+    /** A transaction, so that watches see it, and under rules without a budget, so that it cannot fail. */
+    private void changeField(Operation timer, Consumer<Table<?, Instant>> change) throws Exception {
+        service.serviceMap()
+                .transact(timer.withRules(CallRules.FIRST), state -> objects.changeTimers(timer, state, change));
     }
 
     @Override

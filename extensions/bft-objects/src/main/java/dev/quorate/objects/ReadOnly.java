@@ -19,8 +19,8 @@ import java.lang.annotation.Target;
  * }
  * }</pre>
  *
- * <p>A method that changes something despite this annotation makes the replicas' states diverge in a cluster with
- * {@code fastReads}. A simulation detects this.
+ * <p>A call that changes a field despite this annotation is refused, and changes nothing. A cache belongs in a {@code transient}
+ * field.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * private final StoredTimers<Long> deadlines = new StoredTimers<>(this::close);
  * }</pre>
  *
- * <p>Each timer fires once, and never before its deadline. It may be late, so a method must still compare the agreed time with a
+ * <p>A timer stays set until its handler returns or it is cancelled, and never fires before its deadline. It may be late, so a method must still compare the agreed time with a
  * deadline that it enforces. Keys follow the rules of a {@link StoredMap}. Timers require feature level 4.
  */
 public final class StoredTimers<K> extends StoredCollection<K, Instant> {
@@ -29,8 +29,8 @@ public final class StoredTimers<K> extends StoredCollection<K, Instant> {
     public interface Handler<K> {
         /**
          * Handles a due timer, like a call from the client that last set it, but without consulting {@link Guarded}. The timer
-         * has already been removed, and may be set again. If this method throws, its changes are rolled back and it is not
-         * retried.
+         * has already been removed, and may be set again. If this method throws, its changes are rolled back, and the timer is
+         * retried after a delay that doubles from one second to ten minutes. To give up, catch the exception.
          */
         void fire(K key) throws Exception;
     }
@@ -67,7 +67,7 @@ public final class StoredTimers<K> extends StoredCollection<K, Instant> {
     }
 
     /**
-     * Returns the deadline of a key, or empty if its timer has fired or does not exist. This is the deadline that was set, unless
+     * Returns the deadline of a key, or empty if its timer is not pending. This is the deadline that was set, even between retries, unless
      * a full journal postponed it below feature level 5.
      */
     public Optional<Instant> deadline(K key) {

@@ -140,6 +140,11 @@ final class Table<K, V> {
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(scan, Spliterator.ORDERED), false);
     }
 
+    /** Reads the entry with this key of the map. */
+    Optional<V> getAt(Bytes at) {
+        return tables.state().get(at).map(this::decode);
+    }
+
     private V decode(Bytes stored) {
         Bytes version = Layout.versionOf(stored);
         if (version.equals(layout.version())) {
@@ -175,6 +180,15 @@ final class Table<K, V> {
         Bytes at = named(() -> layout.encodeKey(key));
         Bytes stored = named(() -> layout.encodeValue(at, value));
         first.accept(at);
+        store(state, at, stored);
+    }
+
+    /** Writes the entry with this key of the map. */
+    void putAt(Bytes at, V value) {
+        store(tables.writableState(), at, layout.encodeValue(at, value));
+    }
+
+    private void store(StateMap state, Bytes at, Bytes stored) {
         EntryCounts counts = tables.counts(this);
         if (!counts.versions().contains(layout.version())) {
             tables.declare(layout);

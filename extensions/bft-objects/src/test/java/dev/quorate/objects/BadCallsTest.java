@@ -199,7 +199,7 @@ class BadCallsTest {
 
         @Override
         public long peek() {
-            return calls++;
+            return calls;
         }
     }
 
@@ -282,9 +282,8 @@ class BadCallsTest {
     }
 
     @Test
-    void neitherAFailedAssertionNorAnOrderedReadChangesAField() {
+    void aFailedAssertionChangesNoField() {
         assertRefused("AssertionError", shop::fail);
-        assertThat(shop.peek()).isZero();
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.quorate.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.CallRules;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -12,7 +13,10 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plain fields do not depend on what only some replicas execute, or on what a restore lacks. */
 class OutsideOfCallsTest {
@@ -42,11 +46,25 @@ class OutsideOfCallsTest {
         }
     }
 
-    @Test
-    void whatAFastReadChangesReachesNoOrderedCall() {
-        Inboxes inboxes =
-                new TwoReplicas(() -> ObjectService.of(Inboxes.class, CreatingOnRead::new)).proxy(Inboxes.class);
-        assertThat(inboxes.unread("ann")).isZero();
+    private static Inboxes inboxes(Supplier<Inboxes> object, int level) {
+        CallRules rules = new CallRules(level, CallRules.newest().limits());
+        return new TwoReplicas(() -> ObjectService.of(Inboxes.class, object), rules).proxy(Inboxes.class);
+    }
+
+    /** Level 7 undoes the change in silence. */
+    private static void assertChangingRead(Inboxes inboxes, int level, int unread) {
+        if (level == 7) {
+            assertThat(inboxes.unread("ann")).isEqualTo(unread);
+        } else {
+            assertThatThrownBy(() -> inboxes.unread("ann")).hasMessageContaining("is @ReadOnly, but changes");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {7, 8})
+    void whatAFastReadChangesReachesNoOrderedCall(int level) {
+        Inboxes inboxes = inboxes(CreatingOnRead::new, level);
+        assertChangingRead(inboxes, level, 0);
         assertThat(inboxes.send("bob")).isEqualTo(1);
         assertThatThrownBy(() -> inboxes.unread("")).hasMessageContaining("SERVICE_FAILED");
         assertThat(inboxes.send("bob")).isEqualTo(1);
@@ -68,12 +86,21 @@ class OutsideOfCallsTest {
     }
 
     @Test
-    void aFastReadDoesNotCountAsAnAccess() {
-        Inboxes inboxes =
-                new TwoReplicas(() -> ObjectService.of(Inboxes.class, RecentlyUsed::new)).proxy(Inboxes.class);
+    void atLevel7WhatAnOrderedReadChangesIsUndone() {
+        ObjectService service = ObjectService.of(Inboxes.class, CreatingOnRead::new);
+        CallRules rules = new CallRules(7, CallRules.newest().limits());
+        Inboxes inboxes = ObjectClient.of(Inboxes.class, LocalClient.of(service, rules));
+        assertThat(inboxes.unread("ann")).isZero();
+        assertThat(inboxes.send("bob")).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {7, 8})
+    void aFastReadDoesNotCountAsAnAccess(int level) {
+        Inboxes inboxes = inboxes(RecentlyUsed::new, level);
         inboxes.send("ann");
         inboxes.send("bob");
-        assertThat(inboxes.unread("ann")).isEqualTo(1);
+        assertChangingRead(inboxes, level, 1);
         assertThat(inboxes.send("eve")).isZero();
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.quorate.core.CallKey;
 import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limits;
@@ -14,6 +15,9 @@ import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.evolution.KnownAs;
 import dev.quorate.objects.evolution.Migrating;
+import dev.quorate.objects.journal.Journal;
+import dev.quorate.objects.journal.JournalEntry;
+import dev.quorate.objects.journal.JournalRules;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -64,7 +68,8 @@ class StoredTimersTest {
             if (key.equals("again") || key.equals("throws")) {
                 alarms.set(key, agreed.time());
             }
-            if (key.equals("throws")) {
+            if (key.equals("throws")
+                    || (key.equals("tomorrow") && agreed.time().isBefore(START.plus(Duration.ofDays(1))))) {
                 throw new IllegalStateException("on purpose");
             }
             while (key.equals("spins")) {
@@ -105,8 +110,43 @@ class StoredTimersTest {
     void aFailedHandlerIsUndoneAndTheNextOneRunsOnTheNewObject() {
         List.of("spins", "throws", "z").forEach(key -> alarms.set(key, START.plusSeconds(1)));
         client.advance(Duration.ofSeconds(1));
-        assertThat(alarms.rung()).isEqualTo("1 [z] 0");
+        assertThat(alarms.rung()).isEqualTo("1 [z] 2");
+        assertThat(alarms.cancel("spins")).isTrue();
+        assertThat(alarms.cancel("throws")).isTrue();
         assertThat(service.timerSource().orElseThrow().earliest()).isEmpty();
+    }
+
+    @Test
+    void aFailedTimerKeepsItsDeadlineAndOnlyItsFirstFailureAndItsSuccessAreInTheJournal() {
+        LocalClient own = LocalClient.of(ObjectService.of(Alarms.class, Bell::new)
+                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(9)).readableBy(any -> true)));
+        Alarms bell = ObjectClient.of(Alarms.class, own);
+        bell.set("tomorrow", START.plusSeconds(1));
+        for (int hour = 0; hour < 23; hour++) {
+            own.advance(Duration.ofHours(1));
+        }
+        assertThat(bell.rung()).isEqualTo("0 [] 1");
+        assertThat(Entries.ofTimers(Alarms.class, "alarms", String.class)
+                        .read(own, Span.all(), Bytes.EMPTY, 9)
+                        .join()
+                        .entries())
+                .containsExactly(Map.entry("tomorrow", START.plusSeconds(1)));
+
+        own.advance(Duration.ofHours(1));
+
+        assertThat(bell.rung()).isEqualTo("1 [tomorrow] 0");
+        assertThat(Journal.read(own, 1).join().entries())
+                .extracting(JournalEntry::outcome)
+                .containsExactly(CallKey.Outcome.Kind.FAILED, CallKey.Outcome.Kind.RETURNED);
+    }
+
+    @Test
+    void atLevel7AFailedTimerIsDropped() {
+        Alarms old = ObjectClient.of(
+                Alarms.class,
+                LocalClient.of(service, new CallRules(7, CallRules.newest().limits())));
+        old.set("throws", START);
+        assertThat(old.rung()).isEqualTo("0 [] 0");
     }
 
     @Test

@@ -106,12 +106,11 @@ public final class TwoReplicas implements BftClient {
                 new SequenceNumber(position),
                 List.of(Operation.of(caller, new SequenceNumber(position), bytes, rules)
                         .inBatch(agreed, 0)));
-        Result result = steadyRunner.execute(execute, portion -> {}).results().get(0);
-        Result other = new ServiceRunner(restored, rules, 0)
-                .execute(execute, portion -> {})
-                .results()
-                .get(0);
-        assertThat(other).isEqualTo(result);
+        Event.Executed executed = steadyRunner.execute(execute, portion -> {});
+        Event.Executed other = new ServiceRunner(restored, rules, 0).execute(execute, portion -> {});
+        Result result = executed.results().get(0);
+        assertThat(other.results()).isEqualTo(executed.results());
+        assertThat(other.writes()).isEqualTo(executed.writes());
         byte[] state = state(steady);
         assertThat(state(restored)).isEqualTo(state);
         restored = services.get();

@@ -5,24 +5,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.map.Writes;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Results;
 import dev.quorate.core.pbft.PbftRules;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
+import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Window;
 import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReplayCheckTest {
     private static final ReplicaId SELF = new ReplicaId(1);
@@ -35,6 +40,7 @@ class ReplayCheckTest {
 
     private ReplayCheck check;
     private boolean halted;
+    private Writes writes = Writes.NONE;
 
     @BeforeEach
     void restart() {
@@ -47,8 +53,12 @@ class ReplayCheckTest {
         List<Result> results = Arrays.stream(values)
                 .map(value -> Result.ok(Bytes.wrap(value.getBytes(StandardCharsets.UTF_8))))
                 .toList();
-        check.onResults(AT, results, areLast);
+        check.onResults(new Event.Executed(AT, results, writes), areLast);
         apply();
+    }
+
+    private static Writes writes(String digestOf) {
+        return new Writes(Digest.sha256(digestOf.getBytes(StandardCharsets.UTF_8)), Optional.empty());
     }
 
     private void apply() {
@@ -56,6 +66,9 @@ class ReplayCheckTest {
             halted |= effect instanceof Effect.Halt;
             if (effect instanceof Effect.Persist record) {
                 Validation read = validator.validate(record.record(), new Peer.OfReplica(SELF));
+                assertThat(record.sequenceNumber())
+                        .as("how long the store keeps it")
+                        .isGreaterThanOrEqualTo(AT);
                 log.add((Results) ((Validation.Accepted) read).message().message());
             }
         }
@@ -85,12 +98,76 @@ class ReplayCheckTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"x,y,false", "z,y,true", "x,z,true"})
+    void theWritesOfEachPortionMustBeTheSame(String first, String second, boolean halts) {
+        writes = writes("x");
+        results(false, "a");
+        writes = writes("y");
+        results(true, "b");
+        restart();
+
+        writes = writes(first);
+        results(false, "a");
+        assertThat(halted).isEqualTo(!first.equals("x"));
+        writes = writes(second);
+        results(true, "b");
+
+        assertThat(halted).isEqualTo(halts);
+        assertThat(log).hasSize(4);
+    }
+
+    @Test
+    void writesAreRecordedFirstAndWhereEarlierReleasesExpectNothing() {
+        writes = writes("x");
+        results(true, "a");
+
+        assertThat(log).extracting(Results::sequenceNumber).containsExactly(SequenceNumber.ZERO, AT);
+        assertThat(log).extracting(Results::position).containsOnly(AT);
+    }
+
+    @Test
+    void aLogWithoutWritesPassesAndThenBindsThem() {
+        results(true, "a");
+        restart();
+        writes = writes("x");
+        results(true, "a");
+        assertThat(halted).isFalse();
+
+        restart();
+        writes = writes("y");
+        results(true, "a");
+        assertThat(halted).isTrue();
+
+        halted = false;
+        log.add(ReplayCheck.voiding(SELF, SequenceNumber.ZERO));
+        restart();
+        results(true, "a");
+        assertThat(halted).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aWriteMayBeDroppedUnlessAnEarlierReleaseHasKeptIt(boolean isOfEarlierRelease) {
+        Writes dropping = new Writes(writes("x").digest(), Optional.of("remove the mark"));
+        writes = isOfEarlierRelease ? Writes.NONE : dropping;
+        results(true, "a");
+
+        writes = dropping;
+        for (int run = 0; run < 2; run++) {
+            halted = false;
+            restart();
+            results(true, "a");
+            assertThat(halted).isEqualTo(isOfEarlierRelease);
+        }
+    }
+
     @Test
     void aRefusalIsAnotherResultThanItsReason() {
         results(true, "a");
         restart();
 
-        check.onResults(AT, List.of(Result.refused(Bytes.wrap(new byte[] {'a'}))), true);
+        check.onResults(new Event.Executed(AT, List.of(Result.refused(Bytes.wrap(new byte[] {'a'})))), true);
         apply();
 
         assertThat(halted).isTrue();

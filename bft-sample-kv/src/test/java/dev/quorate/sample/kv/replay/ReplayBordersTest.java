@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterChange;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicatedService;
@@ -109,6 +110,9 @@ class ReplayBordersTest {
         }
 
         private void ring(Alarm alarm) {
+            if (alarm.name().equals("after a note") && lines.isEmpty()) {
+                throw new IllegalStateException("too early");
+            }
             lines.add(alarm + " " + agreed.client() + agreed.clientName()
                     + agreed.random().nextInt());
         }
@@ -147,14 +151,18 @@ class ReplayBordersTest {
 
     @BeforeEach
     void start() throws Exception {
+        start(Versions.newest(), "backup");
+    }
+
+    private void start(Versions versions, String backupName) throws Exception {
         cluster = TestCluster.of(ReplayBordersTest::service)
                 .replicas(1)
                 .clientNames("owner", "stranger")
-                .versions(Versions.newest())
+                .versions(versions)
                 .open();
         production = new Production(cluster.folder(), cluster.client(0));
         diary = ObjectClient.of(Diary.class, cluster.client(0));
-        backup = production.backUp(directory.resolve("backup"));
+        backup = production.backUp(directory.resolve(backupName));
     }
 
     @AfterEach
@@ -177,6 +185,19 @@ class ReplayBordersTest {
                         .isEqualTo(diary.lines());
             }
         }
+    }
+
+    @Test
+    void aTimerThatFailsAtLevel8StaysSetInAReplayFromLevel7() throws Exception {
+        cluster.close();
+        start(new Versions(7, 0), "of-level-7");
+        cluster.change(ClusterChange::raiseLevel);
+        long set = diary.remind(new Alarm("after a note", Tone.LOUD));
+        cluster.await("a retry", () -> cluster.replica(0).status().executed().value() > set + 1);
+        diary.write(new Note(Set.of("note")));
+        Patience.eventually().until(() -> diary.lines().size() == 2);
+
+        assertReplaysFrom(backup);
     }
 
     @Test

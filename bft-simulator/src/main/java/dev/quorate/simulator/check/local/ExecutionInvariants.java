@@ -69,7 +69,7 @@ final class ExecutionInvariants extends LocalInvariant {
 
     @Override
     void learns(Statement statement) {
-        if (statement.message() instanceof Results record) {
+        if (statement.message() instanceof Results record && !record.isOfWrites()) {
             recorded.add(record.sequenceNumber());
         }
     }

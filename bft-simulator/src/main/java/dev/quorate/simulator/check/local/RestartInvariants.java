@@ -133,7 +133,7 @@ final class RestartInvariants extends LocalInvariant {
             return Optional.of(own.sequenceNumber());
         }
         return record instanceof Results results
-                ? Optional.of(results.sequenceNumber())
+                ? Optional.of(results.position())
                 : Ballot.of(record).map(Ballot::at);
     }
 }

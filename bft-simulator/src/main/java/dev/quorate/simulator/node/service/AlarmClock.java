@@ -21,6 +21,12 @@ public final class AlarmClock extends ServiceWrapper {
     private static final class OwnMap extends MapService {
         private final Alarms alarms = new Alarms(this);
 
+        /** An idempotency key is for the wrapped service. */
+        @Override
+        public byte[] execute(Operation operation) throws Exception {
+            return serviceMap().transact(operation, state -> execute(operation, state));
+        }
+
         @Override
         protected byte[] execute(Operation operation, StateMap state) throws OperationRefusedException {
             alarms.change(operation, state);

@@ -13,6 +13,8 @@ import dev.quorate.core.timer.Timer;
 import dev.quorate.core.timer.TimerSource;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.check.NoHaltChecker;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Comparator;
@@ -26,14 +28,17 @@ import java.util.stream.StreamSupport;
 
 /**
  * Sets, moves and cancels timers at random, and keeps a list of its own of those that should wait. It halts its replica if a timer fires
- * early, twice, out of turn or after it was cancelled, if one is lost, or if a batch passes over a client.
+ * early, twice, out of turn or after it was cancelled, if one is lost, or if a batch passes over a client. Some handlers fail.
  * No result depends on these timers, but the state does.
  */
 public final class Alarms implements TimerSource {
     private static final byte EXPECTED = (byte) 0xfd;
     private static final Bytes FIRED = Bytes.fromHex("fc");
+    private static final Comparator<Timer> BY_DEADLINE =
+            Comparator.comparing(Timer::deadline).thenComparing(Timer::key);
     private static final int KEYS = 24;
     private static final int LONGEST_MILLIS = 3_000;
+    private static final int RETRY_BYTES = Long.BYTES + 3 * Integer.BYTES;
 
     private final MapService service;
     private final MapTimers timers;
@@ -42,6 +47,7 @@ public final class Alarms implements TimerSource {
     private Bytes removed;
 
     private ClientId ownerOfRemoved;
+    private int delayOfRemoved;
 
     /** The owners and the last setters of the timers that have fired in this batch. */
     private final Set<ClientId> served = new TreeSet<>();
@@ -82,6 +88,26 @@ public final class Alarms implements TimerSource {
         state.put(key, Bytes.read(value.flip(), value.remaining()));
     }
 
+    /** The entry of a retry has the delay before it, in seconds, between the client and the owner. */
+    private void expectRetry(Operation timer) throws Exception {
+        int delay = delayOfRemoved == 0 ? 1 : Math.min(2 * delayOfRemoved, 600);
+        ByteBuffer value = ByteBuffer.allocate(RETRY_BYTES)
+                .putLong(timer.time().plusSeconds(delay).toEpochMilli())
+                .putInt(timer.client().value())
+                .putInt(delay)
+                .putInt(ownerOfRemoved.value());
+        service.serviceMap()
+                .keepBooks(timer.sequenceNumber(), state -> state.put(timer.bytes(), Bytes.wrap(value.array())));
+    }
+
+    /** 0 for a first attempt. */
+    private int expectedDelay(Bytes key) {
+        Bytes value = service.state().get(key).orElseThrow();
+        return value.length() == RETRY_BYTES
+                ? value.last(2 * Integer.BYTES).unsafeBuffer().getInt()
+                : 0;
+    }
+
     private static Optional<ClientId> expectedOwner(StateMap state, Bytes key) {
         return state.get(key)
                 .map(value ->
@@ -105,14 +131,14 @@ public final class Alarms implements TimerSource {
         if (random.nextInt(4) == 0) {
             set(timer, state, timer.bytes(), 1 + random.nextInt(200));
         }
-        if (random.nextInt(10) == 0) {
+        if (random.nextInt(timer.bytes().at(1) < 4 ? 2 : 10) == 0) {
             throw new OperationRefusedException("this timer fails on purpose");
         }
     }
 
     @Override
     public Optional<Timer> earliest() {
-        return checked(timers.earliest(), timer -> true);
+        return checked(timers.earliest(), timer -> true, BY_DEADLINE);
     }
 
     @Override
@@ -120,7 +146,9 @@ public final class Alarms implements TimerSource {
         Predicate<Timer> isDue = timer -> !timer.deadline().isAfter(now);
         Optional<Timer> next = checked(
                 timers.earliestDue(now, clients),
-                isDue.and(timer -> clientsOf(timer).anyMatch(clients)));
+                isDue.and(timer -> clientsOf(timer).anyMatch(clients)),
+                Comparator.comparing((Timer timer) -> expectedDelay(timer.key()) > 0)
+                        .thenComparing(BY_DEADLINE));
         if (next.isPresent()) {
             clientsOf(next.get()).forEach(served::add);
         } else {
@@ -137,11 +165,14 @@ public final class Alarms implements TimerSource {
         return timers.ownerOf(timer);
     }
 
-    private Optional<Timer> checked(Optional<Timer> earliest, Predicate<Timer> among) {
+    private Optional<Timer> checked(Optional<Timer> earliest, Predicate<Timer> among, Comparator<Timer> order) {
         require(removed == null, "a timer was removed, and has not fired");
-        Optional<Timer> expected = waiting()
-                .filter(among)
-                .min(Comparator.comparing(Timer::deadline).thenComparing(Timer::key));
+        Optional<Timer> expected = waiting().filter(among).min(order);
+        if (expected.isPresent()
+                && timers.deadline(service.state(), expected.get().key()).isEmpty()) {
+            throw NoHaltChecker.haltFor(
+                    Invariant.KEEPS_TIMERS, "A timer is gone, but was neither cancelled nor handled.");
+        }
         require(expected.equals(earliest), "another timer should be the earliest");
         return earliest;
     }
@@ -169,6 +200,7 @@ public final class Alarms implements TimerSource {
         require(deadline.isPresent(), "a timer fires that does not wait");
         require(!deadline.get().isAfter(timer.time()), "a timer fires early");
         ownerOfRemoved = expectedOwner(service.state(), timer.bytes()).orElseThrow();
+        delayOfRemoved = expectedDelay(timer.bytes());
         service.serviceMap().keepBooks(timer.sequenceNumber(), state -> state.delete(timer.bytes()));
         timers.remove(timer);
         removed = timer.bytes();
@@ -178,7 +210,14 @@ public final class Alarms implements TimerSource {
     public void fire(Operation timer) throws Exception {
         require(timer.bytes().equals(removed), "a timer fires twice");
         removed = null;
-        timers.fire(timer);
+        try {
+            timers.fire(timer);
+        } catch (OperationRefusedException e) {
+            if (timer.rules().has(Versions.Feature.RETRIED_TIMERS)) {
+                expectRetry(timer);
+            }
+            throw e;
+        }
     }
 
     @Override

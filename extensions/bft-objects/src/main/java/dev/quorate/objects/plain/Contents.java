@@ -1,11 +1,13 @@
 package dev.quorate.objects.plain;
 
 import com.google.protobuf.CodedOutputStream;
+import dev.quorate.crypto.Digest;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.plain.MutableParts.Part;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.AbstractList;
 import java.util.AbstractMap;
 import java.util.ArrayList;
@@ -244,6 +246,70 @@ final class Contents {
             }
         }
         return next;
+    }
+
+    /**
+     * A checksum of the difference from earlier contents, which is 0 if they hold equal elements in the same order. It adds the
+     * checksums of all pairs of neighbours, and subtracts those of the earlier pairs. Pairs that stayed cancel out, so they need no
+     * encoding, and the result does not depend on which references a replica happens to share. Stores depend on it.
+     */
+    long changeFrom(Contents before) {
+        if (this == before
+                || (isOneConstant()
+                        && before.isOneConstant()
+                        && MutableParts.areSameConstant(keys[0], before.keys[0]))) {
+            return 0;
+        }
+        Alignment alignment = new Alignment(before.keys, keys);
+        long change = 0;
+        int kept = -1;
+        int keptBefore = -1;
+        for (int i = 0; i <= keys.length; i++) {
+            int origin = i == keys.length ? before.keys.length : alignment.originOf(i);
+            if (i == keys.length || (origin != Alignment.NEW && shares(i, before, origin))) {
+                if (i > kept + 1 || origin > keptBefore + 1) {
+                    change += pairsBetween(kept, i) - before.pairsBetween(keptBefore, origin);
+                }
+                kept = i;
+                keptBefore = origin;
+            }
+        }
+        return change;
+    }
+
+    private boolean isOneConstant() {
+        return keys.length == 1 && values == null && copies == null;
+    }
+
+    private boolean shares(int index, Contents before, int origin) {
+        return (values == null || values[index] == before.values[origin])
+                && (copies == null || copies[index] == before.copies[origin]);
+    }
+
+    /** The sum of the checksums of neighbours from one index to another. The indexes just outside the contents count as 0. */
+    private long pairsBetween(int first, int last) {
+        long sum = 0;
+        long left = checksum(first);
+        for (int i = first + 1; i <= last; i++) {
+            long right = checksum(i);
+            sum += checksum(ByteBuffer.allocate(2 * Long.BYTES)
+                    .putLong(left)
+                    .putLong(right)
+                    .array());
+            left = right;
+        }
+        return sum;
+    }
+
+    private long checksum(int index) {
+        if (index < 0 || index == keys.length) {
+            return 0;
+        }
+        return checksum(copies == null || copies[index] == null ? codec.encode(element(index)) : copies[index].bytes);
+    }
+
+    private static long checksum(byte[] bytes) {
+        return Digest.sha256(bytes).toBytes().unsafeBuffer().getLong();
     }
 
     // --- snapshots

@@ -11,13 +11,16 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.IntStream;
 
 /**
@@ -130,6 +133,42 @@ public final class PlainState {
         }
         saved = next;
         return isReplaced;
+    }
+
+    /**
+     * {@linkplain #settle Settles} the object after a call, and reports what the call has changed.
+     *
+     * @param changes gets the name of each changed field that this version of the service has, and a checksum of the change
+     */
+    public boolean settle(int version, ObjLongConsumer<String> changes) {
+        Saved[] before = saved;
+        boolean isReplaced = settle();
+        for (int i = 0; i < saved.length; i++) {
+            long change = saved[i].contents().changeFrom(before[i].contents());
+            if (change != 0 && fields.get(i).since() <= version) {
+                changes.accept(fields.get(i).name(), change);
+            }
+        }
+        return isReplaced;
+    }
+
+    /**
+     * The name of the first field of this version of the service that has left the last good state. Unlike {@link #isUnchanged},
+     * this compares values and not references, so all replicas find the same field.
+     */
+    public Optional<String> changedField(int version) {
+        return IntStream.of(fieldsIn(version))
+                .filter(i -> !isUnchanged(fields.get(i), saved[i]) && holdsOtherValues(fields.get(i), saved[i]))
+                .mapToObj(i -> fields.get(i).name())
+                .min(Comparator.naturalOrder());
+    }
+
+    private boolean holdsOtherValues(StateField field, Saved last) {
+        try {
+            return field.none().with(field.elements(object)).changeFrom(last.contents()) != 0;
+        } catch (RuntimeException e) {
+            return true; // What it held before could be encoded.
+        }
     }
 
     /** Whether two places in the fields hold the same mutable part, which a restore would separate. */

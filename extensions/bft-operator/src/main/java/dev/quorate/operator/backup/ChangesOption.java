@@ -45,7 +45,7 @@ final class ChangesOption {
         if (changes.calls().isEmpty()) {
             out.println("None of the results recorded in these backups change.");
         } else {
-            out.println("These results change, although clients may have received them:");
+            out.println("These results or writes change, although clients may rely on them:");
             changes.lines().forEach(line -> out.println("  " + line));
             listSources(changes, out);
         }
@@ -72,7 +72,7 @@ final class ChangesOption {
 
     static CliException missing(ChangedResults changes) {
         return CliException.failure(
-                "nothing has been changed. Use code that gives the same results, or consent with --accept-changes "
+                "nothing has been changed. Use code that gives the same results and writes, or consent with --accept-changes "
                         + changes.positions());
     }
 }

@@ -309,6 +309,11 @@ final class OutcomeFaults {
                     new Edit("smr/checkpoint/Checkpoints", "[[requested.add(at);]]", ""),
                     pbft()),
             new PlantedFault(
+                    Invariant.KEEPS_TIMERS,
+                    "a timer whose handler fails is dropped, as at level 7",
+                    new Edit("timer/MapTimers", "[[timer.rules().has(Versions.Feature.RETRIED_TIMERS)]]", "false"),
+                    pbft(TIMERS_AND_RECEIPTS)),
+            new PlantedFault(
                     Invariant.SURVIVES_INPUT,
                     "an old certificate moves the window",
                     new Edit(

@@ -11,15 +11,23 @@ import java.util.Optional;
  * @param salt keeps a reader from confirming a guess at a withheld entry
  * @param randomSeed that of {@link Operation#random}
  * @param isOverruled whether a recovery has refused the call, so that it never ran
+ * @param isRetried whether this is a timer that stays set if its handler fails
  * @param receipt the {@link #receiptDigest}, if the client asked for a receipt
  */
 public record CallInputs(
-        Bytes salt, long randomSeed, int index, boolean isOverruled, Optional<Digest> receipt, Bytes prediction) {
+        Bytes salt,
+        long randomSeed,
+        int index,
+        boolean isOverruled,
+        boolean isRetried,
+        Optional<Digest> receipt,
+        Bytes prediction) {
     static final int SALT_BYTES = 16;
     static final int FIXED_BYTES = SALT_BYTES + Long.BYTES + Integer.BYTES + 1;
 
     private static final int OVERRULED = 1;
     private static final int HAS_RECEIPT = 2;
+    private static final int RETRIED = 4;
 
     /** Covers a call and its result as they were sent, whereas the entry shows them in the service's own types. */
     public static Digest receiptDigest(Bytes call, byte[] result) {
@@ -30,7 +38,8 @@ public record CallInputs(
         ByteBuffer out =
                 ByteBuffer.allocate(FIXED_BYTES + (receipt.isPresent() ? Digest.LENGTH : 0) + prediction.length());
         out.put(salt.unsafeBuffer()).putLong(randomSeed).putInt(index);
-        out.put((byte) ((isOverruled ? OVERRULED : 0) | (receipt.isPresent() ? HAS_RECEIPT : 0)));
+        out.put((byte)
+                ((isOverruled ? OVERRULED : 0) | (receipt.isPresent() ? HAS_RECEIPT : 0) | (isRetried ? RETRIED : 0)));
         receipt.ifPresent(digest -> out.put(digest.toArray()));
         return Bytes.wrap(out.put(prediction.unsafeBuffer()).array());
     }
@@ -44,6 +53,7 @@ public record CallInputs(
                 in.getLong(),
                 in.getInt(),
                 (in.get() & OVERRULED) != 0,
+                (flags & RETRIED) != 0,
                 (flags & HAS_RECEIPT) == 0 ? Optional.empty() : Optional.of(Chain.readDigest(in)),
                 Bytes.read(in, in.remaining()));
     }

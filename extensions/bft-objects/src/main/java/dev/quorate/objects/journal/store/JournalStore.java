@@ -139,6 +139,7 @@ public final class JournalStore {
                 seed.toBytes().unsafeBuffer().getLong(),
                 operation.index(),
                 call.isOverruled(),
+                operation.isTimer() && !call.isOverruled() && operation.rules().has(Versions.Feature.RETRIED_TIMERS),
                 call.receipt(),
                 operation.prediction());
     }

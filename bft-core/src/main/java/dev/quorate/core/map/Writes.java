@@ -1,0 +1,41 @@
+package dev.quorate.core.map;
+
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/**
+ * What calls and timers have written, for comparison with a replay. It omits the library's bookkeeping, such as the journal, whose
+ * chain would make every call after a changed one differ. Stores depend on how the digest is computed.
+ *
+ * @param dropped if the service has dropped a write that releases up to 1.0 kept: which one, and what to do
+ */
+public record Writes(Digest digest, Optional<String> dropped) {
+    /** Those of no call. */
+    public static final Writes NONE = new Writes(Digest.sha256(), Optional.empty());
+
+    /** @param value empty for a deletion */
+    Writes with(Bytes key, Optional<Bytes> value) {
+        byte[] lengths = ByteBuffer.allocate(2 * Integer.BYTES)
+                .putInt(key.length())
+                .putInt(value.map(Bytes::length).orElse(-1))
+                .array();
+        return new Writes(
+                Digest.sha256(
+                        digest.toArray(),
+                        lengths,
+                        key.unsafeArray(),
+                        value.orElse(Bytes.EMPTY).unsafeArray()),
+                dropped);
+    }
+
+    Writes dropping(String write) {
+        return new Writes(digest, dropped.or(() -> Optional.of(write)));
+    }
+
+    /** Adds those of further calls. The digest changes even if they wrote nothing. */
+    public Writes followedBy(Writes later) {
+        return new Writes(Digest.sha256(digest.toArray(), later.digest.toArray()), dropped.or(later::dropped));
+    }
+}
