@@ -69,7 +69,7 @@ class StaticStateTest {
     @Test
     void eachMutableFieldIsNamed() {
         assertThat(StaticState.mistakes(Mutable.class))
-                .map(mistake -> mistake.split("[.:]")[1])
+                .map(mistake -> mistake.split("[.:]", -1)[1])
                 .containsExactlyInAnyOrder(
                         "OF_INTERFACE",
                         "INHERITED",

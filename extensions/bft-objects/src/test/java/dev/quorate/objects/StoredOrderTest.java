@@ -70,7 +70,7 @@ class StoredOrderTest {
             return List.of();
         } catch (UnfitException e) {
             assertThat(e.getMessage().lines()).allMatch(line -> line.contains("@StoredOrder"));
-            return e.getMessage().lines().map(line -> line.split("[.:]")[1]).toList();
+            return e.getMessage().lines().map(line -> line.split("[.:]", -1)[1]).toList();
         }
     }
 
