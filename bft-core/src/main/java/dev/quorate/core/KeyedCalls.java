@@ -141,7 +141,7 @@ public final class KeyedCalls {
      * there are.
      */
     byte[] refuse(Operation operation, OperationRefusedException refusal) throws Exception {
-        if (refusal.equals(KeySupport.PROBE)) {
+        if (refusal instanceof KeySupport.Probe) {
             return new byte[0];
         } else if (!hasKey(operation)) {
             throw refusal;
@@ -164,11 +164,7 @@ public final class KeyedCalls {
         }
     }
 
-    /**
-     * Refuses a keyed call, or a question for an outcome, where nothing would take the key off.
-     *
-     * @hidden
-     */
+    /** Refuses a keyed call, or a question for an outcome, where nothing would take the key off. For internal use only. */
     public static void requireNoKey(Operation operation) throws OperationRefusedException {
         if (operation.rules().has(Versions.Feature.CHECKED_KEYS)
                 && !operation.isTimer()

@@ -13,8 +13,13 @@ import dev.quorate.crypto.Bytes;
  */
 public final class KeySupport {
     /** A refusal of no call, which only {@link KeyedCalls} answers with a result. */
-    public static final OperationRefusedException PROBE =
-            new OperationRefusedException("This only asks whether the service supports idempotency keys");
+    public static final class Probe extends OperationRefusedException {
+        private static final long serialVersionUID = 1;
+
+        private Probe() {
+            super("This only asks whether the service supports idempotency keys");
+        }
+    }
 
     private final ReplicatedService service;
 
@@ -42,7 +47,8 @@ public final class KeySupport {
 
     private boolean answersProbe(Operation call) {
         try {
-            service.answerRefused(Operation.of(call.client(), call.sequenceNumber(), Bytes.EMPTY, call.rules()), PROBE);
+            service.answerRefused(
+                    Operation.of(call.client(), call.sequenceNumber(), Bytes.EMPTY, call.rules()), new Probe());
             return true;
         } catch (Exception e) {
             return false;

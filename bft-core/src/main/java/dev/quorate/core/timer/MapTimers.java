@@ -239,11 +239,7 @@ public final class MapTimers implements TimerSource {
         }
     }
 
-    /**
-     * Sets the timer that was removed last for its next attempt. Only for a source that runs handlers itself, in place of {@link #fire}.
-     *
-     * @hidden
-     */
+    /** Sets the timer that was removed last for its next attempt, as {@link #fire} does after a failure. For internal use only. */
     public void retry(Operation timer) throws Exception {
         Firing failed = firing(timer).orElseThrow();
         int delaySeconds = Math.min(Math.max(1, 2 * failed.delaySeconds()), LONGEST_DELAY_SECONDS);
@@ -251,11 +247,7 @@ public final class MapTimers implements TimerSource {
         service.serviceMap().keepBooks(timer.sequenceNumber(), state -> put(state, next, failed.owner(), delaySeconds));
     }
 
-    /**
-     * Returns whether the operation is the timer that is firing, and its handler has failed before.
-     *
-     * @hidden
-     */
+    /** Returns whether the operation is the timer that is firing, and its handler has failed before. For internal use only. */
     public boolean isRetry(Operation timer) {
         return firing(timer).filter(attempt -> attempt.delaySeconds() > 0).isPresent();
     }

@@ -215,7 +215,7 @@ class ArchitectureTest {
             Map.entry("ReplicaStatus -> storage.Durability", "an operator sees what a replica's store promises"),
             Map.entry("MapService -> map.ServiceMap", "it holds the map, also outside a replica"),
             Map.entry("KeyedCalls -> map.ServiceMap", "outcomes are written beside the call, which may be undone"),
-            Map.entry("KeyedCalls -> service.KeySupport", "it tells the replica that keys are supported"),
+            Map.entry("KeyedCalls -> service.KeySupport$Probe", "it tells the replica that keys are supported"),
             Map.entry("FolderFiles -> runtime.EpochFile", "it writes the files that the checkers of receipts read"),
             Map.entry("SignedChange -> proof.Excerpt", "receipts quote the last line of a change"),
             Map.entry("CallKey -> runtime.ClientView", "it shares that with receipts"),
