@@ -10,16 +10,16 @@ url, token = sys.argv[1:]
 api = seats.DefaultApi(seats.ApiClient(seats.Configuration(host=url, access_token=token)))
 
 for attempt in range(2):
-    print(api.seats_book(seats.SeatsBookRequest(seat="12A", name="ann"), idempotency_key="order-1"))
+    print(api.seats_book("order-1", seats.SeatsBookRequest(seat="12A", name="ann")))
 try:
-    api.seats_book(seats.SeatsBookRequest(seat="12A", name="bob"), idempotency_key="order-1")
+    api.seats_book("order-1", seats.SeatsBookRequest(seat="12A", name="bob"))
 except seats.ApiException as e:
     print(e.status)
 
 watch = requests.get(url + "/Seats/names/watch", headers={"Authorization": "Bearer " + token}, stream=True)
 events = (json.loads(line[5:]) for line in watch.iter_lines(decode_unicode=True) if line.startswith("data:"))
 next(events)  # The start.
-api.seats_book(seats.SeatsBookRequest(seat="14C", name="Zoë\u2028Åberg\x85"), idempotency_key="order-2")
+api.seats_book("order-2", seats.SeatsBookRequest(seat="14C", name="Zoë\u2028Åberg\x85"))
 
 cursor = None
 while True:
