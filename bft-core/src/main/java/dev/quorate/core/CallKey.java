@@ -165,9 +165,9 @@ public record CallKey(String text) {
         }
         CompletableFuture<byte[]> call = client.invoke(operation);
         CompletableFuture<byte[]> result = call.handle((answer, failure) -> isAnswer(failure) && isTooOld(client)
-                        ? CompletableFuture.<byte[]>failedFuture(levelTooLow(failure))
-                        : call)
-                .thenCompose(ended -> ended);
+                        ? Optional.of(levelTooLow(failure))
+                        : Optional.<InvocationException>empty())
+                .thenCompose(refusal -> refusal.isPresent() ? CompletableFuture.failedFuture(refusal.get()) : call);
         var unused = result.whenComplete((answer, failure) -> call.cancel(false));
         return result;
     }

@@ -32,7 +32,7 @@ public final class Fates {
                                     ? amend(failure, fate.apply(failure))
                                     : thrown);
         });
-        var alsoUnused = amended.handle((value, thrown) -> amended.isCancelled() && call.cancel(false));
+        var unusedToo = amended.handle((value, thrown) -> amended.isCancelled() && call.cancel(false));
         return amended;
     }
 

@@ -23,6 +23,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Journal entries and receipts that {@link Old} wrote, read in the types of {@link New}. */
+@SuppressWarnings("SameNameButDifferent") // Versions of one type.
 class RecordedCallTest {
     interface Old {
         sealed interface Means {}
