@@ -154,8 +154,8 @@ public final class KeyedCalls {
                 id -> Long.MAX_VALUE);
     }
 
-    static void warnOfLostOutcome(Operation refused) {
-        if (hasKey(refused)) {
+    static void warnOfLostOutcome(Operation refused, OperationRefusedException refusal) {
+        if (hasKey(refused) && !(refusal instanceof KeySupport.Probe)) {
             LoggerFactory.getLogger(KeyedCalls.class)
                     .warn(
                             "The refused call of {} at {} has an idempotency key, but the service stores no outcome, so a retry may run it. A wrapper must forward answerRefused",

@@ -167,7 +167,7 @@ public final class Recovery implements Closeable {
         if (!execute(given.terms(), Optional.of(given)).fingerprint().equals(given.fingerprint())) {
             throw new ConfigException("executing the log here does not give the "
                     + (reached.state().equals(given.state()) ? "changed results" : "state")
-                    + " that the decision names. Use the same backups, settings and code as the party that made it. If you do, "
+                    + " that the decision names. Use the same backups, settings, code and release of Quorate as the party that made it. If you do, "
                     + (given.signed().signatures().isEmpty() ? "the unsigned file was altered on its way, or " : "")
                     + "the service is still not deterministic");
         }

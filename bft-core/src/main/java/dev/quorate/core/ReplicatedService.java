@@ -119,13 +119,14 @@ public interface ReplicatedService {
     /**
      * Answers a call that a {@link Decision} refuses, in place of {@link #execute}. The call must not run. A {@link MapService}
      * with {@link KeyedCalls} stores the refusal as the outcome of the call's idempotency key, or returns the key's existing
-     * outcome. A wrapper around such a service must forward this method, or keyed calls are refused: a replica also calls it with
-     * an empty operation, to learn whether keys are supported. Other services should not override it.
+     * outcome. A wrapper around such a service must forward this method; other services should not override it. A wrapper that
+     * extends no {@link dev.quorate.core.wrapper.ServiceWrapper} also gets this call before each keyed call, with a refusal that
+     * only asks whether keys are supported.
      *
      * @param refusal the exception to throw, unless the call's key has another outcome
      */
     default byte[] answerRefused(Operation operation, OperationRefusedException refusal) throws Exception {
-        KeyedCalls.warnOfLostOutcome(operation);
+        KeyedCalls.warnOfLostOutcome(operation, refusal);
         throw refusal;
     }
 }

@@ -29,6 +29,7 @@ import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
 /** The present state of a {@link dev.quorate.core.MapService}: its tree, and its fields if it has any. For the service's thread. */
@@ -112,6 +113,8 @@ public final class ServiceMap {
 
     private Writes writes = Writes.NONE;
 
+    private Predicate<Bytes> isBookkeeping = key -> false;
+
     private boolean isUnwrapped;
 
     /** That of the last batch. */
@@ -147,7 +150,7 @@ public final class ServiceMap {
             });
             history.add(operation.sequenceNumber(), transaction.changes());
             lastWrites = transaction.changes();
-            lastWrites.forEach(change -> writes = writes.with(change.key(), change.value()));
+            writes = writes.with(lastWrites, isBookkeeping);
             return result;
         } catch (Transaction.LimitException e) {
             throw new OperationRefusedException(e.getMessage());
@@ -235,6 +238,11 @@ public final class ServiceMap {
         Writes taken = writes;
         writes = Writes.NONE;
         return taken;
+    }
+
+    /** Sets the keys that {@link Writes} omits, because they only summarise other entries. To be called before the replica starts. */
+    public void omitFromWrites(Predicate<Bytes> keys) {
+        isBookkeeping = keys;
     }
 
     /** The running operation has changed a field outside the map. Equal changes must have equal bytes. */

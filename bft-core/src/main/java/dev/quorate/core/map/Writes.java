@@ -1,9 +1,15 @@
 package dev.quorate.core.map;
 
+import dev.quorate.core.MapChanges.Change;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * What calls and timers have written, for comparison with a replay. It omits the library's bookkeeping, such as the journal, whose
@@ -14,6 +20,21 @@ import java.util.Optional;
 public record Writes(Digest digest, Optional<String> dropped) {
     /** Those of no call. */
     public static final Writes NONE = new Writes(Digest.sha256(), Optional.empty());
+
+    /** Adds what a transaction leaves behind, in whichever order it has written that. */
+    Writes with(List<Change> transaction, Predicate<Bytes> isOmitted) {
+        SortedMap<Bytes, Optional<Bytes>> last = new TreeMap<>();
+        for (Change change : transaction) {
+            if (!isOmitted.test(change.key())) {
+                last.put(change.key(), change.value());
+            }
+        }
+        Writes all = this;
+        for (Map.Entry<Bytes, Optional<Bytes>> write : last.entrySet()) {
+            all = all.with(write.getKey(), write.getValue());
+        }
+        return all;
+    }
 
     /** @param value empty for a deletion */
     Writes with(Bytes key, Optional<Bytes> value) {

@@ -1,18 +1,15 @@
 package dev.quorate.core.service;
 
 import dev.quorate.core.KeyedCalls;
+import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.ReplicatedService;
-import dev.quorate.crypto.Bytes;
+import dev.quorate.core.wrapper.ServiceWrapper;
 
-/**
- * Keeps idempotency keys from a service that would take them for a part of the operation. A service supports keys if
- * {@link ReplicatedService#answerRefused} leads to a {@link KeyedCalls}. Every wrapper forwards that method, so the answer is
- * right even where a wrapper hides the service that it wraps.
- */
+/** Keeps idempotency keys from a service that would take them for a part of the operation. */
 public final class KeySupport {
-    /** A refusal of no call, which only {@link KeyedCalls} answers with a result. */
+    /** Not a real refusal. Only {@link KeyedCalls} answers it with a result. */
     public static final class Probe extends OperationRefusedException {
         private static final long serialVersionUID = 1;
 
@@ -21,34 +18,29 @@ public final class KeySupport {
         }
     }
 
-    private final ReplicatedService service;
-
-    /** Only a yes is remembered, because a service may gain support when it moves its state to the map. */
-    private boolean isKnown;
-
-    public KeySupport(ReplicatedService service) {
-        this.service = service;
-    }
+    private KeySupport() {}
 
     /** Refuses an operation with a key, unless the service supports keys. */
-    public void requireFor(Operation operation) throws OperationRefusedException {
-        if (isKnown) {
-            return;
+    public static void requireFor(Operation operation, ReplicatedService service) throws OperationRefusedException {
+        if (ServiceWrapper.find(service, MapService.class).isPresent()) {
+            return; // It refuses a key that nothing has taken off.
         }
         try {
             KeyedCalls.requireNoKey(operation);
         } catch (OperationRefusedException refusal) {
-            isKnown = answersProbe(operation);
-            if (!isKnown) {
+            if (!hidesKeyedCalls(service, operation)) {
                 throw refusal;
             }
         }
     }
 
-    private boolean answersProbe(Operation call) {
+    /**
+     * A wrapper that implements {@link ReplicatedService} itself shows nothing of what it wraps, but must forward
+     * {@link ReplicatedService#answerRefused}. The answer is not remembered, so that all replicas ask equally often.
+     */
+    private static boolean hidesKeyedCalls(ReplicatedService service, Operation operation) {
         try {
-            service.answerRefused(
-                    Operation.of(call.client(), call.sequenceNumber(), Bytes.EMPTY, call.rules()), new Probe());
+            service.answerRefused(operation, new Probe());
             return true;
         } catch (Exception e) {
             return false;

@@ -67,7 +67,6 @@ public final class ServiceRunner {
     private final Migrator migrator;
     private final FailureLog failures;
     private final Refusals refusals;
-    private final KeySupport keys;
 
     /** Empty unless the service is a {@link MapService}. */
     private final Optional<ServiceMap> map;
@@ -121,7 +120,6 @@ public final class ServiceRunner {
                 : Optional.empty();
         writtenMap = ServiceWrapper.find(service, MapService.class).map(MapService::serviceMap);
         timers = service.timerSource();
-        keys = new KeySupport(service);
         quotas = new QuotaSampler(service, client -> fastRead(client, Bytes.EMPTY));
         maps = new MapRunner(map);
         states = new ServiceStates(service, map, maps);
@@ -494,7 +492,7 @@ public final class ServiceRunner {
                                 operation)
                         : refusal;
             }
-            keys.requireFor(operation);
+            KeySupport.requireFor(operation, service);
             return result(service.execute(operation), operation);
         } catch (FailedAssertionException e) {
             failures.log("failed an assertion in", named(operation, false), e.error());

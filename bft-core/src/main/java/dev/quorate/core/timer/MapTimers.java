@@ -9,11 +9,9 @@ import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -33,15 +31,13 @@ import org.slf4j.LoggerFactory;
  * <p>A timer takes two entries, so it counts against the limits of the call that sets it, and is rolled back with that call:
  *
  * <pre>
- * prefix, 0, key                        deadline in ms (8), and for a retry the delay before it in seconds (4)
- * prefix, 1, deadline in ms (8), key    client (4), and from level 5 on the owner (4) if that is another client
- * prefix, 2, deadline in ms (8), key    the same for a retry, in place of the entry above
+ * prefix, 0, key                    time of the next attempt in ms (8); for a retry, also its delay in seconds (4) and the deadline (8)
+ * prefix, 1, that time (8), key     client (4), and from level 5 on the owner (4) if that is another client
  * </pre>
  */
 public final class MapTimers implements TimerSource {
     private static final byte BY_KEY = 0;
-    private static final byte FIRST_ATTEMPTS = 1;
-    private static final byte RETRIES = 2;
+    private static final byte BY_TIME = 1;
 
     /** The delay before a retry begins at a second, and doubles up to this. Results depend on it. */
     private static final int LONGEST_DELAY_SECONDS = 600;
@@ -55,8 +51,7 @@ public final class MapTimers implements TimerSource {
 
     private final MapService service;
     private final Bytes prefix;
-    private final Schedule firstAttempts;
-    private final Schedule retries;
+    private final Schedule schedule;
     private final Handler handler;
 
     /** Stays false if a service that wraps this one hides the timers. */
@@ -68,8 +63,7 @@ public final class MapTimers implements TimerSource {
     /** The timer that was removed last, whose handler runs next. */
     private Optional<Firing> firing = Optional.empty();
 
-    /** @param delaySeconds the delay before this attempt; 0 for the first */
-    private record Firing(Operation timer, ClientId owner, int delaySeconds) {
+    private record Firing(Operation timer, ClientId owner, Attempt attempt) {
         boolean is(Operation other) {
             return other.isTimer()
                     && other.sequenceNumber().equals(timer.sequenceNumber())
@@ -77,17 +71,26 @@ public final class MapTimers implements TimerSource {
         }
     }
 
-    /** A timer's entry under its key. */
-    private record Pending(Instant deadline, int delaySeconds) {
-        static Pending decode(Bytes value) {
+    /** A timer's entry under its key. The first attempt has no delay, and is due at the deadline. */
+    private record Attempt(Instant time, int delaySeconds, Instant deadline) {
+        static Attempt first(Instant deadline) {
+            return new Attempt(deadline, 0, deadline);
+        }
+
+        static Attempt decode(Bytes value) {
             ByteBuffer in = value.unsafeBuffer();
-            return new Pending(Instant.ofEpochMilli(in.getLong()), in.hasRemaining() ? in.getInt() : 0);
+            Instant time = Instant.ofEpochMilli(in.getLong());
+            return in.hasRemaining() ? new Attempt(time, in.getInt(), Instant.ofEpochMilli(in.getLong())) : first(time);
+        }
+
+        boolean isRetry() {
+            return delaySeconds > 0;
         }
 
         Bytes encode() {
-            ByteBuffer out = ByteBuffer.allocate(Long.BYTES + Integer.BYTES).putLong(deadline.toEpochMilli());
-            if (delaySeconds > 0) {
-                out.putInt(delaySeconds);
+            ByteBuffer out = ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES).putLong(time.toEpochMilli());
+            if (isRetry()) {
+                out.putInt(delaySeconds).putLong(deadline.toEpochMilli());
             }
             return Bytes.read(out.flip(), out.remaining());
         }
@@ -101,14 +104,10 @@ public final class MapTimers implements TimerSource {
     public MapTimers(MapService service, Bytes prefix, Handler handler) {
         this.service = service;
         this.prefix = prefix;
-        this.firstAttempts = new Schedule(entry(FIRST_ATTEMPTS, Bytes.EMPTY));
-        this.retries = new Schedule(entry(RETRIES, Bytes.EMPTY));
+        this.schedule = new Schedule(entry(BY_TIME, Bytes.EMPTY));
         this.handler = Objects.requireNonNull(handler, "handler");
         service.fireTimersWith(this);
-        service.serviceMap().whenReplaced(() -> {
-            firstAttempts.resetIndex();
-            retries.resetIndex();
-        });
+        service.serviceMap().whenReplaced(schedule::resetIndex);
     }
 
     /**
@@ -127,11 +126,8 @@ public final class MapTimers implements TimerSource {
                     .warn("A timer was set, but nothing fires timers here. A wrapper must forward timerSource");
         }
         Instant earliest = operation.time().plusMillis(operation.isTimer() ? 1 : 0);
-        put(
-                state,
-                new Timer(key, deadline.isBefore(earliest) ? earliest : deadline, operation.client()),
-                ownerFor(operation, state, key),
-                0);
+        Timer timer = new Timer(key, deadline.isBefore(earliest) ? earliest : deadline, operation.client());
+        put(state, timer, ownerFor(operation, state, key), Attempt.first(timer.deadline()));
     }
 
     /** A moved timer keeps its owner, and a handler passes its owner on. Otherwise a client could pull another's timer behind its own backlog. */
@@ -139,89 +135,73 @@ public final class MapTimers implements TimerSource {
         if (!operation.rules().has(Versions.Feature.FAIR_TIMERS)) {
             return operation.client();
         }
-        return pending(state, key)
-                .flatMap(timer -> scheduleAfter(timer.delaySeconds()).ownerOf(state, key, timer.deadline()))
+        return nextAttempt(state, key)
+                .flatMap(next -> schedule.ownerOf(state, key, next.time()))
                 .or(() -> firing(operation).map(Firing::owner))
                 .orElse(operation.client());
     }
 
     /** Sets or reschedules a timer in a migration, which has no operation. */
     public void put(StateMap state, Timer timer) {
-        put(state, timer, timer.client(), 0);
+        put(state, timer, timer.client(), Attempt.first(timer.deadline()));
     }
 
-    private void put(StateMap state, Timer timer, ClientId owner, int delaySeconds) {
+    private void put(StateMap state, Timer timer, ClientId owner, Attempt attempt) {
         cancel(state, timer.key());
         // The longer key comes first: if it is too long, neither entry is written.
-        scheduleAfter(delaySeconds).add(state, timer, owner);
-        state.put(entry(BY_KEY, timer.key()), new Pending(timer.deadline(), delaySeconds).encode());
+        schedule.add(state, timer, owner);
+        state.put(entry(BY_KEY, timer.key()), attempt.encode());
     }
 
     /** Cancels the timer with the given key, and returns whether one was pending. */
     public boolean cancel(StateMap state, Bytes key) {
-        Optional<Pending> pending = pending(state, key);
-        pending.ifPresent(timer -> {
-            scheduleAfter(timer.delaySeconds()).remove(state, key, timer.deadline());
-            state.delete(entry(BY_KEY, key));
-        });
-        return pending.isPresent();
+        Optional<Attempt> next = nextAttempt(state, key);
+        next.ifPresent(attempt -> delete(state, key, attempt.time()));
+        return next.isPresent();
     }
 
-    /** Returns the deadline of the timer with this key, or empty if none is pending. After a failure, that is the time of its retry. */
+    private void delete(StateMap state, Bytes key, Instant time) {
+        schedule.remove(state, key, time);
+        state.delete(entry(BY_KEY, key));
+    }
+
+    /** Returns the deadline of the timer with this key, or empty if none is pending. Retries do not change it. */
     public Optional<Instant> deadline(StateMap state, Bytes key) {
-        return pending(state, key).map(Pending::deadline);
+        return nextAttempt(state, key).map(Attempt::deadline);
     }
 
     @Override
     public Optional<Timer> earliest() {
         isPolled = true;
-        return Stream.of(firstAttempts, retries)
-                .flatMap(schedule -> schedule.earliest(service.state()).stream())
-                .min(Comparator.comparing(Timer::deadline).thenComparing(Timer::key));
+        return schedule.earliest(service.state());
     }
 
-    /** Returns a retry only if no first attempt is due, so that timers which keep failing cannot delay the others. */
     @Override
     public Optional<Timer> earliestDue(Instant now, Predicate<ClientId> clients) {
         isPolled = true;
-        offered = firstAttempts
-                .earliestDue(service.state(), now, clients)
-                .or(() -> retries.earliestDue(service.state(), now, clients));
+        offered = schedule.earliestDue(service.state(), now, clients);
         return offered;
     }
 
     @Override
     public ClientId ownerOf(Timer timer) {
-        return scheduleAfter(delayBefore(timer))
-                .ownerOf(service.state(), timer.key(), timer.deadline())
-                .orElse(timer.client());
-    }
-
-    /** The schedules decide, because a service that has swallowed the end of its writes may have left no entry under the key. */
-    private int delayBefore(Timer timer) {
-        StateMap state = service.state();
-        return firstAttempts.ownerOf(state, timer.key(), timer.deadline()).isPresent()
-                ? 0
-                : Math.max(
-                        1,
-                        pending(state, timer.key()).map(Pending::delaySeconds).orElse(0));
+        return schedule.ownerOf(service.state(), timer.key(), timer.deadline()).orElse(timer.client());
     }
 
     @Override
     public void remove(Operation timer) throws Exception {
+        Optional<Attempt> stored = nextAttempt(service.state(), timer.bytes());
         Timer removed = offered.or(this::earliest)
                 .filter(next -> next.key().equals(timer.bytes()))
                 // A replay names the timer itself.
-                .or(() -> deadline(service.state(), timer.bytes())
-                        .map(due -> new Timer(timer.bytes(), due, timer.client())))
+                .or(() -> stored.map(next -> new Timer(timer.bytes(), next.time(), timer.client())))
                 .orElseThrow();
-        int delaySeconds = delayBefore(removed);
         offered = Optional.empty();
-        firing = Optional.of(new Firing(timer, ownerOf(removed), delaySeconds));
-        service.serviceMap().keepBooks(timer.sequenceNumber(), state -> {
-            scheduleAfter(delaySeconds).remove(state, timer.bytes(), removed.deadline());
-            state.delete(entry(BY_KEY, timer.bytes()));
-        });
+        // A service that has swallowed the end of its writes may have left only the schedule's entry.
+        Attempt attempt =
+                stored.filter(next -> next.time().equals(removed.deadline())).orElse(Attempt.first(removed.deadline()));
+        firing = Optional.of(new Firing(timer, ownerOf(removed), attempt));
+        service.serviceMap().keepBooks(timer.sequenceNumber(), state -> delete(state, timer.bytes(), attempt.time()));
     }
 
     @Override
@@ -242,26 +222,24 @@ public final class MapTimers implements TimerSource {
     /** Sets the timer that was removed last for its next attempt, as {@link #fire} does after a failure. For internal use only. */
     public void retry(Operation timer) throws Exception {
         Firing failed = firing(timer).orElseThrow();
-        int delaySeconds = Math.min(Math.max(1, 2 * failed.delaySeconds()), LONGEST_DELAY_SECONDS);
+        int delaySeconds = Math.min(Math.max(1, 2 * failed.attempt().delaySeconds()), LONGEST_DELAY_SECONDS);
         Timer next = new Timer(timer.bytes(), timer.time().plusSeconds(delaySeconds), timer.client());
-        service.serviceMap().keepBooks(timer.sequenceNumber(), state -> put(state, next, failed.owner(), delaySeconds));
+        Attempt attempt =
+                new Attempt(next.deadline(), delaySeconds, failed.attempt().deadline());
+        service.serviceMap().keepBooks(timer.sequenceNumber(), state -> put(state, next, failed.owner(), attempt));
     }
 
     /** Returns whether the operation is the timer that is firing, and its handler has failed before. For internal use only. */
     public boolean isRetry(Operation timer) {
-        return firing(timer).filter(attempt -> attempt.delaySeconds() > 0).isPresent();
+        return firing(timer).filter(last -> last.attempt().isRetry()).isPresent();
     }
 
     private Optional<Firing> firing(Operation operation) {
         return firing.filter(last -> last.is(operation));
     }
 
-    private Schedule scheduleAfter(int delaySeconds) {
-        return delaySeconds == 0 ? firstAttempts : retries;
-    }
-
-    private Optional<Pending> pending(StateMap state, Bytes key) {
-        return state.get(entry(BY_KEY, key)).map(Pending::decode);
+    private Optional<Attempt> nextAttempt(StateMap state, Bytes key) {
+        return state.get(entry(BY_KEY, key)).map(Attempt::decode);
     }
 
     private Bytes entry(byte kind, Bytes key) {

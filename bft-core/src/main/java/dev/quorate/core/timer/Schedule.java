@@ -10,7 +10,7 @@ import java.util.Iterator;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The entries under one prefix of the map that order timers by deadline and key. {@link MapTimers} describes their bytes. */
+/** The entries under one prefix of the map that order timers by the time of their next attempt, and then by key. {@link MapTimers} describes their bytes. */
 final class Schedule {
     private final KeyRange range;
     private DueIndex due;

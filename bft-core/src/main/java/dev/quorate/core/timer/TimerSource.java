@@ -24,7 +24,7 @@ public interface TimerSource {
     Optional<Timer> earliest();
 
     /**
-     * Returns the next due timer that one of these clients {@linkplain #ownerOf owns} or has set last. Override this so that
+     * Returns the earliest due timer that one of these clients {@linkplain #ownerOf owns} or has set last. Override this so that
      * one client's backlog does not delay the timers of others: the default never looks beyond {@link #earliest}. A predicate
      * that has rejected a client must keep rejecting it. If this throws, the replica stops.
      */

@@ -20,7 +20,9 @@ import dev.quorate.core.StateMap;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.wrapper.ForwardingService;
+import dev.quorate.core.wrapper.ServiceWrapper;
 import dev.quorate.crypto.Bytes;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -86,6 +88,33 @@ class KeySupportTest {
         }
     }
 
+    /** Counts, in its replicated state, the calls that recoveries have refused. */
+    private static final class CountingRefusals extends ServiceWrapper {
+        private long refused;
+
+        CountingRefusals(ReplicatedService wrapped) {
+            super(wrapped);
+        }
+
+        @Override
+        public byte[] answerRefused(Operation operation, OperationRefusedException refusal) throws Exception {
+            refused++;
+            return super.answerRefused(operation, refusal);
+        }
+
+        @Override
+        public void snapshot(SnapshotWriter out) throws IOException {
+            out.writeLong(refused);
+            wrapped().snapshot(out);
+        }
+
+        @Override
+        public void restore(SnapshotReader in) throws IOException {
+            refused = in.readLong();
+            wrapped().restore(in);
+        }
+    }
+
     private BftClient clientOf(ReplicatedService service) {
         ServiceRunner runner = new ServiceRunner(service, rules, 0);
         return new BftClient() {
@@ -147,6 +176,37 @@ class KeySupportTest {
 
         assertThat(executed).hasSize(3).containsOnly(Bytes.wrap(CALL));
         assertThat(outcomes).hasSize(6).containsOnly(Result.Outcome.OK);
+    }
+
+    @Test
+    void aRestartDoesNotChangeTheStateOfAWrapper() {
+        CountingRefusals running = new CountingRefusals(new Keyed());
+        BftClient client = clientOf(running);
+        var unusedFirst = new CallKey("first").on(client).invoke(CALL);
+        var unusedSecond = new CallKey("second").on(client).invoke(CALL);
+
+        CountingRefusals restarted = new CountingRefusals(new Keyed());
+        var unusedBefore = new CallKey("first").on(clientOf(restarted)).invoke(CALL);
+        var unusedAfter = new CallKey("second").on(clientOf(restarted)).invoke(CALL);
+
+        assertThat(restarted.refused).isEqualTo(running.refused);
+    }
+
+    @Test
+    void aWrapperMayLookAtTheCallsThatARecoveryRefuses() {
+        List<Object> refusedOpcodes = new ArrayList<>();
+        ReplicatedService logging = new ForwardingService(new Keyed()) {
+            @Override
+            public byte[] answerRefused(Operation operation, OperationRefusedException refusal) throws Exception {
+                refusedOpcodes.add(KeyedCalls.withoutKey(operation).bytes().at(0));
+                return super.answerRefused(operation, refusal);
+            }
+        };
+
+        var unused = KEY.on(clientOf(logging)).invoke(CALL);
+
+        assertThat(outcomes).containsExactly(Result.Outcome.OK);
+        assertThat(refusedOpcodes).isEmpty();
     }
 
     @Test

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -186,7 +187,7 @@ class MapTimersTest {
     }
 
     @Test
-    void retriesWaitForFirstAttemptsAndTakeTurns() {
+    void retriesTakeTurnsAndDelayAnotherTimerByAtMostOneFailureEach() {
         useTurnsOf(2);
         for (int client = 1; client <= 2; client++) {
             caller = new ClientId(client);
@@ -196,7 +197,49 @@ class MapTimersTest {
 
         caller = new ClientId(1);
         at(1, "new 5000");
-        assertThat(List.of(firedAt(5000), firedAt(5000))).containsExactly("n122", "112");
+        assertThat(List.of(firedAt(5000), firedAt(99_000))).containsExactly("1122", "12n2");
+    }
+
+    @Test
+    void aTimerThatKeepsSettingItselfStarvesNoRetry() {
+        useTurnsOf(1);
+        at(0, "a-fail 1", "again 2");
+        at(1);
+        isFixed = true;
+        fired.clear();
+
+        for (long second = 1; second <= 3600; second++) {
+            at(1000 * second);
+        }
+
+        assertThat(Set.copyOf(fired)).contains("a-fail");
+    }
+
+    /** Two backlogs cut the turn of every other client to one timer. */
+    @Test
+    void theBacklogsOfOtherClientsStarveNoRetry() {
+        at(0, "a-fail 1");
+        at(1);
+        isFixed = true;
+        setMany(1, 2000, 2);
+        setMany(2, 2000, 2);
+        caller = SETTER;
+        at(1, "again 3");
+        fired.clear();
+
+        for (long second = 2; second <= 100; second++) {
+            at(1000 * second);
+        }
+
+        assertThat(fired.contains("a-fail")).as("retried in 99 batches").isTrue();
+    }
+
+    @Test
+    void aFailedTimerKeepsItsDeadline() {
+        at(0, "fail 1");
+        at(5);
+
+        assertThat(service.timers.deadline(service.state(), bytes("fail"))).contains(Instant.ofEpochMilli(1));
     }
 
     private void useTurnsOf(int timers) {

@@ -127,6 +127,7 @@ final class HostedObjects {
     /** From now on, this map learns of the writes that it does not see itself. */
     void reportWritesTo(ServiceMap own) {
         map = own;
+        own.omitFromWrites(Layout::isSummary);
         tables.reportDroppedWritesTo(own::onWriteDropped);
     }
 

@@ -29,7 +29,6 @@ final class LocalHost {
     final ReplicatedService service;
     final Optional<TimerSource> timers;
     final Optional<OpenedBackup> backup;
-    private final KeySupport keys;
     final Map<ClientId, String> names = new TreeMap<>();
 
     CallRules rules;
@@ -52,7 +51,6 @@ final class LocalHost {
         this.service = service;
         this.rules = rules;
         this.backup = backup;
-        keys = new KeySupport(service);
         timers = service.timerSource().filter(any -> rules.has(Versions.Feature.TIMERS));
         version = backup.map(file -> file.config().versions().service()).orElseGet(service::newestServiceVersion);
         position = backup.map(OpenedBackup::position).orElse(SequenceNumber.ZERO);
@@ -70,7 +68,7 @@ final class LocalHost {
     }
 
     byte[] execute(Operation call) throws Exception {
-        keys.requireFor(call);
+        KeySupport.requireFor(call, service);
         return service.execute(call);
     }
 

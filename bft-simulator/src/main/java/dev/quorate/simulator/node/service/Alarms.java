@@ -138,7 +138,7 @@ public final class Alarms implements TimerSource {
 
     @Override
     public Optional<Timer> earliest() {
-        return checked(timers.earliest(), timer -> true, BY_DEADLINE);
+        return checked(timers.earliest(), timer -> true);
     }
 
     @Override
@@ -146,9 +146,7 @@ public final class Alarms implements TimerSource {
         Predicate<Timer> isDue = timer -> !timer.deadline().isAfter(now);
         Optional<Timer> next = checked(
                 timers.earliestDue(now, clients),
-                isDue.and(timer -> clientsOf(timer).anyMatch(clients)),
-                Comparator.comparing((Timer timer) -> expectedDelay(timer.key()) > 0)
-                        .thenComparing(BY_DEADLINE));
+                isDue.and(timer -> clientsOf(timer).anyMatch(clients)));
         if (next.isPresent()) {
             clientsOf(next.get()).forEach(served::add);
         } else {
@@ -165,9 +163,9 @@ public final class Alarms implements TimerSource {
         return timers.ownerOf(timer);
     }
 
-    private Optional<Timer> checked(Optional<Timer> earliest, Predicate<Timer> among, Comparator<Timer> order) {
+    private Optional<Timer> checked(Optional<Timer> earliest, Predicate<Timer> among) {
         require(removed == null, "a timer was removed, and has not fired");
-        Optional<Timer> expected = waiting().filter(among).min(order);
+        Optional<Timer> expected = waiting().filter(among).min(BY_DEADLINE);
         if (expected.isPresent()
                 && timers.deadline(service.state(), expected.get().key()).isEmpty()) {
             throw NoHaltChecker.haltFor(

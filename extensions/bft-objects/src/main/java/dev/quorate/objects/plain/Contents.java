@@ -7,7 +7,6 @@ import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.plain.MutableParts.Part;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.AbstractList;
 import java.util.AbstractMap;
 import java.util.ArrayList;
@@ -30,6 +29,9 @@ final class Contents {
     private final Object[] values;
     /** Null if the type is constant, and null for each element without mutable parts. */
     private final Copy[] copies;
+
+    /** Of each element's bytes; null until they are needed. Only for the service's thread. */
+    private long[] checksums;
 
     /** What is needed to notice and to undo a change inside an element. */
     private static final class Copy {
@@ -234,6 +236,7 @@ final class Contents {
             return this;
         }
         Contents next = prefix(keys.length, keys.length);
+        next.checksums = checksums;
         for (int i = 0; i < keys.length; i++) {
             next.copies[i] = copies[i];
             if (!isIntact(i)) {
@@ -249,36 +252,33 @@ final class Contents {
     }
 
     /**
-     * A checksum of the difference from earlier contents, which is 0 if they hold equal elements in the same order. It adds the
-     * checksums of all pairs of neighbours, and subtracts those of the earlier pairs. Pairs that stayed cancel out, so they need no
-     * encoding, and the result does not depend on which references a replica happens to share. Stores depend on it.
+     * A checksum of the difference from earlier contents, which is 0 if they hold equal elements in the same order. It does not depend
+     * on which references a replica happens to share. Stores depend on it.
+     *
+     * @param isDistinct whether no two elements can be equal. Then an element's predecessor stands for its place, so that an
+     *     insertion concerns only its neighbours
      */
-    long changeFrom(Contents before) {
-        if (this == before
-                || (isOneConstant()
-                        && before.isOneConstant()
-                        && MutableParts.areSameConstant(keys[0], before.keys[0]))) {
+    long changeFrom(Contents before, boolean isDistinct) {
+        if (this == before) {
             return 0;
         }
-        Alignment alignment = new Alignment(before.keys, keys);
-        long change = 0;
-        int kept = -1;
-        int keptBefore = -1;
-        for (int i = 0; i <= keys.length; i++) {
-            int origin = i == keys.length ? before.keys.length : alignment.originOf(i);
-            if (i == keys.length || (origin != Alignment.NEW && shares(i, before, origin))) {
-                if (i > kept + 1 || origin > keptBefore + 1) {
-                    change += pairsBetween(kept, i) - before.pairsBetween(keptBefore, origin);
-                }
-                kept = i;
-                keptBefore = origin;
-            }
-        }
-        return change;
+        before.computeChecksums(withSize(0));
+        computeChecksums(before);
+        return sum(isDistinct) - before.sum(isDistinct);
     }
 
-    private boolean isOneConstant() {
-        return keys.length == 1 && values == null && copies == null;
+    /** Encodes only the elements that the earlier contents lack. */
+    private void computeChecksums(Contents before) {
+        if (checksums != null) {
+            return;
+        }
+        long[] all = new long[keys.length];
+        Alignment alignment = new Alignment(before.keys, keys);
+        for (int i = 0; i < all.length; i++) {
+            int origin = alignment.originOf(i);
+            all[i] = origin != Alignment.NEW && shares(i, before, origin) ? before.checksums[origin] : checksum(i);
+        }
+        checksums = all;
     }
 
     private boolean shares(int index, Contents before, int origin) {
@@ -286,30 +286,21 @@ final class Contents {
                 && (copies == null || copies[index] == before.copies[origin]);
     }
 
-    /** The sum of the checksums of neighbours from one index to another. The indexes just outside the contents count as 0. */
-    private long pairsBetween(int first, int last) {
+    private long checksum(int index) {
+        byte[] bytes = copies == null || copies[index] == null ? codec.encode(element(index)) : copies[index].bytes;
+        return Digest.sha256(bytes).toBytes().unsafeBuffer().getLong();
+    }
+
+    private long sum(boolean isDistinct) {
         long sum = 0;
-        long left = checksum(first);
-        for (int i = first + 1; i <= last; i++) {
-            long right = checksum(i);
-            sum += checksum(ByteBuffer.allocate(2 * Long.BYTES)
-                    .putLong(left)
-                    .putLong(right)
-                    .array());
-            left = right;
+        for (int i = 0; i < checksums.length; i++) {
+            long place = isDistinct && i > 0 ? checksums[i - 1] : i;
+            long mixed = checksums[i] + place * 0x9e3779b97f4a7c15L; // SplitMix64.
+            mixed = (mixed ^ (mixed >>> 30)) * 0xbf58476d1ce4e5b9L;
+            mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;
+            sum += mixed ^ (mixed >>> 31);
         }
         return sum;
-    }
-
-    private long checksum(int index) {
-        if (index < 0 || index == keys.length) {
-            return 0;
-        }
-        return checksum(copies == null || copies[index] == null ? codec.encode(element(index)) : copies[index].bytes);
-    }
-
-    private static long checksum(byte[] bytes) {
-        return Digest.sha256(bytes).toBytes().unsafeBuffer().getLong();
     }
 
     // --- snapshots

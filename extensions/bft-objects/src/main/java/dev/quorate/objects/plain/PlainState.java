@@ -144,7 +144,8 @@ public final class PlainState {
         Saved[] before = saved;
         boolean isReplaced = settle();
         for (int i = 0; i < saved.length; i++) {
-            long change = saved[i].contents().changeFrom(before[i].contents());
+            long change = saved[i].contents()
+                    .changeFrom(before[i].contents(), fields.get(i).isDistinct());
             if (change != 0 && fields.get(i).since() <= version) {
                 changes.accept(fields.get(i).name(), change);
             }
@@ -165,7 +166,7 @@ public final class PlainState {
 
     private boolean holdsOtherValues(StateField field, Saved last) {
         try {
-            return field.none().with(field.elements(object)).changeFrom(last.contents()) != 0;
+            return field.none().with(field.elements(object)).changeFrom(last.contents(), field.isDistinct()) != 0;
         } catch (RuntimeException e) {
             return true; // What it held before could be encoded.
         }

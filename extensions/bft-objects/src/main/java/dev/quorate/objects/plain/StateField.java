@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /** A plain field that is part of an object's state. Its elements are those of a collection, the entries of a map, or its one value. */
 sealed interface StateField permits ValueField, ContainerField {
@@ -55,6 +57,11 @@ sealed interface StateField permits ValueField, ContainerField {
 
     /** This field with the types of a version of the service. */
     StateField in(Version version);
+
+    /** Whether its type rules out equal elements. */
+    default boolean isDistinct() {
+        return Map.class.isAssignableFrom(field().getType()) || Set.class.isAssignableFrom(field().getType());
+    }
 
     /** Names it in messages. */
     default String label() {

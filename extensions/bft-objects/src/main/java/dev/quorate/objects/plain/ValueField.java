@@ -54,7 +54,10 @@ record ValueField(Field field, Codec<Object> codec, Contents none) implements St
     public Saved settle(Object object, Saved before) {
         Object value = Access.get(field, object);
         if (field.getType().isPrimitive() && !isNaN(value)) {
-            return new Saved(none.with(List.of(value)));
+            return before.contents().size() == 1
+                            && value.equals(before.contents().element(0))
+                    ? new Saved(before.contents())
+                    : new Saved(none.with(List.of(value)));
         }
         Contents.Update update = before.contents().update(Collections.singletonList(value));
         if (update.replacesKeys()) {
