@@ -41,8 +41,8 @@ public final class InvocationException extends RuntimeException {
         REFUSED;
 
         /**
-         * Returns whether the service is known to have run the operation without refusing it. Its changes may still have been rolled
-         * back, so use {@link InvocationException#fate()} to learn whether it has taken effect.
+         * Returns whether the service is known to have run the operation, and failed or given too large a reply. Its changes may
+         * have been rolled back, so use {@link InvocationException#fate()} to learn whether it has taken effect.
          */
         public boolean isExecuted() {
             return this == SERVICE_FAILED || this == RESULT_TOO_LARGE;
@@ -105,8 +105,9 @@ public final class InvocationException extends RuntimeException {
 
     /**
      * Returns whether the call has taken effect; never null. A proxy of a replicated object knows more than a plain client, because
-     * objects roll back a call that throws. With a {@link CallKey}, the fate also covers the earlier attempts that the cluster has
-     * received.
+     * objects roll back a call that throws. With a {@link CallKey}, the fate also covers the earlier attempts that the service has
+     * received. The client cannot see a {@linkplain dev.quorate.core.wrapper wrapper}, so a wrapper must neither throw after its
+     * service has run a call, nor refuse the retry of a call that it has admitted.
      *
      * @since 2.0
      */

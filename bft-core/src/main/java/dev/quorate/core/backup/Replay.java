@@ -369,7 +369,9 @@ final class Replay {
         Set<Digest> unmet = new TreeSet<>(Objects.requireNonNullElse(recorded.remove(at), Set.of()));
         boolean isWhole = digests.size() == 1 || unmet.contains(digests.get(digests.size() - 1));
         Writes all = writes.get(writes.size() - 1);
-        if (all.dropped().isPresent() && !unmet.contains(Results.digestOfWrites(at, all.digest())) && isWhole) {
+        if (all.dropped().isPresent()
+                && !unmet.contains(Results.digestOfWrites(at, all.digest()))
+                && !unmet.isEmpty()) {
             // Only a release up to 1.0 records results alone, so its record stays unmet.
             all.dropped().filter(droppedWrites::add).ifPresent(LoggerFactory.getLogger(Replay.class)::warn);
         } else {

@@ -15,6 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Phaser;
+import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
@@ -114,6 +117,9 @@ public final class StaticState {
                 || value instanceof StringBuilder
                 || value instanceof StringBuffer
                 || value instanceof BitSet
+                || value instanceof Semaphore
+                || value instanceof CountDownLatch
+                || value instanceof Phaser
                 // A seeded generator counts its draws. A prediction may need secure random numbers.
                 || (value instanceof RandomGenerator && !(value instanceof SecureRandom));
     }

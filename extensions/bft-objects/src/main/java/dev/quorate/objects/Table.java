@@ -41,7 +41,7 @@ final class Table<K, V> {
     /** That of the service version in effect. */
     private volatile Layout<K, V> layout;
 
-    private boolean exists = true;
+    private volatile boolean exists = true;
     private WatchRule<K> rule = WatchRule.nobody();
 
     Table(NavigableMap<Integer, Layout<K, V>> layouts, int since, Tables tables) {
@@ -58,6 +58,11 @@ final class Table<K, V> {
 
     Layout<K, V> layoutIn(int version) {
         return layouts.floorEntry(version).getValue();
+    }
+
+    /** Whether the service version in effect has it. On any thread. */
+    boolean exists() {
+        return exists;
     }
 
     boolean existsIn(int version) {

@@ -113,6 +113,7 @@ final class Tables {
     /** The table for a range that a client names, which is refused if no table contains it. */
     Table<?, ?> holding(Bytes from, Optional<Bytes> to) throws OperationRefusedException {
         return find(from, to)
+                .filter(Table::exists)
                 .orElseThrow(() -> new OperationRefusedException("The replicas have no such stored collection: check"
                         + " the interface, the field's name and the type of its keys"));
     }

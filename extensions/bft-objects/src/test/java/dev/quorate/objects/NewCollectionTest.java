@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.CallRules;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limit;
 import dev.quorate.objects.evolution.SinceVersion;
 import java.time.Instant;
@@ -117,6 +118,23 @@ class NewCollectionTest {
         next.requireSideBySideWith(old.description(), 0);
         assertThat(next.declarations(0)).isEqualTo(old.declarations(0));
         assertThat(next.declarations(1)).containsKeys("the collection Deals.set", "the collection Audit.notes");
+    }
+
+    @Test
+    void belowItsVersionAWatchIsRefusedAsByEarlierCode() {
+        ObjectService next = service(Marked::new);
+        KeyRange range = next.objects()
+                .tables()
+                .named("Deals.set")
+                .orElseThrow()
+                .layout()
+                .range(Prefix.empty());
+        TwoReplicas cluster = new TwoReplicas(() -> service(Marked::new));
+        cluster.proxy(Deals.class).book("ann");
+
+        assertThatThrownBy(() -> new TwoReplicas(() -> old).watch(range).join())
+                .hasMessageContaining("no such stored collection");
+        assertThatThrownBy(() -> cluster.watch(range).join()).hasMessageContaining("no such stored collection");
     }
 
     @Test

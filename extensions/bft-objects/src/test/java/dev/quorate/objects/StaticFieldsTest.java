@@ -8,6 +8,7 @@ import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.junit.TestCluster;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 
 /** A service that could keep acknowledged writes in a static field does not start. */
@@ -18,6 +19,15 @@ class StaticFieldsTest {
         @Override
         public void run() {
             ALL.add("visit");
+        }
+    }
+
+    static final class Seats implements Runnable {
+        private static final Semaphore FREE = new Semaphore(100);
+
+        @Override
+        public void run() {
+            FREE.acquireUninterruptibly();
         }
     }
 
@@ -47,6 +57,11 @@ class StaticFieldsTest {
         assertThatThrownBy(() -> ObjectService.of(Runnable.class, Visits::new))
                 .isInstanceOf(UnfitException.class)
                 .hasMessageContainingAll("Visits.ALL", "instance field", "Map.copyOf");
+    }
+
+    @Test
+    void aSemaphoreIsACounter() {
+        assertThatThrownBy(() -> ObjectService.of(Runnable.class, Seats::new)).hasMessageContaining("Seats.FREE");
     }
 
     @Test

@@ -138,16 +138,14 @@ public final class ReplayCheck {
                 at,
                 portion.writes().equals(Writes.NONE) ? List.of() : List.of(written.digest()),
                 areLast);
-        if (results == Verdict.DIFFERENT) {
-            haltOnChange("its service gives other results at " + at + " than it gave");
-        } else if (writes == Verdict.DIFFERENT) {
-            haltOnChange("its service writes other data at " + at + " than it wrote");
-        } else if (results == Verdict.SAME
-                && writes == Verdict.NEW
-                && portion.writes().dropped().isPresent()) {
+        if (portion.writes().dropped().isPresent() && results != Verdict.NEW && writes == Verdict.NEW) {
             // Only a release up to 1.0 records results alone.
             halt(portion.writes().dropped().get() + ". If the service lacked that field when it executed " + at
                     + ", start this replica once with acceptChangedResults");
+        } else if (results == Verdict.DIFFERENT) {
+            haltOnChange("its service gives other results at " + at + " than it gave");
+        } else if (writes == Verdict.DIFFERENT) {
+            haltOnChange("its service writes other data at " + at + " than it wrote");
         } else if (at.isAfter(window.low())) {
             if (writes == Verdict.NEW) {
                 persist(written, false);

@@ -40,6 +40,7 @@ class ReplayCheckTest {
 
     private ReplayCheck check;
     private boolean halted;
+    private String haltReason = "";
     private Writes writes = Writes.NONE;
 
     @BeforeEach
@@ -63,7 +64,10 @@ class ReplayCheckTest {
 
     private void apply() {
         for (Effect effect : effects.take()) {
-            halted |= effect instanceof Effect.Halt;
+            if (effect instanceof Effect.Halt halt) {
+                halted = true;
+                haltReason = halt.reason();
+            }
             if (effect instanceof Effect.Persist record) {
                 Validation read = validator.validate(record.record(), new Peer.OfReplica(SELF));
                 assertThat(record.sequenceNumber())
@@ -160,6 +164,17 @@ class ReplayCheckTest {
             results(true, "a");
             assertThat(halted).isEqualTo(isOfEarlierRelease);
         }
+    }
+
+    @Test
+    void aDroppedWriteThatAlsoChangesAResultStillNamesTheMark() {
+        results(true, "one entry");
+
+        restart();
+        writes = new Writes(writes("x").digest(), Optional.of("remove the mark"));
+        results(true, "no entries");
+
+        assertThat(haltReason).contains("remove the mark");
     }
 
     @Test
