@@ -74,11 +74,23 @@ class SplitTest {
     @Test
     @Tag("long")
     void aRestartRepairsASplitOnlyIfTheReplicasAgreeAfterwards() {
-        Consumer<TestCluster> restart = cluster -> {
+        stamp("b", restartWith(5, 5, 5, 5), 1, 2, 3, 4);
+        assertThatThrownBy(() -> stamp("b", restartWith(1, 2, 3, 4), 1, 2, 3, 4))
+                .hasMessageContaining("have diverged");
+    }
+
+    /** A replay that writes other data needs consent. */
+    private static Consumer<TestCluster> restartWith(int... stamps) {
+        return cluster -> {
             cluster.killAll();
-            cluster.startAll();
+            for (int number = stamps.length - 1; number >= 0; number--) {
+                int own = stamps[number];
+                cluster.start(
+                        number,
+                        ObjectService.of(Stamps.class, () -> new Stamper(own)),
+                        builder -> builder.acceptChangedResults(true));
+            }
+            cluster.awaitCaughtUp();
         };
-        stamp("b", restart, 1, 2, 3, 4, 5, 5, 5, 5);
-        assertThatThrownBy(() -> stamp("b", restart, 1, 2, 3, 4, 1, 2, 3, 4)).hasMessageContaining("have diverged");
     }
 }
