@@ -76,7 +76,7 @@ public final class DeterminismCheck {
             remarks.add("The handler of " + name
                     + (failedHandlers.containsKey(name)
                             ? " has failed every time, as with " + failedHandlers.get(name)
-                                    + ". Correct it: a failed timer is not retried"
+                                    + ". Correct it: a timer that keeps failing is retried for ever"
                             : " never ran, so it is untested. Draw calls that set a timer and leave it pending"));
         }
         return remarks;

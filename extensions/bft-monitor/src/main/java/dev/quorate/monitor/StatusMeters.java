@@ -280,7 +280,7 @@ final class StatusMeters {
         }
         FunctionCounter.builder("quorate.timers.failed", this, meters ->
                         (double) NettyRuntime.service(replica).failedTimers())
-                .description("Timers whose handlers have failed")
+                .description("Failures of timer handlers, including retries")
                 .register(registry);
         gauge(
                 "quorate.timers.paused",

@@ -100,11 +100,12 @@ class ServiceMetersTest {
 
             cluster.change(change -> change.limit(Limit.TIMERS_PER_BATCH, 2));
             cluster.await(
-                    "the count",
-                    () -> meters.get("quorate.timers.failed").functionCounter().count() == 6);
+                    "a retry of each",
+                    () -> meters.get("quorate.timers.failed").functionCounter().count() >= 12);
             cluster.await(
                     "each key in the log",
-                    () -> IntStream.range(0, 6).allMatch(key -> lines.toString().contains("dropped: key 0x0" + key)));
+                    () -> IntStream.range(0, 6)
+                            .allMatch(key -> lines.toString().contains("A timer failed: key 0x0" + key)));
         }
     }
 
