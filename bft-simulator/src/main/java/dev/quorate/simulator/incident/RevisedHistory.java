@@ -11,6 +11,7 @@ import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.service.ServiceRunner;
+import dev.quorate.core.smr.Effect;
 import dev.quorate.simulator.check.AcknowledgedSurvivesChecker;
 import dev.quorate.simulator.check.AgreementChecker;
 import dev.quorate.simulator.check.Checker;
@@ -51,6 +52,7 @@ public final class RevisedHistory implements Checker {
 
     private final List<Observation> calls = new ArrayList<>();
     private final NavigableMap<SequenceNumber, Observation.Executed> batches = new TreeMap<>();
+    private final Map<ReplicaId, Observation.Executed> lastExecuted = new TreeMap<>();
 
     /** The earlier results at the listed positions. Their replies may still be on their way. Looked up only. */
     private final Map<RequestId, Result> withdrawn = new HashMap<>();
@@ -118,14 +120,23 @@ public final class RevisedHistory implements Checker {
 
     private boolean showsTheFlaw(Observation observation) {
         return (observation instanceof Observation.ReplicaHalted halted
-                        && halted.thrown().filter(FlawedCode::isFlaw).isPresent())
+                        && (halted.thrown().filter(FlawedCode::isFlaw).isPresent() || hasReplayedSplit(halted)))
                 || (observation instanceof Observation.CheckpointTaken taken && code.hasSplit(taken.sequenceNumber()));
+    }
+
+    /** A poison request that splits the replicas writes other data in each process, so a replica that replays it has to halt. */
+    private boolean hasReplayedSplit(Observation.ReplicaHalted halted) {
+        Observation.Executed last = lastExecuted.get(halted.replica());
+        return halted.cause() == Effect.Halt.Cause.CHANGED_RESULTS
+                && last != null
+                && code.hasSplit(last.sequenceNumber());
     }
 
     private void record(Observation observation) {
         unsynced.observe(observation);
         if (observation instanceof Observation.Executed batch) {
             batches.putIfAbsent(batch.sequenceNumber(), batch);
+            lastExecuted.put(batch.replica(), batch);
         } else if (observation instanceof Observation.Began) {
             epochs.add(observation);
         } else if (isRequest(observation)
