@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.Limit;
 import dev.quorate.gateway.ScriptedClient;
 import dev.quorate.objects.LocalClient;
 import dev.quorate.objects.ObjectService;
@@ -97,6 +98,7 @@ class UnattendedTest {
     @Test
     @Tag("long")
     void anAnswerGetsTheMemoryOfACallerThatDoesNotRead() throws IOException {
+        client.setLimit(Limit.MAX_RESULT_BYTES, 5 << 20);
         Memory memory = new Memory(25 << 20, Capacity.PATIENCE.dividedBy(2));
         try (Loopback gateway = new Loopback(client, Odd.class, new Capacity(3, 1, 1000, 8, memory))) {
             Socket stalled = gateway.send("POST /Odd/large", Loopback.TOKEN, "");
