@@ -27,7 +27,9 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
@@ -48,7 +50,7 @@ public final class FlawedCode {
     private final boolean setsTimers;
     private final Optional<Application> application;
     private long flawedUpTo = Long.MAX_VALUE;
-    private long firstStrike = Long.MAX_VALUE;
+    private final NavigableSet<SequenceNumber> strikes = new TreeSet<>();
     private int processes;
 
     public FlawedCode(Incident incident, boolean setsTimers, Optional<Application> application) {
@@ -100,7 +102,7 @@ public final class FlawedCode {
 
     /** Halts the replica, unless the flaw splits the replicas. */
     private void strike(SequenceNumber at) {
-        firstStrike = Math.min(firstStrike, at.value());
+        strikes.add(at);
         if (!splits) {
             throw new Flaw();
         }
@@ -120,11 +122,16 @@ public final class FlawedCode {
 
     /** Whether some replica has met the flaw. */
     public boolean hasStruck() {
-        return firstStrike < Long.MAX_VALUE;
+        return !strikes.isEmpty();
     }
 
     public boolean hasSplit(SequenceNumber at) {
-        return splits && at.value() >= firstStrike;
+        return splits && strikes.floor(at) != null;
+    }
+
+    /** Whether a call at this position has written something else in each process. */
+    boolean splitsAt(SequenceNumber at) {
+        return splits && strikes.contains(at);
     }
 
     static boolean isBad(Operation operation) {

@@ -52,7 +52,9 @@ public final class RevisedHistory implements Checker {
 
     private final List<Observation> calls = new ArrayList<>();
     private final NavigableMap<SequenceNumber, Observation.Executed> batches = new TreeMap<>();
-    private final Map<ReplicaId, Observation.Executed> lastExecuted = new TreeMap<>();
+
+    /** The replicas that have executed a splitting call since they started. */
+    private final Set<ReplicaId> haveSplit = new TreeSet<>();
 
     /** The earlier results at the listed positions. Their replies may still be on their way. Looked up only. */
     private final Map<RequestId, Result> withdrawn = new HashMap<>();
@@ -126,17 +128,18 @@ public final class RevisedHistory implements Checker {
 
     /** A poison request that splits the replicas writes other data in each process, so a replica that replays it has to halt. */
     private boolean hasReplayedSplit(Observation.ReplicaHalted halted) {
-        Observation.Executed last = lastExecuted.get(halted.replica());
-        return halted.cause() == Effect.Halt.Cause.CHANGED_RESULTS
-                && last != null
-                && code.hasSplit(last.sequenceNumber());
+        return halted.cause() == Effect.Halt.Cause.CHANGED_RESULTS && haveSplit.contains(halted.replica());
     }
 
     private void record(Observation observation) {
         unsynced.observe(observation);
         if (observation instanceof Observation.Executed batch) {
             batches.putIfAbsent(batch.sequenceNumber(), batch);
-            lastExecuted.put(batch.replica(), batch);
+            if (code.splitsAt(batch.sequenceNumber())) {
+                haveSplit.add(batch.replica());
+            }
+        } else if (observation instanceof Observation.Restarted restarted) {
+            haveSplit.remove(restarted.replica());
         } else if (observation instanceof Observation.Began) {
             epochs.add(observation);
         } else if (isRequest(observation)

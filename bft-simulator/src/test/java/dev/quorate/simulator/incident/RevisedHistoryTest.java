@@ -15,6 +15,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.smr.Effect;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.OperationsDigest;
@@ -39,6 +40,30 @@ final class RevisedHistoryTest {
         List<Operation> given = List.of(Operation.of(CLIENT, AT, CALL, CallRules.FIRST));
         return new Observation.Executed(
                 0, new ReplicaId(1), AT, List.of(REQUEST), OperationsDigest.of(given), given, results);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false,", "2, false, no-halt", "1, true, no-halt"})
+    void onlyTheReplayOfASplittingCallMayHalt(long struckAt, boolean restarts, String violated) throws Exception {
+        ClusterConfig config = Members.create(
+                        new Seed(0), Protocol.PBFT, SimulatedSignatures.NAME, 4, 1, Limits.defaults())
+                .config();
+        FlawedCode code =
+                new FlawedCode(new Incident(true, Incident.Remedy.RECOVER, false, false, 0), false, Optional.empty());
+        Bytes poison = Bytes.wrap(FlawedCode.BAD_CALL.getBytes(US_ASCII));
+        code.deployed().execute(Operation.of(CLIENT, new SequenceNumber(struckAt), poison, CallRules.FIRST));
+        RevisedHistory history = new RevisedHistory(code, config, Set.of(CLIENT));
+        ReplicaId replica = new ReplicaId(1);
+        history.observe(new Observation.Submitted(0, REQUEST, CALL));
+        history.observe(batch(List.of(TOLD)));
+        if (restarts) {
+            history.observe(new Observation.Restarted(0, replica, true));
+        }
+
+        Optional<Violation> found = history.observe(
+                new Observation.ReplicaHalted(0, replica, Effect.Halt.Cause.CHANGED_RESULTS, "", Optional.empty()));
+
+        assertThat(found.map(Violation::invariant)).isEqualTo(Optional.ofNullable(violated));
     }
 
     @ParameterizedTest

@@ -100,7 +100,7 @@ class ServiceMetersTest {
 
             cluster.change(change -> change.limit(Limit.TIMERS_PER_BATCH, 2));
             cluster.await(
-                    "a retry of each",
+                    "the count to include retries",
                     () -> meters.get("quorate.timers.failed").functionCounter().count() >= 12);
             cluster.await(
                     "each key in the log",

@@ -75,8 +75,11 @@ class SplitTest {
     @Tag("long")
     void aRestartRepairsASplitOnlyIfTheReplicasAgreeAfterwards() {
         stamp("b", restartWith(5, 5, 5, 5), 1, 2, 3, 4);
-        assertThatThrownBy(() -> stamp("b", restartWith(1, 2, 3, 4), 1, 2, 3, 4))
-                .hasMessageContaining("have diverged");
+        Consumer<TestCluster> restart = cluster -> {
+            cluster.killAll();
+            cluster.startAll();
+        };
+        assertThatThrownBy(() -> stamp("b", restart, 1, 2, 3, 4, 1, 2, 3, 4)).hasMessageContaining("have diverged");
     }
 
     /** A replay that writes other data needs consent. */
