@@ -43,11 +43,12 @@ import java.util.function.Consumer;
  * key rotations. Immutable.
  *
  * <p>Every check refuses evidence from after its epoch's end, and evidence that a known decision has withdrawn. Evidence is
- * <em>doubtful</em> if its signatures would not suffice both in the trusted configuration and in the newest known epoch, or if an
- * unknown recovery may have undone it. Doubts are ignored unless you use {@link #strict} or {@link #reportingTo}.
+ * <em>doubtful</em> if its signatures would not suffice both in the trusted configuration and in the newest known epoch, if an
+ * unknown recovery may have undone it, or if it is a receipt from after the newest known epoch. Checks refuse doubtful evidence too,
+ * unless you use {@link #reportingTo}. They are conclusive only if the trusted configuration is current.
  *
  * <pre>{@code
- * ClusterHistory history = ClusterHistory.of(ClusterConfig.load(currentClusterYaml)).strict();
+ * ClusterHistory history = ClusterHistory.of(ClusterConfig.load(currentClusterYaml));
  * ExecutedCall call = Receipt.read(file).check(history);
  * }</pre>
  */
@@ -56,9 +57,10 @@ public final class ClusterHistory {
     private final NavigableMap<Long, Signers> epochs;
     private final boolean refusesOtherEpochs;
     private final boolean isStrict;
-    private final Consumer<String> doubts;
+    private final Optional<Consumer<String>> doubts;
 
-    private ClusterHistory(KnownEpochs known, boolean refusesOtherEpochs, boolean isStrict, Consumer<String> doubts) {
+    private ClusterHistory(
+            KnownEpochs known, boolean refusesOtherEpochs, boolean isStrict, Optional<Consumer<String>> doubts) {
         this.known = known;
         this.epochs = known.signers();
         this.refusesOtherEpochs = refusesOtherEpochs;
@@ -71,7 +73,7 @@ public final class ClusterHistory {
      * {@link Receipt#check(ClusterConfig)}.
      */
     public static ClusterHistory of(ClusterConfig trusted) {
-        return new ClusterHistory(KnownEpochs.of(trusted), false, false, doubt -> {});
+        return new ClusterHistory(KnownEpochs.of(trusted), false, false, Optional.empty());
     }
 
     /**
@@ -96,7 +98,7 @@ public final class ClusterHistory {
         if (Files.exists(trusted.historyDirectory())) {
             all.addEndsIn(trusted.historyDirectory());
         }
-        return new ClusterHistory(all, false, false, doubt -> {});
+        return new ClusterHistory(all, false, false, Optional.empty());
     }
 
     /**
@@ -138,14 +140,17 @@ public final class ClusterHistory {
         return new ClusterHistory(all, refusesOtherEpochs, isStrict, doubts);
     }
 
-    /** Returns a copy whose checks refuse doubtful evidence. They are conclusive only if the trusted configuration is current. */
+    /** Returns a copy whose checks refuse doubtful evidence even if they {@linkplain #reportingTo report} it. */
     public ClusterHistory strict() {
         return new ClusterHistory(known, refusesOtherEpochs, true, doubts);
     }
 
-    /** Returns a copy whose checks pass each doubt to the listener, as a message with a remedy, on the checking thread. */
+    /**
+     * Returns a copy whose checks accept doubtful evidence, unless it is also {@link #strict}. They pass each doubt to the listener, as
+     * a message with a remedy, on the checking thread.
+     */
     public ClusterHistory reportingTo(Consumer<String> listener) {
-        return new ClusterHistory(known, refusesOtherEpochs, isStrict, listener);
+        return new ClusterHistory(known, refusesOtherEpochs, isStrict, Optional.of(listener));
     }
 
     /** Returns whether the keys of this epoch are known. If so, no other keys can sign for it. */
@@ -264,9 +269,11 @@ public final class ClusterHistory {
     }
 
     private void report(List<String> found) throws InvalidProofException {
-        found.forEach(doubts);
-        if (isStrict && !found.isEmpty()) {
-            throw new InvalidProofException(RejectionReason.WRONG_EPOCH, found.get(0));
+        doubts.ifPresent(found::forEach);
+        if (!found.isEmpty() && (isStrict || doubts.isEmpty())) {
+            throw new InvalidProofException(
+                    RejectionReason.WRONG_EPOCH,
+                    found.get(0) + (isStrict ? "" : ". To accept it anyway, use ClusterHistory.reportingTo"));
         }
     }
 

@@ -54,8 +54,13 @@ record KnownEpochs(
             return name().toLowerCase(Locale.ROOT);
         }
 
+        /** Proofs and backups, in contrast, prove the configuration of their epoch. */
+        private boolean isReceipt() {
+            return this == RECEIPT || this == READ;
+        }
+
         private int needed(Signers signers) {
-            return this == RECEIPT || this == READ ? signers.f() + 1 : signers.quorum();
+            return isReceipt() ? signers.f() + 1 : signers.quorum();
         }
     }
 
@@ -153,6 +158,8 @@ record KnownEpochs(
             doubts.add(subject
                     + " may have been undone: that epoch has ended, and your cluster.yaml does not rule out a recovery. "
                     + remedy);
+        } else if (kind.isReceipt() && epoch > signers.lastKey()) {
+            doubts.add(subject + " may be forged or undone: your cluster.yaml is older than that epoch. " + remedy);
         }
         return doubts;
     }

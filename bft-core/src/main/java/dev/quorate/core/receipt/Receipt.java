@@ -128,19 +128,17 @@ public final class Receipt {
     }
 
     /**
-     * Verifies the receipt, and returns the proven call.
+     * Verifies the receipt, and returns the proven call. That may have failed: see {@link ExecutedCall#outcome}.
      *
-     * @param cluster a trusted configuration: any in which the signers have the same keys, or an earlier one if the receipt
-     *     includes the key rotations since then
-     * @throws InvalidProofException if the receipt cannot be verified against that configuration
+     * @param cluster the current configuration, from a source that you trust
+     * @throws InvalidProofException if the receipt is invalid, or {@linkplain ClusterHistory doubtful}
      */
     public ExecutedCall check(ClusterConfig cluster) throws InvalidProofException {
         return check(ClusterHistory.of(cluster));
     }
 
     /**
-     * Verifies the receipt with the keys of its own epoch, and returns the proven call. See also
-     * {@link ClusterHistory#strict}.
+     * Verifies the receipt with the keys of its own epoch, and returns the proven call.
      *
      * @throws InvalidProofException if the receipt cannot be verified against that history
      */
@@ -170,9 +168,10 @@ public final class Receipt {
                 statement.result().value());
     }
 
-    /** Returns the smallest receipt that can be verified against the given configuration. Throws as {@link #check} does. */
+    /** Returns the smallest receipt that can be verified against the given configuration. Throws if it is invalid, but not for a doubt. */
     public Receipt forChecker(ClusterConfig cluster) throws InvalidProofException {
-        ReceiptContent needed = ClusterHistory.of(cluster).check(content, KnownEpochs.Kind.RECEIPT);
+        ReceiptContent needed =
+                ClusterHistory.of(cluster).reportingTo(doubt -> {}).check(content, KnownEpochs.Kind.RECEIPT);
         return new Receipt(needed.encode(), needed);
     }
 

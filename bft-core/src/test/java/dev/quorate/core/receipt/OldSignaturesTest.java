@@ -111,7 +111,7 @@ class OldSignaturesTest {
         Files.writeString(own.configFile(), grown.toYaml());
         EpochFile.CONFIGURATION.keep(own, 0, text(first.toYaml()));
         handOverTo(grown);
-        ClusterHistory known = ClusterHistory.of(own).strict();
+        ClusterHistory known = ClusterHistory.of(own);
         assertThat(receipt(0, 5, 3).check(known).signers()).hasSize(3);
         assertThatThrownBy(() -> receipt(0, 5, 2).check(known)).hasMessageContaining(FORGED);
         assertThatThrownBy(() -> receipt(0, 129, 3).check(known)).hasMessageContaining(ENDED);
@@ -153,7 +153,7 @@ class OldSignaturesTest {
     @CsvSource({"3@70, '', 70", "3@0-, 72, 72", "'', '', 81"})
     void aStateFallsWithAnyEarlierCall(String refused, String changes, int undone) throws Exception {
         decide(recovered(AT_64), refused, changes);
-        ClusterHistory known = ClusterHistory.of(first).following(history);
+        ClusterHistory known = ClusterHistory.of(first).following(history).reportingTo(doubt -> {});
         assertThat(known.recoveredEpochs()).containsExactly(0L);
         assertThat(known.checkState(receipt(0, undone - 1, 2)).epoch()).isZero();
         assertThatThrownBy(() -> known.checkState(receipt(0, undone, 2))).hasMessageContaining(WITHDRAWN);
@@ -252,6 +252,8 @@ class OldSignaturesTest {
         } else {
             assertThat(doubts.get(0)).contains(verdict);
             assertThatThrownBy(() -> receipt.check(known.strict())).hasMessageContaining(verdict);
+            assertThatThrownBy(() -> receipt.check(ClusterHistory.of(trusted).following(history)))
+                    .hasMessageContainingAll(verdict, "ClusterHistory.reportingTo");
             assertThat(script(0, trusted, receipt)).startsWith("warning: the receipt " + verdict);
             assertThat(script(1, trusted, receipt, "--strict")).contains(verdict);
         }

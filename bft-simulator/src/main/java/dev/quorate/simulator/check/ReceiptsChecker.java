@@ -7,6 +7,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
@@ -70,8 +71,8 @@ public final class ReceiptsChecker implements Checker {
             try {
                 for (ClientEffect effect : step.effects()) {
                     if (effect instanceof ClientEffect.Receipted done) {
-                        ExecutedCall call =
-                                Receipt.decode(done.receipt().encode()).check(step.config());
+                        ExecutedCall call = Receipt.decode(done.receipt().encode())
+                                .check(ClusterHistory.of(step.config()).reportingTo(doubt -> {}));
                         if (!call.client().equals(step.client())
                                 || !done.receipt().call().equals(submitted.get(done.request()))) {
                             return Optional.of(Invariant.TRUE_RECEIPTS.violated(

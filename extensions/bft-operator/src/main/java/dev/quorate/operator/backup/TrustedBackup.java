@@ -50,7 +50,7 @@ final class TrustedBackup {
             throw CliException.mistake("name what you trust: either --cluster with a cluster.yaml, or --fingerprint");
         } else if (cluster == null && past.isGiven()) {
             throw CliException.mistake(
-                    "--strict, --history and --decision need --cluster: a fingerprint says nothing about later epochs");
+                    "--history and --decision need --cluster: a fingerprint says nothing about later epochs");
         } else if (Files.isDirectory(file)) {
             throw CliException.mistake(
                     Text.quote(file) + " is a directory: name the backup, and the directory with --cluster");
@@ -73,7 +73,7 @@ final class TrustedBackup {
         return Files.isDirectory(cluster) ? trust.withUsigOf(cluster) : trust;
     }
 
-    /** Once the head has been read. Throws under {@code --strict} if there are any. */
+    /** Once the head has been read. Throws if there are any, except under {@code --no-strict}. */
     List<String> warnings() {
         return past.warnings();
     }

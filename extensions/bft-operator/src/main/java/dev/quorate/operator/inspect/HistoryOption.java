@@ -47,7 +47,7 @@ final class HistoryOption {
         Map<String, Object> remarks = new LinkedHashMap<>();
         Map<String, Object> replaced = new LinkedHashMap<>();
         history.replacedKeys(call).forEach((replica, epoch) -> replaced.put("replica-" + replica, epoch));
-        if (!history.hasEpoch(call.epoch())) {
+        if (call.epoch() > history.lastEpoch()) {
             remarks.put("epochVerified", false);
         }
         if (!replaced.isEmpty()) {

@@ -22,6 +22,7 @@ import java.util.function.Predicate;
  *
  * <p>For pages, signatures of the current epoch suffice. All other entries are also compared with the
  * cluster's journal, because a recovery begins an epoch, and may change an entry without changing those after it.
+ * That comparison settles any doubt about old signatures.
  */
 final class ResumeChecker implements ExportReader.Checker {
     private final Path path;
@@ -35,7 +36,7 @@ final class ResumeChecker implements ExportReader.Checker {
     ResumeChecker(Path path, ClusterConfig current, ClusterHistory history, LongFunction<Journal.Page> journal) {
         this.path = path;
         this.current = current;
-        this.history = history.withoutDecisions();
+        this.history = history.withoutDecisions().reportingTo(doubt -> {});
         this.journal = journal;
     }
 
@@ -48,7 +49,7 @@ final class ResumeChecker implements ExportReader.Checker {
     public void onReceipt(Receipt receipt) throws InvalidProofException {
         long epoch = ReceiptContent.decode(receipt.encode()).epoch();
         if (epoch >= current.epoch().number()) {
-            receipt.check(current);
+            receipt.check(ClusterHistory.of(current).reportingTo(doubt -> {}));
         } else if (history.hasEpoch(epoch)) {
             receipt.check(history);
         }

@@ -38,8 +38,11 @@ public final class TrustOptions {
 
     @Option(
             names = "--strict",
+            negatable = true,
+            defaultValue = "true",
+            fallbackValue = "true",
             description =
-                    "Exit with 2 instead of warning that the evidence may be forged or undone. Use it with the current cluster.yaml.")
+                    "Refuse evidence that may be forged, undone or incomplete (the default). --no-strict only warns, for old evidence that you trust.")
     private boolean isStrict;
 
     private final Set<String> doubts = new LinkedHashSet<>();
@@ -53,9 +56,9 @@ public final class TrustOptions {
         }
     }
 
-    /** Whether any of the options was given. */
+    /** Whether an option names a part of the cluster's past. */
     public boolean isGiven() {
-        return isStrict || historyOption.isGiven() || !decisions.isEmpty();
+        return historyOption.isGiven() || !decisions.isEmpty();
     }
 
     /** Checks against this history report their doubts here. */
@@ -94,11 +97,10 @@ public final class TrustOptions {
         return historyOption.end(history);
     }
 
-    /** The doubts, to be printed before anything else. Throws under {@code --strict} if there are any. */
+    /** The doubts, to be printed before anything else. Throws if there are any, except under {@code --no-strict}. */
     public List<String> warnings() {
         if (isStrict && !doubts.isEmpty()) {
-            throw CliException.mistake(
-                    "refused by --strict: " + doubts.iterator().next());
+            throw CliException.mistake(doubts.iterator().next() + ". To accept it anyway, pass --no-strict");
         }
         return List.copyOf(doubts);
     }
