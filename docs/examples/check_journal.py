@@ -2,8 +2,8 @@
 """Checks a chained export of a Quorate journal, as docs/internals/journal-format.md describes. Needs check_receipt.py beside it,
 and the packages ecdsa and PyYAML.
 
-The exit code is 0 if the file has every entry of the period, 2 if it is refused, 3 if entries are unsigned (2 with --strict),
-4 if entries of the period may have expired, and 5 if they are withheld.
+The exit code is 0 if the file has every entry of the period, 2 if it is refused, 3 if --no-strict accepts unsigned entries,
+4 if the period may lack calls, through expiry, a restore or a later beginning of the journal, and 5 if entries are withheld.
 """
 import argparse, base64, datetime, decimal, json, math, re, struct, sys, uuid
 
@@ -12,9 +12,10 @@ import yaml
 import check_receipt as receipts
 from check_receipt import BOXES, MALFORMED, Shape, Values, require, sha256, tokens_of
 
-VALID, REFUSED, UNSIGNED, EXPIRED, WITHHELD = 0, 2, 3, 4, 5
+VALID, REFUSED, UNSIGNED, INCOMPLETE, WITHHELD = 0, 2, 3, 4, 5
 OUTCOMES = ["answered", "refused", "failed", "too-large"]
 MAX_LINE_CHARS = 1 << 28
+SKIPPED_POSITIONS = 1 << 40  # By a restore, at least.
 
 
 # From JSON to bytes. A mistake here can only refuse an honest line, because the bytes are decoded and compared with it afterwards.
@@ -234,7 +235,8 @@ class Export:
 
     def __init__(self, cluster, verify, start, until):
         self.cluster, self.verify, self.start, self.until, self.warnings = cluster.id.hex(), verify, start, until, {}
-        self.head = self.reached = self.link = self.first = self.next = self.began = None
+        self.head = self.reached = self.link = self.first = self.next = self.began = self.position_after = None
+        self.position_before = 0
         self.pending = self.unsigned = self.withheld = self.withheld_in_period = self.expired = self.expired_end = 0
         self.follows_entry = self.has_earlier = self.is_over = self.lacks_expired = False
 
@@ -266,6 +268,10 @@ class Export:
             shared, own = encode_entry(line, previous)
             shown, time, previous = decode_entry(shared, own, line)
             digest = sha256(sha256(shared) + own)
+            if time <= self.start:
+                self.position_before = int(shown["position"])
+            elif time >= self.until and self.position_after is None:
+                self.position_after = int(shown["position"])
         require(len(previous) == len(digest) == 32, "a digest has the wrong length")
         self.require_link(previous)
         self.began = time if number == 0 else self.began
@@ -307,7 +313,12 @@ class Export:
         if self.withheld_in_period or (not self.has_earlier and self.first > (head.first if expired_earlier else 0)):
             return WITHHELD, "INCOMPLETE: entries of the period are withheld"
         if self.lacks_expired and not expired_earlier:
-            return EXPIRED, "INCOMPLETE: entries of the period may have expired"
+            return INCOMPLETE, "INCOMPLETE: entries of the period may have expired"
+        is_early = self.began is not None and (-math.inf < self.start < self.began or self.until < self.began)
+        if is_early or (head.end == 0 and self.start > -math.inf):
+            return INCOMPLETE, "INCOMPLETE: the period begins before the journal's first entry, so calls may not have been journalled"
+        if (self.position_after or head.position) - self.position_before >= SKIPPED_POSITIONS:
+            return INCOMPLETE, "INCOMPLETE: the cluster was restored, and may have lost calls of the period"
         return VALID, "valid"
 
 
@@ -319,7 +330,7 @@ def check(options):
         history = receipts.follow(cluster, options.history)
         decisions += [StateDecision(path, False) for path in receipts.files_in(options.history, "decision").values()]
     require(options.start < options.until, "--until is exclusive, and must be after --from")
-    export = Export(cluster, lambda head: receipts.check(cluster, head, history, decisions=decisions).get("warnings", []),
+    export = Export(cluster, lambda head: receipts.check(cluster, head, history, decisions=decisions, strict=False).get("warnings", []),
                     options.start, options.until)
     with open(options.export, encoding="utf-8-sig", newline="\n") as file:
         for count, text in enumerate(iter(lambda: file.readline(MAX_LINE_CHARS), ""), 1):
@@ -332,15 +343,15 @@ def check(options):
                 raise ValueError(f"line {count}: {reason}") from cause
     code, verdict = export.finish()
     warnings = [re.sub("Ask for a new receipt.*", "Ask for a new export", each).replace("the receipt", "a head") for each in export.warnings]
-    require(not (options.strict and warnings), "; ".join(warnings))
+    receipts.require_certain(warnings, options.strict)
+    require(options.until < math.inf or not options.strict, "the file may lack its last runs. "
+            f"Name the end of the period with --until, at the latest {time_text(export.head.time)}, or pass --no-strict")
     print(*(f"warning: {each}" for each in warnings), verdict, sep="\n")
     print(f"verified: {max(0, export.next - export.first - export.expired - export.unsigned - export.withheld)}")
     print(f"expired: {export.expired}\nwithheld: {export.withheld}\nwithheld in the period: {export.withheld_in_period}\nfirst number: {export.first}")
     if export.began is not None:
         print(f"journal began at: {time_text(export.began)}")
     print(f"complete at: {time_text(export.head.time)}, position {export.head.position} in epoch {export.head.epoch}")
-    if export.head.position >= 2**40:  # A restore skips that many positions.
-        print("restored: calls between the backup and the restore may be missing")
     return code
 
 
@@ -352,9 +363,9 @@ def moment(text):
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("cluster", help="a cluster.yaml that you trust")
+    parser.add_argument("cluster", help="the current cluster.yaml, from a source that you trust")
     parser.add_argument("export", help="a file from export-journal or redact-journal")
-    parser.add_argument("--strict", action="store_true", help="refuse instead of warning; use it with the current cluster.yaml")
+    parser.add_argument("--strict", action=argparse.BooleanOptionalAction, default=True, help="require --until, and refuse instead of warning")
     parser.add_argument("--history", metavar="FOLDER", help="a copy of a replica's history")
     parser.add_argument("--decision", metavar="FILE", action="append", default=[], help="a recovery's decision; repeatable")
     parser.add_argument("--from", metavar="TIME", dest="start", type=moment, default=-math.inf, help="2030-01-01, or 2030-01-01T09:00:00Z")

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Checks a Quorate receipt with Ed25519 signatures: check_receipt.py cluster.yaml RECEIPT [--strict] [--history FOLDER] [--decision FILE]...
+"""Checks a Quorate receipt with Ed25519 signatures: check_receipt.py cluster.yaml RECEIPT [--no-strict] [--history FOLDER] [--decision FILE]...
 
-Needs the packages ecdsa and PyYAML. The exit code is 0 for a valid receipt, and 1 for any other.
-Warnings that it may be forged or undone come first. --strict refuses such a receipt; use it with the current cluster.yaml.
-A valid receipt may show a call that has failed: only the outcome "returned" means success.
+Needs the packages ecdsa and PyYAML. Use the current cluster.yaml. The exit code is 0 if the call has returned or was answered,
+3 if it threw, failed, was refused or has lost its result, and 1 if the receipt is invalid, or may be forged or undone.
+--no-strict only warns of such a doubt, for old receipts that you trust.
 """
 import base64, contextlib, copy, datetime, decimal, hashlib, io, json, math, pathlib, re, struct, sys, unicodedata, uuid
 
@@ -193,7 +193,7 @@ def vouch(cluster, history, epoch, signed, signatures, changes):
     if history and epoch > cluster.epoch:
         require(epoch in history, f"the receipt names epoch {epoch}, to which the history does not lead from this cluster.yaml")
         cluster = history[epoch]
-    remarks = {"epoch": epoch} if epoch == cluster.epoch else {"epoch": epoch, "epoch verified": False}
+    remarks = {"epoch": epoch} if epoch <= cluster.epoch else {"epoch": epoch, "epoch verified": False}
     signers = cluster.signers(signed, signatures)
     for change in changes:
         if len(signers) <= cluster.f and cluster.epoch < change[0] <= epoch and (later := cluster.after(*change)):
@@ -654,9 +654,15 @@ def judge(trusted, known, decisions, keys, facts):
         yield f"the receipt may be forged: its signatures would not suffice in epoch {short[0]}. {afresh if short[0] > epoch else remedy}"
     if has_ended and (epoch not in trusted.recorded_epochs or at > trusted.recovered.get(epoch, at)):
         yield f"the receipt may have been undone: its epoch has ended, and your cluster.yaml does not rule out a recovery. {remedy}"
+    if epoch > newest.epoch:
+        yield f"the receipt may be forged or undone: your cluster.yaml is older than its epoch. {remedy}"
 
 
-def check(cluster, data, history=None, answer=(), decisions=(), strict=False, doubts=()):
+def require_certain(warnings, strict):
+    require(not (strict and warnings), "; ".join(warnings) + ". To accept it anyway, pass --no-strict")
+
+
+def check(cluster, data, history=None, answer=(), decisions=(), strict=True, doubts=()):
     receipt = content(b"receipt", data)
     require(receipt.take(16) == cluster.id, "the receipt is of another cluster")
     epoch, call, statement = receipt.take(4), receipt.field(), receipt.field()
@@ -680,12 +686,12 @@ def check(cluster, data, history=None, answer=(), decisions=(), strict=False, do
     warnings = [*doubts, *judge(cluster, history or {cluster.epoch: cluster}, decisions, keys, facts)]
     if "answerVerified" in decoded.facts:
         warnings.append("the gateway's answer may be forged. Check the output of 'jq -r .receipt', and rely only on that")
-    require(not (strict and warnings), "; ".join(warnings))
+    require_certain(warnings, strict)
     return {**({"warnings": warnings} if warnings else {}), **facts, **decoded.facts}
 
 
 if __name__ == "__main__":
-    strict, sys.argv = "--strict" in sys.argv, [each for each in sys.argv if each != "--strict"]
+    strict, sys.argv = "--no-strict" not in sys.argv, [each for each in sys.argv if each not in ("--strict", "--no-strict")]
     options = list(zip(sys.argv[3::2], sys.argv[4::2]))
     if len(sys.argv) != 3 + 2 * len(options) or set(dict(options)) - {"--history", "--decision"}:
         sys.exit(__doc__)
@@ -703,8 +709,11 @@ if __name__ == "__main__":
         sys.exit(f"refused: {cause}")
     for warning in facts.pop("warnings", []):
         print(f"warning: {warning}")
-    print("valid" if facts.get("answerVerified", True) else "UNVERIFIED answer: only the following is signed")
+    has_result = facts["outcome"] in ("returned", "answered")
+    verdict = "valid" if has_result else "valid, but the call has NO RESULT"
+    print(verdict if facts.get("answerVerified", True) else "UNVERIFIED answer: only the following is signed")
     for name, value in facts.items():
         print(f"{name}: {value!r}", flush=True)
     if answer:
         print("rely on this output only: the other members of the gateway's answer are not signed", file=sys.stderr)
+    sys.exit(0 if has_result else 3)

@@ -43,8 +43,8 @@ public record Backup(
     /**
      * Reads and verifies a whole file, without a key or a connection. Keeps only the batches after the checkpoint in memory.
      *
-     * @param cluster a trusted configuration of the cluster, from any epoch
-     * @throws InvalidBackupException if the file is incomplete or damaged, or {@code cluster} does not prove its state
+     * @param cluster the current configuration, from a source that you trust
+     * @throws InvalidBackupException if the file is incomplete, damaged or {@linkplain ClusterHistory doubtful}, or {@code cluster} does not prove its state
      */
     public static Backup verify(Path file, ClusterConfig cluster) throws IOException {
         return verify(file, ClusterHistory.of(cluster));

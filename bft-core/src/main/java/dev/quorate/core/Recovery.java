@@ -11,6 +11,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +41,7 @@ public final class Recovery implements Closeable {
     private final BackupSet backups;
     private final List<Integer> replicas;
     private final Reexecution log;
+    private final BackupDoubts doubts = new BackupDoubts();
 
     /** Null until the log has been executed. */
     private Decision reached;
@@ -103,6 +105,18 @@ public final class Recovery implements Closeable {
             }
         }
         return new Recovery(folder, inForce, merged, replicas, new Reexecution(folder, merged, service, progress));
+    }
+
+    /**
+     * Accepts backups of an epoch that has already ended according to the directory's history, and passes each such doubt to the
+     * listener. Otherwise {@link #propose} and {@link #check} throw an {@link InvalidBackupException}, except for the decision that
+     * the directory has carried out, or one that has all its signatures.
+     *
+     * @since 2.0
+     */
+    public Recovery acceptDoubts(Consumer<String> listener) {
+        doubts.accept(listener);
+        return this;
     }
 
     /**
@@ -207,7 +221,26 @@ public final class Recovery implements Closeable {
                 endsEveryCall);
         isAsProposedHere =
                 endsEveryCall == needsVersion2 && reached.next(inForce).toYaml().equals(next.toYaml());
+        boolean isSigned = given.filter(
+                        decision -> decision.signed().signatures().size() >= SignedChange.needed(inForce))
+                .isPresent();
+        if (!isSigned && !isCarriedOut(reached)) {
+            doubts.judge(backups, last, folder);
+        }
         return reached;
+    }
+
+    /** A command that was interrupted is repeated, and then finds its own decision in the history. */
+    private boolean isCarriedOut(Decision decision) throws IOException {
+        Path kept = EpochFile.DECISION.in(folder, inForce.epoch().number() + 1);
+        try {
+            return Files.exists(kept)
+                    && Decision.in(SignedChange.decode(Bytes.wrap(Files.readAllBytes(kept))))
+                            .filter(earlier -> earlier.fingerprint().equals(decision.fingerprint()))
+                            .isPresent();
+        } catch (IllegalArgumentException | ConfigException damaged) {
+            return false;
+        }
     }
 
     /**

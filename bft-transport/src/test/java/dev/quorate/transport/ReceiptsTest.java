@@ -18,6 +18,7 @@ import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.Versions;
+import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
@@ -138,8 +139,9 @@ class ReceiptsTest {
             }
             Receipt late = receipt(cluster.connect(0), "late");
 
-            assertThat(early.check(sameKeys).epoch()).isZero();
-            assertThat(late.forChecker(first).check(first).epoch()).isEqualTo(3 + first.n());
+            assertThat(early.check(despiteDoubts(sameKeys)).epoch()).isZero();
+            assertThat(late.forChecker(first).check(despiteDoubts(first)).epoch())
+                    .isEqualTo(3 + first.n());
             assertThat(late.forChecker(cluster.config()).encode().length()).isLessThan(400);
             assertThatThrownBy(() -> early.check(cluster.config())).hasMessageContaining("names epoch 0");
 
@@ -160,9 +162,13 @@ class ReceiptsTest {
             cluster.change(ClusterChange::raiseLevel);
             Receipt receipt = receipt(cluster.connect(0), "upgraded");
 
-            assertThat(receipt.check(first).epoch()).isEqualTo(2);
+            assertThat(receipt.check(despiteDoubts(first)).epoch()).isEqualTo(2);
             assertThat(receipt.encode().length()).isLessThan(500);
         }
+    }
+
+    private static ClusterHistory despiteDoubts(ClusterConfig outdated) {
+        return ClusterHistory.of(outdated).reportingTo(doubt -> {});
     }
 
     private static TestCluster openAtLevel4(Protocol protocol) throws Exception {
@@ -180,7 +186,8 @@ class ReceiptsTest {
                         Files.writeString(files.resolve("cluster.yaml"), config.toYaml())
                                 .toString(),
                         Files.writeString(files.resolve("receipt"), receipt.toText())
-                                .toString())
+                                .toString(),
+                        "--no-strict")
                 .redirectErrorStream(true)
                 .start();
         String printed = new String(run.getInputStream().readAllBytes(), UTF_8);

@@ -140,6 +140,14 @@ public final class BackupSet {
         return config;
     }
 
+    /** The heads of the files of the newest epoch. An earlier file can only supply the state with which that epoch began. */
+    public List<BackupHead> newestHeads() {
+        return files.stream()
+                .filter(file -> BY_EPOCH.compare(file.config(), config) == 0)
+                .map(VerifiedFile::head)
+                .toList();
+    }
+
     /** The service's files in one of the backups. No replica has signed them, so only a fingerprint proves them. */
     public SortedMap<String, Bytes> serviceFiles() {
         return base.head().serviceFiles();

@@ -10,6 +10,7 @@ import dev.quorate.core.ProvenEntries;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateProof;
+import dev.quorate.core.backup.BackupHead;
 import dev.quorate.core.backup.Trust;
 import dev.quorate.core.message.Statement;
 import dev.quorate.core.proof.Evidence;
@@ -226,15 +227,20 @@ public final class ClusterHistory {
     public Trust backupTrust() {
         return head -> {
             boolean isProven = Trust.in(known.trusted()).provesConfig(head);
-            List<PublicKey> keys =
-                    Evidence.OF_BACKUP.signers(known.trusted(), head.handovers(), head.config(), head.certificate());
-            try {
-                judgeState(Kind.BACKUP, head.config().epoch().number(), head.checkpoint(), keys);
-            } catch (InvalidProofException e) {
-                throw new InvalidBackupException(e.getMessage());
-            }
+            judge(head, head.checkpoint());
             return isProven;
         };
+    }
+
+    /** Applies the rule for old signatures to the state that a verified backup gives at a position. For internal use only. */
+    public void judge(BackupHead head, SequenceNumber position) throws InvalidBackupException {
+        List<PublicKey> keys =
+                Evidence.OF_BACKUP.signers(known.trusted(), head.handovers(), head.config(), head.certificate());
+        try {
+            judgeState(Kind.BACKUP, head.config().epoch().number(), position, keys);
+        } catch (InvalidProofException e) {
+            throw new InvalidBackupException(e.getMessage());
+        }
     }
 
     /** Returns the parts of the receipt that were needed. */

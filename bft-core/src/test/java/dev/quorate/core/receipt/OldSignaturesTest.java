@@ -160,6 +160,13 @@ class OldSignaturesTest {
     }
 
     @Test
+    void aReceiptFromAfterTheNewestKnownEpochShowsThatTheConfigurationIsOutdated() throws Exception {
+        assertThatThrownBy(() -> receipt(1, 130, 2).check(first)).hasMessageContaining("older than that epoch");
+        history = null;
+        assertThat(script(1, first, receipt(1, 130, 2))).contains("older than its epoch");
+    }
+
+    @Test
     void aDamagedDecisionIsNotSkipped() throws Exception {
         Files.writeString(history.resolve("epoch-1.decision"), "cut");
         expect("epoch-1.decision is not a decision", first, receipt(0, 5, 2));
@@ -254,8 +261,8 @@ class OldSignaturesTest {
             assertThatThrownBy(() -> receipt.check(known.strict())).hasMessageContaining(verdict);
             assertThatThrownBy(() -> receipt.check(ClusterHistory.of(trusted).following(history)))
                     .hasMessageContainingAll(verdict, "ClusterHistory.reportingTo");
-            assertThat(script(0, trusted, receipt)).startsWith("warning: the receipt " + verdict);
-            assertThat(script(1, trusted, receipt, "--strict")).contains(verdict);
+            assertThat(script(0, trusted, receipt, "--no-strict")).startsWith("warning: the receipt " + verdict);
+            assertThat(script(1, trusted, receipt)).contains(verdict, "--no-strict");
         }
     }
 
@@ -266,9 +273,8 @@ class OldSignaturesTest {
                 "../docs/examples/check_receipt.py",
                 Files.writeString(files.resolve("trusted.yaml"), trusted.toYaml())
                         .toString(),
-                Files.writeString(files.resolve("receipt"), receipt.toText()).toString(),
-                "--history",
-                history.toString());
+                Files.writeString(files.resolve("receipt"), receipt.toText()).toString());
+        script.command().addAll(history == null ? List.of() : List.of("--history", history.toString()));
         script.command().addAll(List.of(options));
         Process run = script.redirectErrorStream(true).start();
         String printed = new String(run.getInputStream().readAllBytes(), UTF_8);

@@ -144,7 +144,8 @@ class ReceiptBordersTest {
 
         assertThat(script(
                         Files.readString(samples.resolve(name + ".yaml")),
-                        Files.readString(samples.resolve(name + ".receipt"))))
+                        Files.readString(samples.resolve(name + ".receipt")),
+                        "--no-strict"))
                 .contains("\nvalid\n");
     }
 
@@ -154,10 +155,10 @@ class ReceiptBordersTest {
         ClusterConfig trusted = ClusterConfig.load(sample.resolve("first.yaml"));
         Receipt receipt = Receipt.read(sample.resolve("rotated.receipt"));
 
-        assertThat(receipt.check(ClusterHistory.of(trusted).following(sample)).value())
-                .isEqualTo(receipt.check(trusted).value());
-        assertThat(script(trusted.toYaml(), receipt.toText())).contains("\nvalid\n");
-        assertThat(script(trusted.toYaml(), receipt.toText(), "--history", sample.toString()))
+        assertThat(receipt.check(despiteDoubts(trusted).following(sample)).value())
+                .isEqualTo(receipt.check(despiteDoubts(trusted)).value());
+        assertThat(script(trusted.toYaml(), receipt.toText(), "--no-strict")).contains("\nvalid\n");
+        assertThat(script(trusted.toYaml(), receipt.toText(), "--history", sample.toString(), "--no-strict"))
                 .contains("\nvalid\n");
     }
 
@@ -181,8 +182,8 @@ class ReceiptBordersTest {
         KeyChange givenUp =
                 voted(ClusterChange.of(first).removeReplica(new ReplicaId(3)).next());
         Receipt forged = receipt(1, List.of(givenUp), sign(0, signed(1)));
-        assertThatThrownBy(() -> forged.check(first)).isInstanceOf(InvalidProofException.class);
-        assertThat(script(first.toYaml(), forged.toText())).startsWith("refused");
+        assertThatThrownBy(() -> forged.check(despiteDoubts(first))).isInstanceOf(InvalidProofException.class);
+        assertThat(script(first.toYaml(), forged.toText(), "--no-strict")).startsWith("refused");
     }
 
     /** Replicas 0 and 1 get the keys 10 and 11. */
@@ -202,11 +203,16 @@ class ReceiptBordersTest {
         return receipt(epoch, List.of(changes), sign(10, signed(epoch)), sign(11, signed(epoch)));
     }
 
+    /** These tests are about signatures, and check with a configuration from before the keys changed. */
+    private static ClusterHistory despiteDoubts(ClusterConfig trusted) {
+        return ClusterHistory.of(trusted).reportingTo(doubt -> {});
+    }
+
     private ClusterHistory historyWith(KeyChange change) throws Exception {
         Files.write(
                 files.resolve("epoch-" + change.epoch() + ".handover"),
                 change.toFile().toArray());
-        return ClusterHistory.of(first).following(files);
+        return despiteDoubts(first).following(files);
     }
 
     @Test
@@ -218,7 +224,7 @@ class ReceiptBordersTest {
         for (Receipt forged :
                 List.of(sound(1), rotated(0, new KeyChange(1, rotation(), quorumFor(rotation()))), rotated(2))) {
             assertThatThrownBy(() -> forged.check(history)).isInstanceOf(InvalidProofException.class);
-            assertThat(script(first.toYaml(), forged.toText(), "--history", files.toString()))
+            assertThat(script(first.toYaml(), forged.toText(), "--no-strict", "--history", files.toString()))
                     .startsWith("refused");
         }
     }
@@ -256,7 +262,7 @@ class ReceiptBordersTest {
         Bytes padded = Excerpt.unquotable(first, text);
         Receipt genuine = rotated(1, excerpt(1, text, text));
 
-        assertThat(genuine.check(first).signers()).containsExactly(0, 1);
+        assertThat(genuine.check(despiteDoubts(first)).signers()).containsExactly(0, 1);
         bothRefuse(
                 first.toBuilder()
                         .versions(new Versions(4, 0))

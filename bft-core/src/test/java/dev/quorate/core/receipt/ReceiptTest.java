@@ -54,7 +54,8 @@ class ReceiptTest {
         String mail = "See below.\r\n> "
                 + Files.readString(SAMPLES.resolve(name + ".receipt")).replace("\n", "\r\n> ");
         ExecutedCall call = Receipt.decode(Bytes.wrap(mail.getBytes(StandardCharsets.UTF_16)))
-                .check(ClusterConfig.load(SAMPLES.resolve(name + ".yaml")));
+                .check(ClusterHistory.of(ClusterConfig.load(SAMPLES.resolve(name + ".yaml")))
+                        .reportingTo(doubt -> {}));
         assertThat(call.operation())
                 .isEqualTo(call.value())
                 .isEqualTo(Bytes.wrap("late".getBytes(StandardCharsets.UTF_8)));

@@ -70,12 +70,17 @@ class ChainedExportTest {
                 Files.writeString(dir.resolve("today.yaml"), cluster.config().toYaml());
         return run(
                 exitCode,
-                Stream.concat(Stream.of(command, "--strict", today), Stream.of(arguments))
-                        .toArray());
+                Stream.concat(Stream.of(command, today), Stream.of(arguments)).toArray());
     }
 
     private String check(int exitCode, Object... arguments) throws IOException {
-        return strict("check-journal", exitCode, arguments);
+        Stream<String> end = Stream.of(arguments).anyMatch("--until"::equals)
+                ? Stream.of()
+                : Stream.of(Exports.untilItsEnd((Path) arguments[0]));
+        return strict(
+                "check-journal",
+                exitCode,
+                Stream.concat(Stream.of(arguments), end).toArray());
     }
 
     private void rotateAll() throws IOException {
@@ -194,10 +199,10 @@ class ChainedExportTest {
         export(0, file);
         export(0, fresh);
 
-        assertThat(run(0, "check-journal", cluster.folder().path(), file))
+        assertThat(run(0, "check-journal", cluster.folder().path(), file, "--no-strict"))
                 .contains("warnings", "'verified': '4'", "'receiptsWithReplacedKeys': '1'");
         assertThat(check(0, fresh, "--against", file)).contains("'confirmedInEarlier': '4'");
-        assertThat(run(0, "check-receipt", cluster.folder().path(), receipt, "--journal", fresh))
+        assertThat(run(0, "check-receipt", cluster.folder().path(), receipt, "--journal", fresh, "--no-strict"))
                 .contains("before level 6");
         assertThat(run(2, "redact-journal", file, dir.resolve("copy"), "--withhold", 1))
                 .contains("not chained");
@@ -284,11 +289,13 @@ class ChainedExportTest {
         cluster.close();
 
         cluster = TestCluster.of(Depot::service).folder(dir.resolve("restored")).open();
-        write("rum");
+        Instant resumed = timeOf(write("rum"));
+        cluster.advance(Duration.ofSeconds(1));
         Path after = dir.resolve("after");
         export(0, after);
-        assertThat(check(0, after, "--against", file))
-                .contains("'verified': '3'", "'confirmedInEarlier': '2'", "'restored'");
+        assertThat(check(4, after, "--against", file))
+                .contains("'verified': '3'", "'confirmedInEarlier': '2'", "was restored");
+        assertThat(check(0, after, "--from", resumed)).doesNotContain("restored");
         strict("check-receipt", 0, receipt, "--journal", after);
     }
 

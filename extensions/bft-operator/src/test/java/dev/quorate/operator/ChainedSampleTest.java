@@ -24,9 +24,12 @@ class ChainedSampleTest {
     private Path dir;
 
     private static String check(int exitCode, Object... arguments) {
+        Stream<String> end =
+                Stream.of(arguments).anyMatch("--until"::equals) ? Stream.of() : Stream.of(Exports.untilItsEnd(SAMPLE));
         return run(
                 exitCode,
-                Stream.concat(Stream.of("check-journal", "--strict", CLUSTER), Stream.of(arguments))
+                Stream.of(Stream.of("check-journal", CLUSTER), Stream.of(arguments), end)
+                        .flatMap(each -> each)
                         .toArray());
     }
 

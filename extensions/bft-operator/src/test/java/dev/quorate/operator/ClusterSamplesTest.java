@@ -126,12 +126,12 @@ class ClusterSamplesTest {
             assertThat(reminders.remind(Set.of(), Duration.ZERO)).isEqualTo(5);
             assertThat(run("export-journal", directory, export))
                     .contains(": 1. The next number is " + (exported + 1) + ".");
-            run("export-journal", directory, again);
+            run("export-journal", directory, again, Exports.untilItsEnd(again));
             assertThat(ExportJournalTest.readable(Files.readString(again)))
                     .isEqualTo(ExportJournalTest.readable(Files.readString(export))
                             // The stored export began in epoch 1.
                             .replace("\"exportEpoch\":\"1\"", "\"exportEpoch\":\"" + stored.number() + "\""));
-            run("check-journal", directory, again);
+            run("check-journal", directory, again, Exports.untilItsEnd(again));
 
             assertThat(fireAll(cluster)).endsWith("state aa for 1", "state b for 1", "log aa for 1", "log b for 1");
             // A replica that had not understood its store would rejoin, and so end the epoch.
@@ -221,10 +221,11 @@ class ClusterSamplesTest {
         Path first = directory.resolve("first.yaml");
         Path export = directory.resolve("journal.jsonl");
         Path history = folder.historyDirectory();
-        assertThat(run("check-receipt", first, directory.resolve("log.receipt")))
+        assertThat(run("check-receipt", first, directory.resolve("log.receipt"), "--no-strict"))
                 .contains("log aa");
-        assertThat(run("check-journal", first, export, "--history", history)).contains("\"verified\": \"22\"");
-        assertThat(run("check-journal", directory, export)).contains("\"verified\": \"22\"");
+        assertThat(run("check-journal", first, export, "--history", history, "--no-strict"))
+                .contains("\"verified\": \"22\"");
+        assertThat(run("check-journal", directory, export, "--no-strict")).contains("\"verified\": \"22\"");
 
         ClusterConfig config = ClusterConfig.load(first);
         for (int epoch = 1; epoch <= folder.config().epoch().number(); epoch++) {
@@ -252,7 +253,8 @@ class ClusterSamplesTest {
         ClusterFolder folder = new ClusterFolder(directory);
         Path export = directory.resolve("journal.jsonl");
         assertThat(folder.configFile()).content().contains("recoveries:");
-        assertThat(run("check-journal", directory, export)).contains("\"recoveredEpochs\": [\"0\"]");
+        assertThat(run("check-journal", directory, export, Exports.untilItsEnd(export)))
+                .contains("\"recoveredEpochs\": [\"0\"]");
         assertThat(run("check-receipt", directory, directory.resolve("log.receipt"), "--journal", export))
                 .contains("log aa");
 
@@ -273,7 +275,8 @@ class ClusterSamplesTest {
         Path export = directory.resolve("journal.jsonl");
         assertThat(run("check-proof", directory, directory.resolve("sample.proof")))
                 .contains("proven", "MEDIUM");
-        assertThat(run("check-journal", directory, export)).contains("\"verified\": \"7\"");
+        assertThat(run("check-journal", directory, export, Exports.untilItsEnd(export)))
+                .contains("\"verified\": \"7\"");
         assertThat(run("check-receipt", directory, directory.resolve("log.receipt"), "--journal", export))
                 .contains("log aa");
     }
@@ -296,7 +299,8 @@ class ClusterSamplesTest {
             run("export-journal", directory, export);
         }
         assertThat(export).content().startsWith(stored);
-        assertThat(run("check-journal", "--strict", directory, export)).contains("\"verified\": \"9\"");
+        assertThat(run("check-journal", directory, export, Exports.untilItsEnd(export)))
+                .contains("\"verified\": \"9\"");
     }
 
     private static Parcels repeating(TestCluster cluster, String key) {

@@ -36,14 +36,14 @@ class EditedAnswersTest {
                 .replace('\'', '"');
         String file = Files.writeString(files.resolve("answer.json"), answer).toString();
 
-        String printed = new Terminal().expect(plain, "check-receipt", CLUSTER, file);
+        String printed = new Terminal().expect(plain, "check-receipt", CLUSTER, file, "--no-strict");
         assertThat(printed.startsWith("{\n  \"warnings\"")).isEqualTo(plain != strict);
-        new Terminal().expect(strict, "check-receipt", CLUSTER, file, "--strict");
+        new Terminal().expect(strict, "check-receipt", CLUSTER, file);
 
         ProcessBuilder script =
                 new ProcessBuilder(Python.with("ecdsa, yaml"), "../../docs/examples/check_receipt.py", CLUSTER, file);
-        assertThat(script.start().waitFor()).isEqualTo(Math.min(plain, 1));
-        script.command().add("--strict");
         assertThat(script.start().waitFor()).isEqualTo(Math.min(strict, 1));
+        script.command().add("--no-strict");
+        assertThat(script.start().waitFor()).isEqualTo(Math.min(plain, 1));
     }
 }

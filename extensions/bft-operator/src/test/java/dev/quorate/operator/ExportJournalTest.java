@@ -51,7 +51,12 @@ class ExportJournalTest {
     }
 
     private String check(int exitCode, Path file) {
-        return run(exitCode, "check-journal", cluster.folder().path(), file);
+        return run(
+                exitCode,
+                "check-journal",
+                cluster.folder().path(),
+                file,
+                exitCode == 3 ? "--no-strict" : Exports.untilItsEnd(file));
     }
 
     /** An export without its receipts, as release 84570080 wrote it. */

@@ -104,7 +104,14 @@ class InspectingTest {
         assertInGuide("receipts.md", check(0, "proof", prove(Span.key(east(7)))));
         export(0, dir.resolve("export"));
         assertInGuide("journal.md", Files.readString(dir.resolve("export")).replace('"', '\''));
-        assertInGuide("journal.md", run(0, "check-journal", cluster.folder().path(), dir.resolve("export")));
+        assertInGuide(
+                "journal.md",
+                run(
+                        0,
+                        "check-journal",
+                        cluster.folder().path(),
+                        dir.resolve("export"),
+                        Exports.untilItsEnd(dir.resolve("export"))));
         assertInGuide(
                 "journal.md",
                 run(0, "dump-backup", backUp(), "--cluster", cluster.folder().path()));
@@ -118,10 +125,10 @@ class InspectingTest {
         store(client, 7, "tin\033[2J\u009b");
         assertThatThrownBy(() -> store(client, 7, "tea")).hasMessage("taken");
         assertThat(check(0, "receipt", receipts.get(0).toText())).contains("tin\\u001B[2J\\u009B");
-        assertThat(check(0, "receipt", receipts.get(1).toText()))
+        assertThat(check(3, "receipt", receipts.get(1).toText()))
                 .contains("'threw'", "{'TakenException':[7]}", "'reason': 'taken'");
         assertThat(check(
-                        0,
+                        3,
                         "receipt",
                         client.invokeWithReceipt(new byte[3]).get().toText()))
                 .contains("'callBytes': 'AAAA'", "'refused'");
@@ -156,16 +163,16 @@ class InspectingTest {
         run(0, "verify-backup", backup, "--cluster", first, history, "--strict");
 
         run(0, "keys", "rotate", folder, "all");
-        assertThat(run(0, "check-proof", first, proof, history))
+        assertThat(run(0, "check-proof", first, proof, history, "--no-strict"))
                 .startsWith("{\n  'warnings': ['a proof of epoch 1 may be forged");
-        assertThat(run(2, "check-proof", first, proof, history, "--strict")).doesNotContain("'tin'");
+        assertThat(run(2, "check-proof", first, proof, history)).doesNotContain("'tin'");
         for (String command : List.of("verify-backup", "dump-backup")) {
-            assertThat(run(0, command, backup, "--cluster", first, history).lines())
+            assertThat(run(0, command, backup, "--cluster", first, history, "--no-strict")
+                            .lines())
                     .first()
                     .asString()
                     .contains("warning", "may be forged");
-            assertThat(run(2, command, backup, "--cluster", first, history, "--strict"))
-                    .hasLineCount(1);
+            assertThat(run(2, command, backup, "--cluster", first, history)).hasLineCount(1);
         }
     }
 

@@ -71,23 +71,29 @@ class TwentyChangesTest {
             assertThat(Receipt.read(Path.of(recent)).encode().toArray())
                     .asString(ISO_8859_1)
                     .doesNotContain("rival", "127.0.0.1");
-            assertThat(terminal.expect(0, "check-receipt", trusted, recent)).contains("\"epochVerified\": false");
-            assertThat(script(trusted, recent)).startsWith("warning").contains("epoch verified: False");
-            assertThat(terminal.expect(2, "check-receipt", trusted, last)).contains("the history");
-            assertThat(terminal.expect(0, "check-receipt", dir, first)).contains("keyReplacedInEpoch");
-            assertThat(terminal.expect(0, "check-receipt", trusted, first, "--history", history))
+            assertThat(terminal.expect(0, "check-receipt", trusted, recent, "--no-strict"))
+                    .contains("\"epochVerified\": false");
+            assertThat(script(trusted, recent, "--no-strict"))
+                    .startsWith("warning")
+                    .contains("epoch verified: False");
+            assertThat(terminal.expect(2, "check-receipt", trusted, last, "--no-strict"))
+                    .contains("the history");
+            assertThat(terminal.expect(0, "check-receipt", dir, first, "--no-strict"))
+                    .contains("keyReplacedInEpoch");
+            assertThat(terminal.expect(0, "check-receipt", trusted, first, "--history", history, "--no-strict"))
                     .contains("keyReplacedInEpoch", "\"lastKnownEpoch\": \"20\"");
-            assertThat(terminal.expect(0, "check-receipt", trusted, last, "--history", history))
+            assertThat(terminal.expect(0, "check-receipt", trusted, last, "--history", history, "--no-strict"))
                     .contains("\"epoch\": \"20\"")
                     .doesNotContain("keyReplacedInEpoch", "epochVerified");
-            assertThat(script(trusted, first, "--history", history))
+            assertThat(script(trusted, first, "--history", history, "--no-strict"))
                     .startsWith("warning")
                     .contains("replaced in epoch");
-            assertThat(script(trusted, last, "--history", history))
+            assertThat(script(trusted, last, "--history", history, "--no-strict"))
                     .startsWith("warning")
                     .doesNotContain("replaced");
-            assertThat(terminal.expect(2, "check-journal", trusted, export())).contains("the history");
-            assertThat(terminal.expect(0, "check-journal", trusted, export(), "--history", history))
+            assertThat(terminal.expect(2, "check-journal", trusted, export(), "--no-strict"))
+                    .contains("the history");
+            assertThat(terminal.expect(0, "check-journal", trusted, export(), "--history", history, "--no-strict"))
                     .contains(
                             "\"verified\": \""
                                     + Journal.read(cluster.client(0), 0).get().end() + "\"",

@@ -34,6 +34,14 @@ final class KvCheckReceiptCommand extends CheckReceiptCommand {
         }
     }
 
+    /** A comparison that failed, or the deletion of an absent key, has the exit code of its own command. */
+    @Override
+    protected int exitCode(Map<String, Object> shown) {
+        boolean isConditional =
+                Stream.of("compare-and-set", "delete").anyMatch(name -> name.equals(shown.get("method")));
+        return isConditional && Boolean.FALSE.equals(shown.get("result")) ? UNSUCCESSFUL : super.exitCode(shown);
+    }
+
     @Override
     protected Optional<String> contradiction(ExecutedCall call, Map<String, Object> answer) {
         return KvApi.contradiction(call, answer);

@@ -114,7 +114,7 @@ class ProofCommandTest {
                 Path.of(proof),
                 ends(3, "cas", dir, "color", "red", "--expect-absent", "--receipt", "-")
                         .out());
-        assertThat(ends(0, "check-receipt", founding, proof).out())
+        assertThat(ends(3, "check-receipt", founding, proof).out())
                 .contains("[\"color\",null,\"red\"]", "\"result\": false");
         assertThat(receiptOf("put", dir, "color", "\033[2J")).contains("x1b[2J").doesNotContain("\033");
         assertThat(receiptOf("get", dir, "color")).contains("\"result\": \"\\\\x1b[2J\"");

@@ -180,7 +180,7 @@ class CheckersAgreeTest {
             for file in sys.argv[2:]:
                 try:
                     data, answer = unwrap(open(file, "rb").read())
-                    print(json.dumps(check(Cluster(open(sys.argv[1])), data, answer=answer), default=repr))
+                    print(json.dumps(check(Cluster(open(sys.argv[1])), data, answer=answer, strict=False), default=repr))
                 except ValueError:
                     print("{}")
             """;
@@ -194,7 +194,7 @@ class CheckersAgreeTest {
                 try:
                     doubts = []
                     data, answer = unwrap(open(file, "rb").read(), doubts.append)
-                    check(cluster, data, answer=answer, strict=True, doubts=doubts)
+                    check(cluster, data, answer=answer, doubts=doubts)
                     print("passes")
                 except ValueError:
                     print("refused")
@@ -232,9 +232,16 @@ class CheckersAgreeTest {
         int exit = OneLineErrors.in(new CommandLine(new OperatorCommand()))
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(new StringWriter()))
-                .execute("check-receipt", cluster.folder().configFile().toString(), file.toString());
-        assertThat(exit).as("%.3000s", content).isEqualTo(outcome.isEmpty() ? 2 : 0);
-        JsonNode json = Json.read(exit == 0 ? out.toString() : "{}");
+                .execute(
+                        "check-receipt",
+                        "--no-strict",
+                        cluster.folder().configFile().toString(),
+                        file.toString());
+        assertThat(exit)
+                .as("%.3000s", content)
+                .isEqualTo(
+                        outcome.isEmpty() ? 2 : List.of("returned", "answered").contains(outcome) ? 0 : 3);
+        JsonNode json = Json.read(exit != 2 ? out.toString() : "{}");
         assertThat(json.path("outcome").asText()).isEqualTo(outcome);
         files.add(file);
         printed.add(json);
@@ -404,8 +411,7 @@ class CheckersAgreeTest {
         for (String content : all) {
             files.add(Files.writeString(dir.resolve("sample-" + files.size()), content));
             boolean passes =
-                    runQuietly("check-receipt", "--strict", cluster.folder().configFile(), files.get(files.size() - 1))
-                            == 0;
+                    runQuietly("check-receipt", cluster.folder().configFile(), files.get(files.size() - 1)) == 0;
             assertThat(passes).as(content).isEqualTo(honest.contains(content));
         }
         List<String> verdicts = runScript(STRICT_DRIVER).lines().toList();
@@ -503,11 +509,12 @@ class CheckersAgreeTest {
                     .orElseThrow();
         }
         assertThat(run("export-journal", folder, dir.resolve("after"))).isZero();
-        assertThat(run("check-journal", folder, dir.resolve("before"))).isEqualTo(2);
-
-        assertThat(run("check-journal", folder, dir.resolve("before"), "--decision", decision))
+        assertThat(run("check-journal", folder, dir.resolve("before"), "--no-strict"))
                 .isEqualTo(2);
-        assertThat(run("check-journal", folder, dir.resolve("after"), "--decision", decision))
+
+        assertThat(run("check-journal", folder, dir.resolve("before"), "--decision", decision, "--no-strict"))
+                .isEqualTo(2);
+        assertThat(run("check-journal", folder, dir.resolve("after"), "--decision", decision, "--no-strict"))
                 .isZero();
         for (Receipt receipt : List.of(kept, undone, keyedSale("b"))) {
             Path file = Files.writeString(dir.resolve("receipt"), receipt.toText());
@@ -516,10 +523,13 @@ class CheckersAgreeTest {
                             "../../docs/examples/check_receipt.py",
                             cluster.folder().configFile().toString(),
                             file.toString(),
+                            "--no-strict",
                             "--decision",
                             decision.toString())
                     .start();
-            assertThat(List.of(run("check-receipt", folder, file, "--decision", decision), script.waitFor()))
+            assertThat(List.of(
+                            run("check-receipt", folder, file, "--decision", decision, "--no-strict"),
+                            script.waitFor()))
                     .isEqualTo(receipt.equals(undone) ? List.of(2, 1) : List.of(0, 0));
         }
     }

@@ -85,15 +85,19 @@ class ReceiptRoutesTest {
     }
 
     /** What check-receipt prints for an answer with its headers, without the signers, which vary. */
-    private String checked(String answer) throws IOException {
+    private String checked(int exitCode, String answer) throws IOException {
         Path file = Files.writeString(
                 dir.resolve("answer"), answer.replaceAll("(?<=\\w)'(?= )", "").replace('\'', '"'));
         StringWriter out = new StringWriter();
         assertThat(new CommandLine(new OperatorCommand())
                         .setOut(new PrintWriter(out))
-                        .execute("check-receipt", cluster.folder().path().toString(), file.toString()))
+                        .execute(
+                                "check-receipt",
+                                exitCode == 0 ? "--strict" : "--no-strict",
+                                cluster.folder().path().toString(),
+                                file.toString()))
                 .as(answer)
-                .isZero();
+                .isEqualTo(exitCode);
         return out.toString().replace('"', '\'').replaceFirst("'signers.*", "");
     }
 
@@ -101,9 +105,9 @@ class ReceiptRoutesTest {
     void aRepetitionGetsTheReceiptOfTheFirstCall() throws IOException {
         String first = gateway.post(INVITE, KEYED, GUESTS);
         assertThat(first).contains("200 OK", "{'result':2,'receipt':'BEGIN");
-        assertThat(checked(first))
+        assertThat(checked(0, first))
                 .contains("'Club.ask'", "[['ann','bob']]", "'result': 2", "keySha256")
-                .isEqualTo(checked(gateway.post(INVITE, KEYED, GUESTS)));
+                .isEqualTo(checked(0, gateway.post(INVITE, KEYED, GUESTS)));
         assertThat(gateway.post(INVITE, KEYED, "{'guests':['cy']}")).contains("key-conflict");
     }
 
@@ -119,10 +123,10 @@ class ReceiptRoutesTest {
     void aProblemKeepsItsStatusAndHasTheReceipt() throws IOException {
         String thrown = gateway.post(INVITE, "{'guests':[]}");
         assertThat(thrown).startsWith("HTTP/1.1 409").contains("'exception':{'IOException':{}}");
-        assertThat(checked(thrown)).contains("'threw'", "'nobody'");
+        assertThat(checked(3, thrown)).contains("'threw'", "'nobody'");
         String failed = gateway.post(INVITE, "{'guests':null}");
         assertThat(failed).startsWith("HTTP/1.1 500");
-        assertThat(checked(failed)).contains("'failed'");
+        assertThat(checked(3, failed)).contains("'failed'");
     }
 
     @Test
@@ -130,7 +134,7 @@ class ReceiptRoutesTest {
         String reader = "Authorization: Bearer reader\r\n";
         assertThat(gateway.post(INVITE, reader, GUESTS)).startsWith("HTTP/1.1 403");
         String lookalike = "'BEGIN-QUORATE-RECEIPT AAAA END-QUORATE-RECEIPT'";
-        assertThat(checked(gateway.post("/Club/echo/receipt", reader, "{'text':" + lookalike + "}")))
+        assertThat(checked(0, gateway.post("/Club/echo/receipt", reader, "{'text':" + lookalike + "}")))
                 .contains("'result': " + lookalike);
     }
 

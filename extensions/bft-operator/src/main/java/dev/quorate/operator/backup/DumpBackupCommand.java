@@ -31,6 +31,12 @@ import picocli.CommandLine.Spec;
                     + " replicated objects, or raw bytes for other services. Works offline, without a key.",
             "Each line is verified before it is printed."
                     + " The last one gives the position, and appears only if the file is intact."
+        },
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:the output is the backup's whole state",
+            "2:invalid or doubtful backup, or invalid arguments",
+            "4:the output is proven, but lacks the effects of later batches; or the backup has no state"
         })
 public final class DumpBackupCommand implements Callable<Integer> {
     private static final int PIECE_BYTES = 48 << 10;
@@ -53,7 +59,7 @@ public final class DumpBackupCommand implements Callable<Integer> {
                         .println(spec.root().name() + ": warning: the output lacks the effects of " + later
                                 + " later batches. To see them, restore the backup, and back up that cluster");
             }
-            return 0;
+            return later > 0 || VerifyBackupCommand.lacksState(backup) ? VerifyBackupCommand.PARTLY_PROVEN : 0;
         } finally {
             spec.commandLine().getOut().flush();
         }

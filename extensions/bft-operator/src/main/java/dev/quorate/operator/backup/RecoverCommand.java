@@ -20,6 +20,7 @@ import dev.quorate.operator.cli.Pipes;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Progress;
 import dev.quorate.operator.cli.Text;
+import dev.quorate.operator.inspect.StrictOption;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -92,6 +93,9 @@ public final class RecoverCommand implements Callable<Integer> {
 
     @Mixin
     private ChangesOption consent;
+
+    @Mixin
+    private StrictOption strict;
 
     @Option(
             names = "--fingerprint",
@@ -200,6 +204,7 @@ public final class RecoverCommand implements Callable<Integer> {
     private void recover(Inbox inbox, ClusterConfig inForce) throws IOException {
         inbox.decision().ifPresent(given -> given.next(inForce));
         try (Recovery recovery = open(inbox)) {
+            recovery.acceptDoubts(strict.refusingOrWarning(spec.commandLine().getOut()));
             Decision decision = execute(recovery, inbox, inForce);
             if (fingerprint != null && !fingerprint.equals(decision.fingerprint())) {
                 throw CliException.failure("nothing has been signed: the decision does not match --fingerprint."

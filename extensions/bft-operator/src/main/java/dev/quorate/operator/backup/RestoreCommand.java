@@ -23,6 +23,7 @@ import dev.quorate.operator.cli.Progress;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.cli.UsigChoice;
 import dev.quorate.operator.found.InitCommand;
+import dev.quorate.operator.inspect.StrictOption;
 import dev.quorate.operator.usig.UsigClaim;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -110,6 +111,9 @@ public final class RestoreCommand implements Callable<Integer> {
     @Mixin
     private ChangesOption consent;
 
+    @Mixin
+    private StrictOption strict;
+
     /** Takes the service from the {@link Program}. */
     public RestoreCommand() {
         this.service = Optional.empty();
@@ -139,6 +143,7 @@ public final class RestoreCommand implements Callable<Integer> {
             Restore restore = read(pipes, old, progress);
 
             restore.acceptChanges(consent.accepted());
+            restore.acceptDoubts(strict.refusingOrWarning(spec.commandLine().getOut()));
             successors.forEach((id, name) -> restore.replaceClient(new ClientId(id), clientKey(loaded, name)));
             if (loaded.isEmpty()) {
                 restore.oldConfig()

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:the file is intact, and its state and configuration are proven",
-            "2:invalid backup or arguments",
+            "2:invalid or doubtful backup, or invalid arguments",
             "4:the file is intact and its state is proven, but its configuration is not; or it has no state"
         })
 public final class VerifyBackupCommand implements Callable<Integer> {
@@ -39,13 +39,17 @@ public final class VerifyBackupCommand implements Callable<Integer> {
         file.warnings().forEach(warning -> out.println("warning: " + warning));
         out.println(file.name() + " is whole.");
         BackupSummary.print(out, backup);
-        if (backup.config().epoch().begin().isAfter(backup.checkpoint())) {
+        if (lacksState(backup)) {
             out.println(
                     "It has no state, because its stores had none. It helps only together with the backups of other stores.");
             return PARTLY_PROVEN;
         }
         explain(out, backup);
         return backup.isConfigProven() ? 0 : PARTLY_PROVEN;
+    }
+
+    static boolean lacksState(Backup backup) {
+        return backup.config().epoch().begin().isAfter(backup.checkpoint());
     }
 
     private void explain(PrintWriter out, Backup backup) {

@@ -48,6 +48,15 @@ final class AuditPeriod {
         return !from.equals(Instant.MIN);
     }
 
+    boolean hasEnd() {
+        return !until.equals(Instant.MAX);
+    }
+
+    /** Whether a time that was given is before this one. */
+    boolean startsBefore(Instant time) {
+        return (hasStart() ? from : until).isBefore(time);
+    }
+
     boolean startsAfter(Instant time) {
         return time.isBefore(from);
     }
@@ -58,6 +67,6 @@ final class AuditPeriod {
 
     /** Whether a time that was given is still to come. */
     boolean reachesBeyond(Instant time) {
-        return time.isBefore(until.equals(Instant.MAX) ? from : until);
+        return time.isBefore(hasEnd() ? until : from);
     }
 }

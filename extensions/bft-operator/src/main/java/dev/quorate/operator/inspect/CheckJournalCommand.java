@@ -19,14 +19,14 @@ import picocli.CommandLine.Spec;
         name = "check-journal",
         description = {
             "Verify a journal export against the replicas' signatures. Works offline, without a key.",
-            "Read completeAt in the output: the file proves nothing about later calls."
+            "Name the end of the period with --until, because a file may lack its last runs. Only --no-strict does without."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:the file has all entries of the period, or else up to completeAt, unaltered",
-            "2:an entry is changed, missing, duplicated or reordered, or the arguments are invalid",
-            "3:the signed entries are valid, but unsigned ones precede them",
-            "4:the file is valid, but some entries had expired before their export",
+            "0:the file has every call of the period, unaltered",
+            "2:an entry is changed, missing, duplicated or reordered, the file is doubtful, or the arguments are invalid",
+            "3:with --no-strict: the signed entries are valid, but unsigned ones precede them",
+            "4:the file is valid, but the period may lack calls: they expired, precede the journal, or were lost in a restore",
             "5:the file is valid, but withholds entries of the period"
         })
 public final class CheckJournalCommand implements Callable<Integer> {
@@ -71,7 +71,11 @@ public final class CheckJournalCommand implements Callable<Integer> {
                 summary.put("confirmedInEarlier", earlier.conclude(check, clusterId, trust));
             }
         }
-        JsonText.print(trust.concluded(summary), spec.commandLine().getOut());
+        Map<String, Object> output = trust.concluded(summary);
+        if (trust.isStrict()) {
+            check.requireEndOfPeriod();
+        }
+        JsonText.print(output, spec.commandLine().getOut());
         return check.exitCode();
     }
 }

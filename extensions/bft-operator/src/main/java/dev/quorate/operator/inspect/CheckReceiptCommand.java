@@ -8,6 +8,7 @@ import dev.quorate.objects.codec.Untyped;
 import dev.quorate.objects.inspect.JournalEntries;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -18,11 +19,16 @@ import picocli.CommandLine.Option;
 /** {@code check-receipt}. */
 @Command(
         name = "check-receipt",
-        description = {
-            "Check a receipt, and print its call and outcome as JSON. Works offline, without a key.",
-            "The exit code is 2 if the receipt is invalid. A valid receipt may show a failed call, so read its outcome."
+        description = {"Check a receipt, and print its call and outcome as JSON. Works offline, without a key."},
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:the call has returned the result that is printed",
+            "2:the receipt is invalid or doubtful, or the arguments are invalid",
+            "3:the receipt is valid, but the call threw, failed, was refused or has lost its result"
         })
 public class CheckReceiptCommand implements Callable<Integer> {
+    protected static final int UNSUCCESSFUL = 3;
+
     @Mixin
     private Evidence evidence;
 
@@ -68,16 +74,22 @@ public class CheckReceiptCommand implements Callable<Integer> {
         call.key().ifPresent(key -> shown.put("keySha256", key.toBytes().toHex()));
         shown.putAll(described);
         evidence.print(shown);
-        return 0;
+        return exitCode(described);
     }
 
     private int confirm(Receipt receipt) throws IOException, InvalidProofException {
         if (!evidence.answer().members().isEmpty()) {
             throw evidence.refused("--journal takes a bare receipt: check the output of 'jq -r .receipt'", null);
         }
-        evidence.print(JournalEntries.show(
-                ReceiptInJournal.confirm(receipt, journal, evidence.cluster().clusterId(), evidence.trust())));
-        return 0;
+        Map<String, Object> entry = JournalEntries.show(
+                ReceiptInJournal.confirm(receipt, journal, evidence.cluster().clusterId(), evidence.trust()));
+        evidence.print(entry);
+        return exitCode(entry);
+    }
+
+    /** An answer in a service's own format is a result like any other: only a subclass can know that it means a failure. */
+    protected int exitCode(Map<String, Object> shown) {
+        return List.of("returned", "answered").contains(shown.get("outcome")) ? 0 : UNSUCCESSFUL;
     }
 
     /** The members that tell of the operation and its outcome. */

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Verifies one export. Believes only signatures, and counts the entries that they do not cover. */
 final class ExportCheck implements ExportReader.Checker {
@@ -50,6 +51,10 @@ final class ExportCheck implements ExportReader.Checker {
 
     private boolean hasEntryBeforePeriod;
     private boolean isPeriodOver;
+
+    // The positions of the disclosed entries that enclose the period. A restore between them shows as a leap.
+    private long positionBefore;
+    private OptionalLong positionAfter = OptionalLong.empty();
 
     ExportCheck(Path file, TrustOptions trust, AuditPeriod period) {
         this.file = file;
@@ -95,6 +100,9 @@ final class ExportCheck implements ExportReader.Checker {
             withheld += isWithheld ? 1 : 0;
             beginning = line.number() == 0 ? Optional.of(entry.time()) : beginning;
             isPeriodOver = period.isOverAt(entry.time());
+            if (entry instanceof ExportLine.Disclosed disclosed) {
+                enclose(disclosed.stored().content());
+            }
             if (period.startsAfter(entry.time())) {
                 hasEntryBeforePeriod = true;
                 lacksExpired = false;
@@ -105,6 +113,22 @@ final class ExportCheck implements ExportReader.Checker {
             expired += marker.missed();
             expiredEnd = marker.number() + 1;
             lacksExpired |= !isPeriodOver;
+        }
+    }
+
+    private void enclose(JournalEntry entry) {
+        if (period.hasStart() && !period.startsBefore(entry.time())) {
+            positionBefore = entry.position().value();
+        } else if (isPeriodOver && positionAfter.isEmpty()) {
+            positionAfter = OptionalLong.of(entry.position().value());
+        }
+    }
+
+    /** A file without its last runs is a valid earlier export, so only the reader can say how far it must reach. */
+    void requireEndOfPeriod() {
+        if (!period.hasEnd()) {
+            throw refused("may lack its last runs. Name the end of the period with --until, at the latest "
+                    + lastRead.time() + ", or pass --no-strict");
         }
     }
 
@@ -177,12 +201,20 @@ final class ExportCheck implements ExportReader.Checker {
         if (!trust.recoveredEpochs().isEmpty()) {
             shown.put("recoveredEpochs", List.copyOf(trust.recoveredEpochs()));
         }
-        if (lastRead.position().value() >= Seeding.SKIPPED_POSITIONS) {
-            shown.put(
-                    "restored",
-                    "calls between the backup and the restore may be missing: compare an earlier export with --against");
-        }
+        whyIncomplete().ifPresent(reason -> shown.put("incomplete", reason));
         return shown;
+    }
+
+    /** Why calls of the period may be absent from the journal itself. */
+    private Optional<String> whyIncomplete() {
+        if (beginning.filter(period::startsBefore).isPresent() || (reader.next() == 0 && period.hasStart())) {
+            return Optional.of(
+                    "the period begins before the journal's first entry, so calls may not have been journalled. Begin at journalBeganAt, or omit --from");
+        } else if (positionAfter.orElse(lastRead.position().value()) - positionBefore >= Seeding.SKIPPED_POSITIONS) {
+            return Optional.of(
+                    "the cluster was restored, and may have lost calls of the period. Look for them in an earlier export, or begin at a disclosed entry after the restore");
+        }
+        return Optional.empty();
     }
 
     int exitCode() {
@@ -191,7 +223,7 @@ final class ExportCheck implements ExportReader.Checker {
         } else if (withheldInPeriod > 0 || lacksBeginning) {
             return WITHHELD;
         }
-        return lacksExpired ? ExportJournalCommand.MISSED : 0;
+        return lacksExpired || whyIncomplete().isPresent() ? ExportJournalCommand.MISSED : 0;
     }
 
     private CliException refused(String why) {

@@ -6,7 +6,6 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.core.receipt.Receipt;
-import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Text;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,14 +35,8 @@ public final class TrustOptions {
                     "A recovery decision, besides those in the history. Evidence that it withdrew is rejected. Repeatable.")
     private List<Path> decisions = new ArrayList<>();
 
-    @Option(
-            names = "--strict",
-            negatable = true,
-            defaultValue = "true",
-            fallbackValue = "true",
-            description =
-                    "Refuse evidence that may be forged, undone or incomplete (the default). --no-strict only warns, for old evidence that you trust.")
-    private boolean isStrict;
+    @Mixin
+    private StrictOption strict;
 
     private final Set<String> doubts = new LinkedHashSet<>();
     private ClusterHistory history;
@@ -59,6 +52,10 @@ public final class TrustOptions {
     /** Whether an option names a part of the cluster's past. */
     public boolean isGiven() {
         return historyOption.isGiven() || !decisions.isEmpty();
+    }
+
+    boolean isStrict() {
+        return strict.isOn();
     }
 
     /** Checks against this history report their doubts here. */
@@ -99,9 +96,7 @@ public final class TrustOptions {
 
     /** The doubts, to be printed before anything else. Throws if there are any, except under {@code --no-strict}. */
     public List<String> warnings() {
-        if (isStrict && !doubts.isEmpty()) {
-            throw CliException.mistake(doubts.iterator().next() + ". To accept it anyway, pass --no-strict");
-        }
+        doubts.forEach(strict::requireAccepted);
         return List.copyOf(doubts);
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.operator.inspect;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.operator.Exports;
 import dev.quorate.operator.cli.OneLineErrors;
 import dev.quorate.testing.Python;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
@@ -40,14 +42,22 @@ final class Auditor {
         this.dir = dir;
     }
 
-    /** The command must print the phrase. An argument may be a list of several. */
+    /** The command must print the phrase. An argument may be a list of several. A strict period ends with its export by default. */
     void expect(int exitCode, String phrase, String command, Object... arguments) {
         List<String> words = Stream.concat(
                         Stream.of(command),
                         Stream.of(arguments)
                                 .flatMap(each -> each instanceof List<?> several ? several.stream() : Stream.of(each))
                                 .map(Object::toString))
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (command.equals("check-journal") && !words.contains("--until") && !words.contains("--no-strict")) {
+            words.add(Exports.untilItsEnd(Path.of(words.get(2))));
+        }
+        expectAsTyped(exitCode, phrase, words);
+    }
+
+    void expectAsTyped(int exitCode, String phrase, List<String> words) {
+        String command = words.get(0);
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text, true);
         Object program = command.equals("check-journal") ? new CheckJournalCommand() : new CheckReceiptCommand();

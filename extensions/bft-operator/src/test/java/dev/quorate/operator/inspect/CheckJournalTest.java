@@ -88,6 +88,7 @@ class CheckJournalTest {
                 .setOut(out)
                 .setErr(out)
                 .execute(
+                        "--no-strict",
                         trusted.toString(),
                         Files.writeString(dir.resolve("export"), content).toString());
         assertThat(ended).as("%s", text).isEqualTo(exitCode);
@@ -339,6 +340,7 @@ class CheckJournalTest {
                         OperatorCommand.class,
                         List.of("-Xmx128m"),
                         "check-journal",
+                        "--no-strict",
                         trusted.toString(),
                         file.toString())
                 .redirectErrorStream(true)

@@ -366,8 +366,8 @@ class ForgedEvidenceTest {
                 .at(cluster.epochs.get(epoch + 1).epoch().begin().value());
         Forger.Claim beyond = last.at(last.position() + 1);
         auditor.expect(2, "would not suffice", JOURNAL, today.path(), falseExport(last), STRICT);
-        auditor.expect(0, "would not suffice", RECEIPT, old, falseReceipt(last), history());
-        auditor.expect(0, "would not suffice", JOURNAL, old, falseExport(last), history());
+        auditor.expect(0, "would not suffice", RECEIPT, old, falseReceipt(last), history(), "--no-strict");
+        auditor.expect(0, "would not suffice", JOURNAL, old, falseExport(last), history(), "--no-strict");
         auditor.expect(2, "had ended by", RECEIPT, old, falseReceipt(beyond), history());
         auditor.expect(2, "had ended by", JOURNAL, old, falseExport(beyond), history());
     }
@@ -390,7 +390,7 @@ class ForgedEvidenceTest {
         StoredEntry gold = Forger.gilded(entries.get(0));
         List<ExportLine.Entry> before = Forger.chain(List.of(gold));
         Path unsigned = forger.file("unsigned-before-gap", join(forger.run(before, later), rest));
-        auditor.expect(3, "unsigned", JOURNAL, today.configFile(), unsigned);
+        auditor.expect(3, "unsigned", JOURNAL, today.configFile(), unsigned, "--no-strict");
         refuse(JOURNAL, unsigned);
         confirm(2, forger.file("first", receipts.get(0).encode()), unsigned);
         for (int epoch = 0; epoch <= cluster.epoch(); epoch++) {

@@ -94,7 +94,7 @@ final class Operator {
     void backUp() throws InterruptedException {
         Path file = cluster.home(backups.size() + ".backup");
         run("backup", admin, file);
-        run("verify-backup", file, "--cluster", admin, "--strict");
+        run("verify-backup", file, "--cluster", admin);
         backups.add(file);
     }
 
