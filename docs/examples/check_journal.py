@@ -342,7 +342,7 @@ def check(options):
                 reason = cause if isinstance(cause, receipts.Refusal) else "it was edited or reformatted, or is not a line of a chained export"
                 raise ValueError(f"line {count}: {reason}") from cause
     code, verdict = export.finish()
-    warnings = [re.sub("Ask for a new receipt.*", "Ask for a new export", each).replace("the receipt", "a head") for each in export.warnings]
+    warnings = [re.sub("Ask for a new receipt.*", "Ask for a new proof or export", each).replace("the receipt", "a head") for each in export.warnings]
     receipts.require_certain(warnings, options.strict)
     require(options.until < math.inf or not options.strict, "the file may lack its last runs. "
             f"Name the end of the period with --until, at the latest {time_text(export.head.time)}, or pass --no-strict")

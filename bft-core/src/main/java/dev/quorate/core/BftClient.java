@@ -94,34 +94,6 @@ public interface BftClient extends AutoCloseable {
     }
 
     /**
-     * Requests a proof of entries in a {@link MapService}'s map, which anybody who has the cluster's configuration can check. Its
-     * checkpoint covers all earlier calls of {@link #invoke} on this client, and every operation of any client that had
-     * completed.
-     *
-     * <p>The proof has been verified with {@link #cluster()}. It also includes the handovers that the replicas still have, for
-     * verifiers with an earlier configuration. This client cannot verify those: if they matter, use
-     * {@link #prove(ProofQuery, ClusterConfig)}.
-     *
-     * <p>The future fails like that of {@link #invoke}. {@link InvocationException.Reason#REFUSED} means that the service does
-     * not {@linkplain MapService#mayProve allow} the proof, or has an empty map or none.
-     * {@link InvocationException.Reason#OVERLOADED} means that {@code requestsPerSession} proofs are already in flight.
-     */
-    default CompletableFuture<StateProof> prove(ProofQuery query) {
-        throw new UnsupportedOperationException("this runtime cannot get proofs");
-    }
-
-    /**
-     * Requests a proof like {@link #prove(ProofQuery)}, for a verifier whose configuration is known. The proof is also verified
-     * against that configuration, and includes no older handovers. The request is refused if the replicas no longer have the
-     * necessary handovers.
-     *
-     * @throws IllegalArgumentException if {@code checker} is the configuration of another cluster
-     */
-    default CompletableFuture<StateProof> prove(ProofQuery query, ClusterConfig checker) {
-        throw new UnsupportedOperationException("this runtime cannot get proofs");
-    }
-
-    /**
      * Returns a position from which to {@linkplain #watch(KeyRange, SequenceNumber, Duration) watch} a range. The result has no
      * changes. Every operation that is invoked after the future completes comes after its position. So call this, then read the
      * range, then watch: no change is missed, though the first changes may be ones that the read has already seen.

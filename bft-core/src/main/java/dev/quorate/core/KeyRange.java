@@ -12,7 +12,14 @@ import java.util.Optional;
  */
 public record KeyRange(Bytes from, Optional<Bytes> to) {
 
-    /** @throws IllegalArgumentException if a bound is longer than {@link ProofQuery#MAX_BOUND_BYTES}, or the range is empty */
+    /**
+     * The maximum length of {@code from} and {@code to}, which allows for the successor of the longest key.
+     *
+     * @since 2.0
+     */
+    public static final int MAX_BOUND_BYTES = StateMap.MAX_KEY_BYTES + 1;
+
+    /** @throws IllegalArgumentException if a bound is longer than {@link #MAX_BOUND_BYTES}, or the range is empty */
     public KeyRange {
         requireValid(from, to);
         from = from.compact();
@@ -40,7 +47,7 @@ public record KeyRange(Bytes from, Optional<Bytes> to) {
     }
 
     static void requireValid(Bytes from, Optional<Bytes> to) {
-        if (Math.max(from.length(), to.map(Bytes::length).orElse(0)) > ProofQuery.MAX_BOUND_BYTES) {
+        if (Math.max(from.length(), to.map(Bytes::length).orElse(0)) > MAX_BOUND_BYTES) {
             throw new IllegalArgumentException(
                     "the key is too long: a key has at most " + StateMap.MAX_KEY_BYTES + " bytes");
         }

@@ -17,7 +17,7 @@ import java.util.function.ToDoubleFunction;
 public abstract class MapService implements ReplicatedService {
     @SuppressWarnings("this-escape") // The map calls these methods only later.
     private final ServiceMap map =
-            new ServiceMap(this::freezeFields, this::restoreFields, this::isMapInUse, this::mayProve, this::mayWatch);
+            new ServiceMap(this::freezeFields, this::restoreFields, this::isMapInUse, this::mayWatch);
 
     private Optional<TimerSource> timers = Optional.empty();
 
@@ -42,19 +42,6 @@ public abstract class MapService implements ReplicatedService {
     /** Answers a fast read, as {@link ReplicatedService#read} describes. The map is read-only. By default, reads are ordered. */
     protected ReadResult read(Operation operation, StateMap state) throws Exception {
         return ReplicatedService.super.read(operation);
-    }
-
-    /**
-     * Returns whether a client may get a {@linkplain BftClient#prove proof} of a range. By default, none may: a proof bypasses
-     * {@link #execute}, and so all access rules there. It also reveals up to 4 KiB of entries on each side of the range, and some
-     * keys from all over the map. Throw an {@link OperationRefusedException} to tell the client why not.
-     *
-     * <p>This runs on another thread, concurrently with operations. Use only the arguments and immutable fields.
-     *
-     * @param state the map at the proof's checkpoint, read-only
-     */
-    protected boolean mayProve(ClientId client, ProofQuery query, StateMap state) throws OperationRefusedException {
-        return false;
     }
 
     /**

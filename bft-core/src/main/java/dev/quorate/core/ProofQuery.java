@@ -4,17 +4,13 @@ import dev.quorate.crypto.Bytes;
 import java.util.Optional;
 
 /**
- * A request for a {@link StateProof} of the entries in a key range of a {@link StateMap}. A single key is treated as a range of
- * one. Immutable.
+ * The keys of a {@link StateMap} that a proof is about. A single key is treated as a range of one. Immutable.
  *
  * @param from the first key, inclusive
  * @param to the end, exclusive and after {@code from}; empty for the end of the map
  * @param limit the maximum number of entries; at least 1. A proof also ends after about 256 KiB
  */
 public record ProofQuery(Bytes from, Optional<Bytes> to, int limit) {
-
-    /** The maximum length of {@code from} and {@code to}, which allows for the successor of the longest key. */
-    public static final int MAX_BOUND_BYTES = StateMap.MAX_KEY_BYTES + 1;
 
     /** @throws IllegalArgumentException if a bound is too long, the range is empty, or the limit is below 1 */
     public ProofQuery {

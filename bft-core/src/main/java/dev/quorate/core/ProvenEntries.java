@@ -5,20 +5,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The verified content of a {@link StateProof}. The state at {@code position} had these entries, and no others from the query's
+ * The verified content of a proof. The state at {@code position} had these entries, and no others from the query's
  * first key up to {@link #completeUpTo}. It may have changed since. Immutable.
  *
- * @param epoch the epoch whose replicas vouch for the state
- * @param position the checkpoint: the state after the batch with this sequence number
+ * @param epoch the number of the epoch whose replicas vouch for the state
+ * @param position that of the batch with the read; for a {@link StateProof}, the checkpoint
  * @param query the query that the proof answers. Compare it with yours, because a valid proof may answer a different one
  * @param entries in key order
  * @param rest the query for the remainder of the range, if a limit has truncated the proof
- * @param firstKey the smallest key of the whole map, which every proof shows. A service can mark a state with it, for example one
- *     whose data is not all in the map yet
+ * @param firstKey the smallest key of the whole map, which a {@link StateProof} shows, and with which a service may have marked
+ *     its state. Empty for any other proof
  * @param serviceVersion the version whose format the entries have. Check it before you read them: a migration may have moved keys
  */
 public record ProvenEntries(
-        Epoch epoch,
+        long epoch,
         SequenceNumber position,
         ProofQuery query,
         List<StateMap.Entry> entries,
@@ -28,17 +28,6 @@ public record ProvenEntries(
 
     public ProvenEntries {
         entries = List.copyOf(entries);
-    }
-
-    /** Creates an instance for service version 0. */
-    public ProvenEntries(
-            Epoch epoch,
-            SequenceNumber position,
-            ProofQuery query,
-            List<StateMap.Entry> entries,
-            Optional<ProofQuery> rest,
-            Bytes firstKey) {
-        this(epoch, position, query, entries, rest, firstKey, 0);
     }
 
     /** Returns the exclusive end of the proven range, or empty for the end of the map. */

@@ -9,10 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Evidence of what a range of a {@link StateMap} held at a stable checkpoint. Anybody who has the cluster's configuration can
+ * Evidence of what a range of a {@link StateMap} held at a stable checkpoint, as releases up to 1.0 issued it. Anybody who has the cluster's configuration can
  * check it, without a key or a connection. Immutable.
  *
- * <p>A proof does not show that its entries are still current. It reveals entries near its range, too.
+ * <p>A proof does not show that its entries are still current. It reveals entries near its range, too, so replicas now issue
+ * only {@linkplain BftClient#readWithReceipt receipts}.
  */
 public final class StateProof {
 
@@ -62,14 +63,6 @@ public final class StateProof {
      */
     public ProvenEntries check(ClusterConfig cluster) throws InvalidProofException {
         return ProofChecker.check(content, cluster).entries();
-    }
-
-    /**
-     * Returns the {@linkplain Epoch#code code} of the oldest epoch that the proof claims to be verifiable from. The claim is not
-     * checked.
-     */
-    public long oldestEpoch() {
-        return content.oldestEpoch();
     }
 
     @Override

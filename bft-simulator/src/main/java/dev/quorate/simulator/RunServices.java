@@ -15,7 +15,6 @@ import dev.quorate.simulator.node.service.PaddedResults;
 import dev.quorate.simulator.node.service.PlainWrapper;
 import dev.quorate.simulator.node.service.ServiceOnMap;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Wraps the service of a simulation as the plan of a run says. */
@@ -39,20 +38,11 @@ record RunServices(Supplier<? extends ReplicatedService> services, RunPlan plan)
                 .orElseGet(() -> padded(services.get()));
     }
 
-    /** Makes the service whose map the checkers expect; empty unless clients ask for proofs. */
-    Optional<Supplier<MapService>> proven() {
-        return withWholeMap(MapPlan::proofs);
-    }
-
     /** Makes the service whose map the checkers expect; empty unless clients watch. */
     Optional<Supplier<MapService>> watched() {
-        return withWholeMap(MapPlan::watches);
-    }
-
-    private Optional<Supplier<MapService>> withWholeMap(Predicate<MapPlan> isNeeded) {
         return plan.service()
                 .map()
-                .filter(isNeeded)
+                .filter(MapPlan::watches)
                 .flatMap(MapPlan::shape)
                 .map(shape -> () -> ServiceOnMap.of(shape, services.get(), this::padded, false));
     }

@@ -18,7 +18,6 @@ import dev.quorate.simulator.byzantine.Loot;
 import dev.quorate.simulator.byzantine.LyingOutboxes;
 import dev.quorate.simulator.byzantine.ProposeMuch;
 import dev.quorate.simulator.byzantine.Spells;
-import dev.quorate.simulator.byzantine.StaleProofs;
 import dev.quorate.simulator.byzantine.StaleReads;
 import dev.quorate.simulator.byzantine.Twins;
 import dev.quorate.simulator.byzantine.WatchLies;
@@ -341,9 +340,6 @@ final class SimCluster implements Operator.Machines {
 
             behaviours.add(new StaleReads());
         }
-        if (plan.service().map().filter(MapPlan::proofs).isPresent()) {
-            behaviours.add(new StaleProofs());
-        }
         if (plan.service().map().filter(MapPlan::watches).isPresent()) {
             behaviours.add(new WatchLies(world.seed().stream("lies to watches", id.value())));
         }
@@ -376,7 +372,9 @@ final class SimCluster implements Operator.Machines {
     private void addClient(ClientId id) {
         if (id.value() < plan.clients().size()) {
             SimClient client = new SimClient(world, id, plan.clients().get(id.value()), generator, reads);
-            plan.service().map().filter(MapPlan::proofs).flatMap(MapPlan::shape).ifPresent(client::askForProofs);
+            if (plan.has(Feature.CHECKPOINT_REQUESTS)) {
+                client.askForCheckpoints();
+            }
             plan.service()
                     .map()
                     .filter(MapPlan::watches)

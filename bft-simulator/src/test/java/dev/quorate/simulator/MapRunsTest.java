@@ -3,24 +3,16 @@ package dev.quorate.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.ReplicaId;
-import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateMap;
-import dev.quorate.core.message.RequestId;
-import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.Digest;
 import dev.quorate.simulator.check.Observation;
-import dev.quorate.simulator.check.ProofsChecker;
-import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.fault.RunPlan;
@@ -29,9 +21,7 @@ import dev.quorate.simulator.node.MapDamage;
 import dev.quorate.simulator.situation.Situation;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -150,50 +140,5 @@ final class MapRunsTest {
 
         assertThat(result.replay()).contains("--with map");
         assertThat(simulation.run(seed).digest()).isEqualTo(result.digest());
-    }
-
-    @Test
-    @Tag("long")
-    void proofsAreComparedWithTheServiceAndWithEarlierCalls() {
-        Simulation simulation = Seeds.only(Protocol.PBFT, Feature.MAP, Feature.PROOFS);
-        long seed = seed(
-                simulation,
-                plan -> plan.clients().get(0).operations() > 30
-                        && plan.maxStartNanos() == 0
-                        && plan.conditions().loss() == 0);
-        List<Observation> history = new ArrayList<>();
-        RunPlan plan = simulation
-                .watchedBy(world -> world.observe(history::add))
-                .run(seed)
-                .requireHolds()
-                .plan();
-        Supplier<MapService> right =
-                new RunServices(SimService::new, plan).proven().orElseThrow();
-
-        assertThat(check(right, plan, history)).isEmpty();
-        assertThat(check(Tally::new, plan, history).orElseThrow().explanation()).contains("where the service has");
-        assertThat(check(right, plan, withLateCall(history)).orElseThrow().explanation())
-                .contains("is older than");
-    }
-
-    private static Optional<Violation> check(Supplier<MapService> services, RunPlan plan, List<Observation> history) {
-        ProofsChecker checker = new ProofsChecker(services, plan.limits(), SimService::isRead);
-        history.forEach(checker::observe);
-        return checker.finish();
-    }
-
-    /** The same history after another client's call has completed, at a position that no proof reaches. */
-    private static List<Observation> withLateCall(List<Observation> history) {
-        RequestId request = new RequestId(new ClientId(99), 1, 1);
-        List<Observation> longer = new ArrayList<>(List.of(
-                new Observation.Executed(
-                        0,
-                        new ReplicaId(0),
-                        new SequenceNumber(1_000_000),
-                        List.of(request),
-                        Digest.sha256(new byte[0])),
-                new Observation.Completed(0, request.client(), 1, 1, Result.ok(Bytes.EMPTY), Optional.of(request))));
-        longer.addAll(history);
-        return longer;
     }
 }

@@ -102,7 +102,7 @@ final class UpgradeRunsTest {
     @Tag("long")
     @ParameterizedTest
     @EnumSource
-    void proofsAndWatchesHoldAcrossMigrations(Protocol protocol) {
-        upgrading(protocol).with(Feature.PROOFS, Feature.WATCHES).requireHolds(9);
+    void checkpointRequestsAndWatchesHoldAcrossMigrations(Protocol protocol) {
+        upgrading(protocol).with(Feature.CHECKPOINT_REQUESTS, Feature.WATCHES).requireHolds(9);
     }
 }

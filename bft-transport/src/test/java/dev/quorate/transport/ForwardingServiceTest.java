@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.KeyedCalls;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.PredictingService;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReadResult;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.StateMap;
@@ -57,7 +57,7 @@ class ForwardingServiceTest {
         }
 
         @Override
-        protected boolean mayProve(ClientId client, ProofQuery query, StateMap state) {
+        protected boolean mayWatch(ClientId client, KeyRange range, StateMap state) {
             return true;
         }
 
@@ -73,14 +73,14 @@ class ForwardingServiceTest {
     }
 
     @Test
-    void aWrappedServiceKeepsItsPredictionsItsProofsAndItsStore() {
+    void aWrappedServiceKeepsItsPredictionsItsWatchesAndItsStore() {
         try (TestCluster cluster = TestCluster.of(() -> new ShortCallsOnly(new ShortCallsOnly(new Rates())))
                 .replicas(1)
                 .open()) {
             BftClient client = cluster.client(0);
             client.invoke(KEY).join();
             assertThatThrownBy(client.invoke(new byte[101])::join).hasMessageContaining("too long");
-            assertThat(client.prove(ProofQuery.key(Bytes.wrap(KEY))).join()).isNotNull();
+            assertThat(client.watch(KeyRange.key(Bytes.wrap(KEY))).join()).isNotNull();
 
             cluster.upgrade(Rates::new);
             assertThat(cluster.connect(0).invoke(KEY).join()).isEqualTo(RATE);

@@ -10,8 +10,7 @@ public final class Server {
 
     /** A new instance of the service, for one replica. */
     static ObjectService service() {
-        // Every client may list all seats, so a proof reveals nothing more.
-        return ObjectService.of(Seats.class, SeatPlan::new).provingTo(client -> true);
+        return ObjectService.of(Seats.class, SeatPlan::new);
     }
 
     public static void main(String... args) {

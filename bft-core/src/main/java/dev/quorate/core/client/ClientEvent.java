@@ -2,7 +2,6 @@ package dev.quorate.core.client;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.KeyRange;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.AnswerPart;
@@ -61,13 +60,6 @@ public sealed interface ClientEvent {
      */
     record ReadLocally(long ticket, ClusterConfig.ReplicaInfo replica, Bytes operation, Optional<KeyRange> range)
             implements ClientEvent {}
-
-    /**
-     * The caller wants a proof. It ends like an {@link Invoke}, with the encoded proof as its result.
-     *
-     * @param checker the configuration with which it will be checked; empty for as many earlier ones as possible
-     */
-    record Prove(long ticket, ProofQuery query, Optional<ClusterConfig> checker) implements ClientEvent {}
 
     /**
      * The caller wants the changes in a range. It ends with {@link ClientEffect.Watched}, or fails like an {@link Invoke}.

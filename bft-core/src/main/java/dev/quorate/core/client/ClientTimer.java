@@ -15,8 +15,6 @@ public record ClientTimer(Kind kind, long number) {
         READ,
         /** Time to repeat or give up the local read of that call. */
         LOCAL,
-        /** Time to ask the next replica for the proof of that call. */
-        PROOF,
         /** Time to ask the next replica for the whole result of the request of that number. */
         WHOLE,
         /** Time to review the downloads; number 0. */

@@ -26,7 +26,7 @@ public enum Job {
     CLOSE_SNAPSHOT(Lane.SERVICE),
     /** Imports, releases or scrubs nodes of the map. */
     CHANGE_MAP(Lane.SNAPSHOT),
-    /** Reads nodes for a peer, a backup or a proof. */
+    /** Reads nodes for a peer or a backup. */
     READ_MAP(Lane.MAP_READS),
     /** Checks that the store still exists, and measures its disk usage. */
     INSPECT_STORE(Lane.MAP_READS),

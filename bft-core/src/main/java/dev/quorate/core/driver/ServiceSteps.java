@@ -65,7 +65,7 @@ public class ServiceSteps {
      * @param done receives the resulting events
      */
     public void carryOut(Effect.ForService effect, Consumer<Event> done) {
-        if (effect instanceof Effect.ReadsMap work) {
+        if (effect instanceof Effect.ReadNodes work) {
             mapReads.add(ended -> runOnMap(Job.READ_MAP, work, done, ended));
         } else if (effect instanceof Effect.ForMap work) {
             mapWrites.add(ended -> runOnMap(Job.CHANGE_MAP, work, done, ended));

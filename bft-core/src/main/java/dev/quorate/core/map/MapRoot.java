@@ -4,7 +4,7 @@ import dev.quorate.crypto.Bytes;
 import java.nio.ByteBuffer;
 
 /**
- * What stands for a map that is not empty, in a checkpoint and in a proof. Its encoding is the id, the size (8) and the bytes (8).
+ * What stands for a map that is not empty, in a checkpoint and in a saved proof. Its encoding is the id, the size (8) and the bytes (8).
  *
  * @param size the number of entries
  * @param bytes the length of all keys and values

@@ -9,7 +9,6 @@ import dev.quorate.core.MapChanges.Change;
 import dev.quorate.core.NamedCall;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReadResult;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
@@ -67,12 +66,6 @@ public final class ServiceMap {
         void check(StateMap state) throws IOException;
     }
 
-    /** Decides who gets proofs. */
-    @FunctionalInterface
-    public interface ProofPolicy {
-        boolean mayProve(ClientId client, ProofQuery query, StateMap state) throws OperationRefusedException;
-    }
-
     /** Decides who may watch. */
     @FunctionalInterface
     public interface WatchPolicy {
@@ -86,7 +79,6 @@ public final class ServiceMap {
         Optional<String> firstChangedIn(Runnable rehearsal);
     }
 
-    private final ProofPolicy proofPolicy;
     private final WatchPolicy watchPolicy;
     private final ChangeHistory history = new ChangeHistory();
     private final BudgetWarnings warnings = new BudgetWarnings();
@@ -120,15 +112,9 @@ public final class ServiceMap {
     /** That of the last batch. */
     private SequenceNumber position = SequenceNumber.ZERO;
 
-    public ServiceMap(
-            FieldFreezer freezer,
-            FieldRestorer restorer,
-            BooleanSupplier isInUse,
-            ProofPolicy proofPolicy,
-            WatchPolicy watchPolicy) {
+    public ServiceMap(FieldFreezer freezer, FieldRestorer restorer, BooleanSupplier isInUse, WatchPolicy watchPolicy) {
         this.watchPolicy = watchPolicy;
         this.isInUse = isInUse;
-        this.proofPolicy = proofPolicy;
         this.freezer = freezer;
         this.restorer = restorer;
     }
@@ -305,11 +291,6 @@ public final class ServiceMap {
         Budget budget = running;
         Optional.ofNullable(migrating).ifPresent(pin -> pin.lend(tree));
         return Transaction.reading(tree, budget != null && budget.isOfThisThread() ? budget : Budget.unlimited());
-    }
-
-    /** Asks the service whether a client may get a proof from the map of a checkpoint. On any thread. */
-    public boolean mayProve(ClientId client, ProofQuery query, Tree checkpoint) throws OperationRefusedException {
-        return proofPolicy.mayProve(client, query, Transaction.reading(checkpoint, Budget.unlimited()));
     }
 
     /**

@@ -1,31 +1,16 @@
 package dev.quorate.core.message;
 
 import dev.quorate.core.ClientId;
-import dev.quorate.core.ProofQuery;
-import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.StateProof;
-import dev.quorate.crypto.Bytes;
-import java.util.Optional;
 
 /**
- * FETCH-PROOF: a client asks one replica for a {@link StateProof} at its stable checkpoint.
+ * FETCH-PROOF: a client asks one replica for the proof of the replicas' keys, which its receipts carry.
  *
- * @param id the id of the client's request for a checkpoint
- * @param notBefore the oldest acceptable checkpoint: the result of that request
- * @param sinceEpoch the number of the oldest configuration whose HANDOVERs are wanted
+ * @param id a {@linkplain RequestId#isQuestion question}. With any other, a client of release 1.0 asks for entries, and is refused
  */
-public record FetchProof(RequestId id, ProofQuery query, SequenceNumber notBefore, long sinceEpoch)
-        implements ClientMessage {
-    /**
-     * Requests the key changes that accompany receipts, instead of a proof. It uses a request number that no checkpoint
-     * request can have.
-     */
+public record FetchProof(RequestId id) implements ClientMessage {
+    /** Requests the key changes that accompany receipts. */
     public static FetchProof ofKeyChanges(ClientId client, long session) {
-        return new FetchProof(
-                new RequestId(client, session, RequestId.QUESTION),
-                new ProofQuery(Bytes.EMPTY, Optional.empty(), 1),
-                SequenceNumber.ZERO,
-                0);
+        return new FetchProof(new RequestId(client, session, RequestId.QUESTION));
     }
 
     @Override

@@ -2,13 +2,13 @@ package dev.quorate.core.message;
 
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
-import dev.quorate.core.StateProof;
+import dev.quorate.core.MessageSizes;
 import dev.quorate.crypto.Digest;
 
 /**
  * Names a large answer that travels in {@linkplain AnswerPart parts}.
  *
- * @param call the request, read, proof or watch that it answers
+ * @param call the request, read or watch that it answers
  * @param digest differs between frames, so that parts of different answers are never combined
  * @param bytes the length of its frame
  */
@@ -22,9 +22,9 @@ public record HeldAnswer(MessageType type, RequestId call, Digest digest, int by
         }
     }
 
-    /** The length of the longest answer. The answer to a watch is smaller than the largest proof. */
+    /** The length of the longest answer. */
     public static int maxBytes(Limits limits) {
-        return Math.max(limits.get(Limit.MAX_RESULT_BYTES), StateProof.MAX_BYTES) + OVERHEAD_BYTES;
+        return Math.max(limits.get(Limit.MAX_RESULT_BYTES), MessageSizes.MAX_QUERY_ANSWER_BYTES) + OVERHEAD_BYTES;
     }
 
     void requireRange(int offset, int length) {

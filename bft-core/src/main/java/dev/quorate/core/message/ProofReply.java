@@ -5,8 +5,7 @@ import dev.quorate.core.ReplicaId;
 /**
  * PROOF-REPLY: the answer to a {@link FetchProof}.
  *
- * @param result the encoded proof, which is not verified yet; or a refusal with its reason. Any other outcome means that this
- *     replica cannot make the proof now
+ * @param result the replica's key changes, which are not verified yet; or a refusal with its reason
  */
 public record ProofReply(ReplicaId replica, RequestId fetch, Result result) implements ReplicaMessage {
 

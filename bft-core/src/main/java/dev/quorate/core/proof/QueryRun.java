@@ -10,15 +10,14 @@ import dev.quorate.core.map.Node;
 import dev.quorate.core.map.NodeId;
 import dev.quorate.core.map.NodeSource;
 import dev.quorate.core.map.Tree;
-import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * One run of a query on a map, with the nodes that it has visited. The maker and the checker of a proof both do this, so the rule
- * that ends a range is part of the format: a replica cannot end it earlier.
+ * One run of a query on a map, with the nodes that it has visited. The maker of a proof did the same, so the rule
+ * that ends a range is part of the format: a replica could not end it earlier.
  */
 final class QueryRun {
 
@@ -56,15 +55,10 @@ final class QueryRun {
         return node;
     }
 
-    /** The nodes in the order of the visits, the root first. */
-    List<Bytes> nodes() {
-        return visited.stream().map(Node::content).toList();
-    }
-
     /** What the run has found, in a state that the replicas of {@code config} vouch for. */
     ProvenEntries proven(ClusterConfig config, SequenceNumber position, ProofQuery query) {
         return new ProvenEntries(
-                config.epoch(),
+                config.epoch().number(),
                 position,
                 query,
                 entries,

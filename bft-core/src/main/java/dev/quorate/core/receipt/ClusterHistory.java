@@ -203,7 +203,7 @@ public final class ClusterHistory {
     }
 
     /**
-     * Verifies the receipt of a read that vouches for the whole state up to its position, such as a page of the journal.
+     * Verifies the receipt of a read that vouches for the whole state up to its position, such as a proof or a page of the journal.
      *
      * @throws InvalidProofException as {@link Receipt#check(ClusterHistory)} does, and if a decision has withdrawn an earlier call
      */
@@ -216,10 +216,7 @@ public final class ClusterHistory {
         ProofChecker.Checked checked = ProofChecker.check(ProofContent.decode(proof.encode()), known.trusted());
         ProvenEntries entries = checked.entries();
         judgeState(
-                Kind.PROOF,
-                entries.epoch().number(),
-                entries.position(),
-                checked.keys().get());
+                Kind.PROOF, entries.epoch(), entries.position(), checked.keys().get());
         return entries;
     }
 

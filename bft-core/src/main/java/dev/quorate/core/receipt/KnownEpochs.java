@@ -40,7 +40,7 @@ record KnownEpochs(
     /** The kinds of signed evidence, and what to do about a doubtful one. */
     enum Kind {
         RECEIPT("Ask for a new receipt, or confirm a journalled call with 'check-receipt --journal EXPORT'"),
-        READ("Ask for a new export"),
+        READ("Ask for a new proof or export"),
         PROOF("Ask for a new proof"),
         BACKUP("Compare its SHA-256 with your records, or take a new backup");
 

@@ -6,12 +6,10 @@ import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.MapChanges;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
-import dev.quorate.core.StateProof;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -67,16 +65,6 @@ public abstract class ClientView implements BftClient {
     @Override
     public CompletableFuture<MapChanges> watch(KeyRange range, SequenceNumber after, Duration wait) {
         return client.watch(range, after, wait);
-    }
-
-    @Override
-    public CompletableFuture<StateProof> prove(ProofQuery query) {
-        return client.prove(query);
-    }
-
-    @Override
-    public CompletableFuture<StateProof> prove(ProofQuery query, ClusterConfig checker) {
-        return client.prove(query, checker);
     }
 
     @Override

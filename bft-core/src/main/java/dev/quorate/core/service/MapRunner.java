@@ -5,7 +5,6 @@ import dev.quorate.core.map.MapDamagedException;
 import dev.quorate.core.map.MapStore;
 import dev.quorate.core.map.ServiceMap;
 import dev.quorate.core.message.NodeRequest;
-import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.crypto.Bytes;
@@ -26,9 +25,6 @@ public final class MapRunner {
         try {
             if (effect instanceof Effect.ReadNodes read) {
                 return Optional.of(read(read.request()));
-            } else if (effect instanceof Effect.MakeProof proof) {
-                Result result = map.map(own -> ProofMaker.make(own, proof)).orElse(ProofMaker.CANNOT);
-                return Optional.of(new Event.ProofMade(proof.fetch(), result));
             } else if (effect instanceof Effect.ImportNodes step) {
                 return Optional.of(importNodes(step));
             } else if (effect instanceof Effect.ReleaseMaps release) {

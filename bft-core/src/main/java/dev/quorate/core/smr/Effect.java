@@ -17,7 +17,6 @@ import dev.quorate.core.message.NodeRequest;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Watch;
-import dev.quorate.core.proof.ProofDraft;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.wire.Verified;
@@ -38,12 +37,9 @@ public sealed interface Effect {
 
     /**
      * Work for the store of the service's map. It does not wait for the service, nor the service for it. A driver carries out these
-     * effects one by one, in order.
+     * effects one by one, in order. {@link ReadNodes} has an order of its own, because it must not delay the others.
      */
     sealed interface ForMap extends ForService {}
-
-    /** Work that only reads the map's store, for somebody else. It has an order of its own, and must not delay other work. */
-    sealed interface ReadsMap extends ForMap {}
 
     /** Send to one other replica. May get lost, like anything sent. */
     record Send(ReplicaId to, Verified<? extends Message> message) implements Effect {}
@@ -186,7 +182,7 @@ public sealed interface Effect {
     }
 
     /** Read the nodes that a peer or a backup asks for, and report them with {@link Event.NodesRead}. */
-    record ReadNodes(NodeRequest request) implements ReadsMap {}
+    record ReadNodes(NodeRequest request) implements ForMap {}
 
     /**
      * Store the fetched nodes of a checkpoint's map, and report the next missing ones with {@link Event.NodesImported}.
@@ -217,9 +213,6 @@ public sealed interface Effect {
 
     /** Check a portion of the map against its digests, and report {@link Event.Scrubbed} or {@link Event.StateDamaged}. */
     record Scrub() implements ForMap {}
-
-    /** Ask the service whether the client may have this proof, read its nodes, and report {@link Event.ProofMade}. */
-    record MakeProof(RequestId fetch, ProofDraft draft) implements ReadsMap {}
 
     /** Start or restart a timer. */
     record StartTimer(TimerId timer, Duration delay) implements Effect {}

@@ -43,7 +43,7 @@ public sealed interface Event {
      * @param first whether it never ran before, so that there is nothing to remember
      * @param metadata the named entries of the store
      * @param carryover what the replica had learned in the epoch before, if it has been running since
-     * @param handovers for proofs: the frames of the HANDOVERs that ended earlier epochs, by the number of their configuration
+     * @param handovers for receipts and backups: the frames of the HANDOVERs that ended earlier epochs, by the number of their configuration
      * @param beforeHandovers for receipts: the first of those configurations, in YAML, if the replica has kept it
      */
     record Recovered(
@@ -272,9 +272,6 @@ public sealed interface Event {
             answers = List.copyOf(answers);
         }
     }
-
-    /** The answer to {@link Effect.MakeProof}: see {@link dev.quorate.core.message.ProofReply}. */
-    record ProofMade(RequestId fetch, Result result) implements Event {}
 
     /** What the service predicted for {@link Effect.Predict}. */
     record Predicted(SequenceNumber sequenceNumber, View view, Bytes prediction) implements Event {}

@@ -18,7 +18,7 @@ public record Work(Kind kind, Object id) {
         REPLY,
         TIMER,
         REJOIN,
-        /** For a proof, a backup, or the epoch's end. */
+        /** For a backup, or the epoch's end. */
         CHECKPOINT,
         /** A proposal that is not committed here. */
         PROPOSAL,

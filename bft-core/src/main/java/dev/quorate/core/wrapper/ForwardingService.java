@@ -10,9 +10,9 @@ import java.util.Optional;
 
 /**
  * A wrapper without replicated state of its own. It forwards every call that a subclass does not override. The replica stores the
- * wrapped service as if there were no wrapper, so a {@link MapService} keeps its map on disk, its proofs and its watches.
+ * wrapped service as if there were no wrapper, so a {@link MapService} keeps its map on disk, and its watches.
  *
- * <p>A wrapper that checks calls overrides both {@link #execute} and {@link #read}. Timers, proofs and watches bypass it. An exception that it throws
+ * <p>A wrapper that checks calls overrides both {@link #execute} and {@link #read}. Timers and watches bypass it. An exception that it throws
  * after the wrapped service has returned does not undo that service's writes.
  */
 public abstract class ForwardingService extends ServiceWrapper {

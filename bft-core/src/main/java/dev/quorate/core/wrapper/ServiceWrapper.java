@@ -18,8 +18,7 @@ import java.util.Optional;
  * A wrapper with replicated state of its own. Implement {@link #snapshot} and {@link #restore} for both states. All other calls
  * are forwarded, including those of methods that later releases add. A wrapped {@link PredictingService} still predicts.
  *
- * <p>The map of a wrapped {@link MapService} becomes part of the snapshot, so it stays on the heap and supports neither proofs
- * nor watches. A {@link ForwardingService} avoids that.
+ * <p>The map of a wrapped {@link MapService} becomes part of the snapshot, so it stays on the heap and supports no watches. A {@link ForwardingService} avoids that.
  */
 public abstract class ServiceWrapper implements ReplicatedService {
     private final ReplicatedService wrapped;

@@ -27,11 +27,7 @@ class ChangeHistoryTest {
 
     private ServiceMap.WatchPolicy policy = (client, range, state) -> true;
     private final ServiceMap map = new ServiceMap(
-            () -> out -> {},
-            in -> {},
-            () -> false,
-            (client, query, state) -> false,
-            (client, range, state) -> policy.mayWatch(client, range, state));
+            () -> out -> {}, in -> {}, () -> false, (client, range, state) -> policy.mayWatch(client, range, state));
 
     @Test
     void aBatchReportsTheLastValueOfEachKeyInTheOrderOfTheKeys() throws Exception {

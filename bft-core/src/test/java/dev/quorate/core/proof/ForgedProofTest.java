@@ -65,11 +65,13 @@ class ForgedProofTest {
     }
 
     private static Bytes with(ProofContent proof, ProofQuery query, List<Bytes> nodes) {
-        return new ProofContent(query, proof.handovers(), proof.stable(), proof.top(), proof.map(), nodes).encode();
+        return Prover.encode(
+                new ProofContent(query, proof.handovers(), proof.stable(), proof.top(), proof.map(), nodes));
     }
 
     private static Bytes with(ProofContent proof, List<Bytes> handovers, Bytes stable) {
-        return new ProofContent(proof.query(), handovers, stable, proof.top(), proof.map(), proof.nodes()).encode();
+        return Prover.encode(
+                new ProofContent(proof.query(), handovers, stable, proof.top(), proof.map(), proof.nodes()));
     }
 
     // --- damage

@@ -11,8 +11,10 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.StateProof;
 import dev.quorate.core.View;
 import dev.quorate.core.map.MapRoot;
+import dev.quorate.core.map.Node;
 import dev.quorate.core.map.SealedMap;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Handover;
@@ -25,6 +27,7 @@ import dev.quorate.core.smr.state.Manifest;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.usig.UniqueIdentifier;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -187,15 +190,34 @@ public final class Prover {
     }
 
     Bytes prove(ProofQuery query, StableCertificate certificate) {
-        return new ProofDraft(query, handovers, stable(certificate), TOP, map.root())
-                .complete(map)
-                .orElseThrow();
+        List<Bytes> nodes = new ArrayList<>();
+        var unused = new QueryRun(query, map.root(), id -> {
+            Node node = map.load(id);
+            nodes.add(node.content());
+            return node;
+        });
+        return encode(new ProofContent(query, handovers, stable(certificate), TOP, map.root(), nodes));
+    }
+
+    /** Encodes a proof as release 1.0 did. */
+    static Bytes encode(ProofContent proof) {
+        ByteBuffer out = ByteBuffer.allocate(StateProof.MAX_BYTES);
+        Fields.put(out, proof.query().from());
+        Fields.put(out, proof.query().to().orElse(Bytes.EMPTY));
+        out.putInt(proof.query().limit()).putInt(proof.handovers().size());
+        proof.handovers().forEach(handover -> Fields.put(out, handover));
+        Fields.put(out, proof.stable());
+        out.put(proof.top().toArray()).put(proof.map().encode().unsafeBuffer());
+        out.putInt(proof.nodes().size());
+        proof.nodes().forEach(node -> Fields.put(out, node));
+        return ProofContent.CONTAINER.write(
+                ProofContent.CONTAINER.length(out.position()), content -> content.put(out.flip()));
     }
 
     /** A proof that a quorum has signed a map with this node as its root. */
     Bytes proveNode(ProofQuery query, Bytes node) {
         MapRoot root = SealedMap.rootOf(node);
         Bytes stable = stable(certificate(root, Optional.empty(), quorum()));
-        return new ProofContent(query, handovers, stable, TOP, root, List.of(node)).encode();
+        return encode(new ProofContent(query, handovers, stable, TOP, root, List.of(node)));
     }
 }

@@ -7,12 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigAndKeys;
-import dev.quorate.core.Epoch;
 import dev.quorate.core.InvalidProofException;
-import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.Protocol;
@@ -63,7 +60,7 @@ class StateProofTest {
 
         assertThat(proven.get(KEY.from())).contains(text("value of 123"));
         assertThat(proven.position()).isEqualTo(prover.at());
-        assertThat(proven.epoch()).isEqualTo(Epoch.FIRST);
+        assertThat(proven.epoch()).isZero();
         assertThat(proven.query()).isEqualTo(KEY);
         assertThat(proven.rest()).isEmpty();
         assertThat(proven.firstKey()).isEqualTo(text("key-000"));
@@ -176,9 +173,9 @@ class StateProofTest {
         StateProof proof = StateProof.decode(prover.prove(KEY));
 
         for (ClusterConfig config : configs) {
-            assertThat(proof.check(config).epoch()).isEqualTo(prover.config().epoch());
+            assertThat(proof.check(config).epoch())
+                    .isEqualTo(prover.config().epoch().number());
         }
-        assertThat(proof.oldestEpoch()).isZero();
     }
 
     @ParameterizedTest
@@ -191,7 +188,7 @@ class StateProofTest {
                 prover.certificate(real.map(), Optional.of(Digest.sha256(text("next"))), prover.quorum());
         Bytes stable =
                 cluster.replicaSealer(0).seal(new Stable(new ReplicaId(0), end)).frame();
-        Bytes relabeled = new ProofContent(KEY, List.of(), stable, real.top(), real.map(), real.nodes()).encode();
+        Bytes relabeled = Prover.encode(new ProofContent(KEY, List.of(), stable, real.top(), real.map(), real.nodes()));
 
         assertThatThrownBy(() -> check(relabeled, cluster.config())).hasMessageContaining("the end of epoch 0");
         assertThat(check(prover.prove(KEY), cluster.config()).serviceVersion()).isZero();
@@ -223,26 +220,6 @@ class StateProofTest {
                 .hasMessageContaining("the proof is of epoch 0, but the configuration is of the later epoch 1");
     }
 
-    @Test
-    void theOldestHandoversGiveWayToTheLimit() throws Exception {
-        Prover prover = prover(Protocol.PBFT);
-        List<ClusterConfig> configs = new ArrayList<>();
-        for (int depth = 1; depth <= 7; depth++) {
-            configs.add(prover.config());
-            ClusterConfig next = ClusterChange.of(prover.config())
-                    .limit(Limit.PIPELINE_DEPTH, depth)
-                    .next();
-            prover.endWith(text(next.toYaml() + ("#" + "x".repeat(998) + "\n").repeat(350)));
-        }
-
-        StateProof proof = StateProof.decode(prover.prove(KEY));
-
-        assertThat(proof.oldestEpoch()).isEqualTo(2);
-        assertThat(proof.check(configs.get(2)).epoch().number()).isEqualTo(7);
-        assertThat(assertThrows(InvalidProofException.class, () -> proof.check(configs.get(1))))
-                .hasMessageContaining("has no handovers that lead there from epoch 1");
-    }
-
     /** Never write these files again: users keep proofs. */
     @ParameterizedTest
     @ValueSource(strings = {"pbft", "minbft"})
@@ -253,8 +230,21 @@ class StateProofTest {
                 .check(ClusterConfig.load(samples.resolve(protocol + ".yaml")));
 
         assertThat(proven.entries()).containsExactly(new StateMap.Entry(text("key-123"), text("value of 123")));
-        assertThat(proven.epoch()).hasToString("epoch 1.1");
+        assertThat(proven.epoch()).isEqualTo(1);
         assertThat(proven.position().value()).isEqualTo(192);
+    }
+
+    @Test
+    void needsEveryHandoverSinceTheCheckersConfiguration() throws Exception {
+        Prover prover = prover(Protocol.PBFT);
+        ClusterConfig founding = prover.config();
+        ProofContent real = ProofContent.decode(prover.retune().prove(KEY));
+
+        Bytes bare =
+                Prover.encode(new ProofContent(KEY, List.of(), real.stable(), real.top(), real.map(), real.nodes()));
+
+        assertThat(assertThrows(InvalidProofException.class, () -> check(bare, founding)))
+                .hasMessageContaining("has no handovers that lead there from epoch 0");
     }
 
     @Test

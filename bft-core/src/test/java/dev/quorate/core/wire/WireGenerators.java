@@ -4,7 +4,6 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.MapStatistics;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
@@ -164,19 +163,9 @@ final class WireGenerators {
             case READ_REPLY ->
                 Combinators.combine(replicas(), requestIds(), sequenceNumbers(), answers())
                         .as(ReadReply::new);
-            case FETCH_PROOF ->
-                Combinators.combine(
-                                requestIds(),
-                                queries(),
-                                sequenceNumbers(),
-                                Arbitraries.longs().between(0, Integer.MAX_VALUE))
-                        .as(FetchProof::new);
+            case FETCH_PROOF -> requestIds().map(FetchProof::new);
             case WATCH ->
-                Combinators.combine(
-                                requestIds(),
-                                Arbitraries.of(Watch.Kind.class),
-                                queries().map(query -> new KeyRange(query.from(), query.to())),
-                                sequenceNumbers())
+                Combinators.combine(requestIds(), Arbitraries.of(Watch.Kind.class), ranges(), sequenceNumbers())
                         .as(Watch::new);
             case WATCH_REPLY ->
                 Combinators.combine(replicas(), requestIds(), watchAnswers()).as(WatchReply::new);
@@ -238,11 +227,10 @@ final class WireGenerators {
                 .as(Request::new);
     }
 
-    private static Arbitrary<ProofQuery> queries() {
-        Arbitrary<Bytes> bounds = bytes(ProofQuery.MAX_BOUND_BYTES);
-        return Combinators.combine(bounds, bounds, Arbitraries.integers().greaterOrEqual(1))
-                .as((from, to, limit) ->
-                        new ProofQuery(from, Optional.of(to).filter(end -> end.compareTo(from) > 0), limit));
+    private static Arbitrary<KeyRange> ranges() {
+        Arbitrary<Bytes> bounds = bytes(KeyRange.MAX_BOUND_BYTES);
+        return Combinators.combine(bounds, bounds)
+                .as((from, to) -> new KeyRange(from, Optional.of(to).filter(end -> end.compareTo(from) > 0)));
     }
 
     private static Arbitrary<Reply> replies() {

@@ -6,9 +6,8 @@ import dev.quorate.core.Identity;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.MapChanges;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.StateProof;
+import dev.quorate.core.receipt.Receipt;
 import dev.quorate.core.runtime.Blocking;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KvResult.Applied;
@@ -23,11 +22,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 
 /**
  * A typed client for the key-value store, built on {@link BftClient}. Thread-safe.
@@ -89,48 +86,22 @@ public final class KvClient implements AutoCloseable {
                 .thenApply(answer -> read(answer, Page.class));
     }
 
-    /**
-     * Returns a proof of a key's value or absence, to be read with {@link ProvenRange#check}. See
-     * {@link BftClient#prove(ProofQuery)}.
-     */
-    public CompletableFuture<StateProof> proveGet(Bytes key) {
-        return prove(ProvenRange.queryOfKey(key), Optional.empty());
+    /** Returns a receipt for a {@link #get}, which proves a key's value or absence. Read it with {@link ProvenRange#check}. */
+    public CompletableFuture<Receipt> proveGet(Bytes key) {
+        return prove(new KvOperation.Get(key), Value.class);
     }
 
-    /** Returns a proof of the entries of a {@link #scan}. The proof may end before {@code limit}. */
-    public CompletableFuture<StateProof> proveScan(Bytes from, Optional<Bytes> to, int limit) {
-        return prove(ProvenRange.queryOfRange(from, to, limit), Optional.empty());
+    /** Returns a receipt for a {@link #scan}, which proves its entries. They may end before {@code limit}. */
+    public CompletableFuture<Receipt> proveScan(Bytes from, Optional<Bytes> to, int limit) {
+        KeyRange range = new KeyRange(from, to);
+        return prove(new KvOperation.Scan(range.from(), range.to(), limit), Page.class);
     }
 
-    /**
-     * Returns a proof for a query from {@link KvLayout}. Fails with a {@link KvException} if the replicas refuse it.
-     *
-     * @param checker see {@link BftClient#prove(ProofQuery, ClusterConfig)}
-     */
-    public CompletableFuture<StateProof> prove(ProofQuery query, Optional<ClusterConfig> checker) {
-        Supplier<CompletableFuture<StateProof>> attempt =
-                () -> checker.map(config -> client.prove(query, config)).orElseGet(() -> client.prove(query));
-        // The map of a new store is empty, which proves nothing. Any operation puts the first key there.
-        return attempt.get()
-                .exceptionallyCompose(failure -> refusal(failure).isPresent()
-                        ? size().thenCompose(size -> attempt.get())
-                        : CompletableFuture.failedFuture(failure))
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(refusal(failure)
-                        .map(refusal -> explained(refusal, checker.isEmpty()))
-                        .orElse(failure)));
-    }
-
-    private static Optional<Throwable> refusal(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof InvocationException invocation
-                        && invocation.reason() == InvocationException.Reason.REFUSED
-                ? Optional.of(cause)
-                : Optional.empty();
-    }
-
-    private static Throwable explained(Throwable refusal, boolean isOfTheStore) {
-        String hint = isOfTheStore ? ". A store created by an earlier release needs kv migrate first" : "";
-        return new KvException("the replicas refuse the proof: " + refusal.getMessage() + hint, refusal);
+    private CompletableFuture<Receipt> prove(KvOperation operation, Class<? extends KvResult> expected) {
+        return client.readWithReceipt(OperationFormat.encode(operation)).thenApply(receipt -> {
+            read(receipt.result(), expected);
+            return receipt;
+        });
     }
 
     /** Returns a position from which to watch a range of keys: see {@link BftClient#watch(KeyRange)}. */

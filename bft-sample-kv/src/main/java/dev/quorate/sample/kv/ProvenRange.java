@@ -1,14 +1,16 @@
 package dev.quorate.sample.kv;
 
+import dev.quorate.core.CallKey;
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.Epoch;
 import dev.quorate.core.InvalidProofException;
-import dev.quorate.core.ProofQuery;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.ProvenEntries;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateProof;
 import dev.quorate.core.receipt.ClusterHistory;
+import dev.quorate.core.receipt.ExecutedCall;
+import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KvResult.Entry;
 import dev.quorate.sample.kv.layout.KvLayout;
@@ -16,34 +18,65 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a {@link StateProof} shows of a key-value store: at {@code position}, it had these entries from {@code from} up to
+ * What a proof shows of a key-value store: at {@code position}, it had these entries from {@code from} up to
  * {@code to}, and no others. Immutable.
  *
- * @param epoch the epoch whose replicas vouch for it
+ * @param epoch the number of the epoch whose replicas vouch for it
  * @param from inclusive
  * @param to exclusive; empty for the end of the store
  * @param more whether a limit truncated the proof, so that the requested range continues at {@code to}
  */
 public record ProvenRange(
-        Epoch epoch, SequenceNumber position, Bytes from, Optional<Bytes> to, List<Entry> entries, boolean more) {
+        long epoch, SequenceNumber position, Bytes from, Optional<Bytes> to, List<Entry> entries, boolean more) {
 
     public ProvenRange {
         entries = List.copyOf(entries);
     }
 
-    /** Returns the proof query for a key. Throws {@link IllegalArgumentException} if a get would. */
-    public static ProofQuery queryOfKey(Bytes userKey) {
-        return ProofQuery.key(KvLayout.key(new KvOperation.Get(userKey).key()));
-    }
-
-    /** Returns the proof query for a key range. Throws {@link IllegalArgumentException} if a scan would, or if the range is empty. */
-    public static ProofQuery queryOfRange(Bytes from, Optional<Bytes> to, int limit) {
-        KvOperation.Scan scan = new KvOperation.Scan(from, to, limit);
-        return new ProofQuery(KvLayout.key(scan.from()), scan.to().map(KvLayout::key), scan.limit());
+    /**
+     * Verifies the receipt for a get or a scan, and decodes its keys and values.
+     *
+     * @throws InvalidProofException if the receipt is invalid or {@linkplain ClusterHistory doubtful}, or is of another call
+     * @since 2.0
+     */
+    public static ProvenRange check(Receipt receipt, ClusterConfig cluster) throws InvalidProofException {
+        return check(receipt, ClusterHistory.of(cluster));
     }
 
     /**
-     * Verifies a proof as {@link StateProof#check} does, and decodes its keys and values.
+     * Verifies such a receipt against a history, and applies the history's rule for old signatures.
+     *
+     * @since 2.0
+     */
+    public static ProvenRange check(Receipt receipt, ClusterHistory history) throws InvalidProofException {
+        ExecutedCall call = history.checkState(receipt);
+        try {
+            KvOperation read = OperationFormat.decode(call.operation());
+            KvResult result =
+                    call.outcome() == CallKey.Outcome.Kind.RETURNED ? ResultFormat.decode(call.value()) : null;
+            if (read instanceof KvOperation.Get get && result instanceof KvResult.Value found) {
+                List<Entry> entries = found.value().map(value -> new Entry(get.key(), value)).stream()
+                        .toList();
+                return new ProvenRange(call.epoch(), call.position(), get.key(), after(get.key()), entries, false);
+            } else if (read instanceof KvOperation.Scan scan && result instanceof KvResult.Page page) {
+                List<Entry> entries = page.entries();
+                Optional<Bytes> to =
+                        page.more() ? after(entries.get(entries.size() - 1).key()) : scan.to();
+                return new ProvenRange(call.epoch(), call.position(), scan.from(), to, entries, page.more());
+            }
+        } catch (FormatException | IndexOutOfBoundsException e) {
+            // Another service has executed the call.
+        }
+        throw new InvalidProofException(
+                RejectionReason.MALFORMED, "the receipt is not of a successful get or scan: check it as a receipt");
+    }
+
+    private static Optional<Bytes> after(Bytes key) {
+        return KeyRange.key(key).to();
+    }
+
+    /**
+     * Verifies a proof of a release up to 1.0, as {@link StateProof#check} does, and decodes its keys and values.
      *
      * @throws InvalidProofException if the proof is invalid, or is not from a fully migrated store, so that it might omit
      *     existing keys
@@ -82,6 +115,6 @@ public record ProvenRange(
 
     /** Returns whether the range holds no key but {@link #from}, as in the proof of a value or an absence. */
     public boolean isSingleKey() {
-        return ProofQuery.range(from, to).isSingleKey();
+        return to.equals(after(from));
     }
 }

@@ -35,7 +35,7 @@ final class Improvise implements Behaviour {
     /** Only another lie of this replica names a view or a position from here on. Counting on from it could overflow. */
     private static final long HUGE = Long.MAX_VALUE / 2;
 
-    /** What it sends to replicas out of the blue. Proofs, watches, large answers and backups concern only clients. */
+    /** What it sends to replicas out of the blue. Key changes, watches, large answers and backups concern only clients. */
     private static final List<MessageType> TYPES = List.copyOf(EnumSet.complementOf(EnumSet.of(
             MessageType.FETCH_PROOF,
             MessageType.PROOF_REPLY,

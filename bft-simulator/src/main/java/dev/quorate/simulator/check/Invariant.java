@@ -25,7 +25,7 @@ public enum Invariant {
     SURVIVES_INPUT,
     MEMORY,
     WHOLE_MAPS,
-    TRUE_PROOFS,
+    RECENT_CHECKPOINTS,
     TRUE_RECEIPTS,
     TRUE_WATCHES,
     TRUE_LOCAL_READS,

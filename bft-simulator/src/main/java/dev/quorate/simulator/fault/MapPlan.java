@@ -10,16 +10,11 @@ import java.util.Optional;
  *
  * @param shape how the simulator's own service uses the map; empty for a user's {@link dev.quorate.core.MapService}
  * @param inMemory the replicas that run with the durability {@code memory}; they count among the {@code f}
- * @param proofs whether correct clients also ask for proofs
  * @param watches whether correct clients also watch ranges of the map
  * @param isWrapped whether a plain service hides the map from the replicas
  */
 public record MapPlan(
-        Optional<ServiceOnMap.Shape> shape,
-        List<ReplicaId> inMemory,
-        boolean proofs,
-        boolean watches,
-        boolean isWrapped) {
+        Optional<ServiceOnMap.Shape> shape, List<ReplicaId> inMemory, boolean watches, boolean isWrapped) {
     public MapPlan {
         inMemory = List.copyOf(inMemory);
     }

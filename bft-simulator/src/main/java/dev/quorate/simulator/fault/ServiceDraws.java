@@ -29,7 +29,6 @@ final class ServiceDraws {
                         .filter(replica -> replica.nature().forgets() && !draw.mild() && random.chance(0.25))
                         .map(FaultyReplica::id)
                         .toList(),
-                plan.has(Feature.PROOFS),
                 plan.has(Feature.WATCHES),
                 plan.has(Feature.WRAPPED_MAP));
         return new ServicePlan(

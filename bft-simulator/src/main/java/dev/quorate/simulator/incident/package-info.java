@@ -16,7 +16,7 @@
  * voids results, or is damaged.
  *
  * <p>In MinBFT, Byzantine replicas can make one side of a divergence stable. The remedy then starts from that checkpoint, or the
- * run ends if only they hold its state. These runs reconfigure only limits and addresses, and have no proofs, watches, twins or
+ * run ends if only they hold its state. These runs reconfigure only limits and addresses, and have no watches, twins or
  * volatile counters. Backups and new stores are real temporary files, which never suffer a power failure.
  *
  * <p>API level: internal.

@@ -97,7 +97,6 @@ public enum Situation {
     MAP_FETCH_RESUMED("replica restarts with a partly fetched map, and fetches again"),
     MAP_FETCH_RETARGETED("replica turns from a partly fetched map to a newer one"),
     WRONG_NODES_REFUSED("replica is sent nodes that do not match their ids"),
-    PROOF_ACCEPTED("client accepts a proof"),
     MAP_REPAIRED("replica repairs its damaged map"),
     MAP_SALVAGED("replica takes nodes from an engine that it has set aside"),
     MAP_DAMAGED_IN_TRANSFER("replica finds its map damaged during a state transfer"),

@@ -4,7 +4,6 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Message;
@@ -152,8 +151,6 @@ public final class Situations {
         } else if (observation instanceof Observation.Applied applied
                 && applied.effect() instanceof Effect.ImportNodes step) {
             at(applied.replica()).map.imports(step);
-        } else if (observation instanceof Observation.ClientHandled step && acceptsProof(step)) {
-            reached(Situation.PROOF_ACCEPTED);
         } else if (observation instanceof Observation.ClientHandled step
                 && step.event() instanceof ClientEvent.ReplyReceived received
                 && received.reply()
@@ -167,13 +164,6 @@ public final class Situations {
         } else if (observation instanceof Observation.StateKept kept) {
             at(kept.replica()).map.onKept();
         }
-    }
-
-    private static boolean acceptsProof(Observation.ClientHandled step) {
-        return step.event() instanceof ClientEvent.ProofReplyReceived
-                && step.effects().stream()
-                        .anyMatch(effect -> effect instanceof ClientEffect.Complete done
-                                && done.result().outcome() == Result.Outcome.OK);
     }
 
     /** Some messages are a situation by themselves, if a correct replica has sent them. */

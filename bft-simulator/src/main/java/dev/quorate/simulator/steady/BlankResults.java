@@ -1,10 +1,8 @@
 package dev.quorate.simulator.steady;
 
-import dev.quorate.core.ClientId;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReadResult;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
@@ -35,17 +33,12 @@ record BlankResults(int bytes) implements ReplicatedService {
         // It has no state.
     }
 
-    /** A service that has an entry to prove for each operation. */
+    /** A service that writes an entry in each operation. */
     static final class OnMap extends MapService {
         @Override
         protected byte[] execute(Operation operation, StateMap state) {
             state.put(operation.bytes(), operation.bytes());
             return new byte[0];
-        }
-
-        @Override
-        protected boolean mayProve(ClientId client, ProofQuery query, StateMap state) {
-            return true;
         }
     }
 

@@ -1,7 +1,6 @@
 package dev.quorate.simulator.steady;
 
 import dev.quorate.core.ClientId;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.wire.Peer;
@@ -18,7 +17,7 @@ import java.util.function.Consumer;
 
 /** A correct client that calls in a closed loop, and counts how it is served. */
 final class Caller implements SimNetwork.Node {
-    private static final long PAUSE_AROUND_PROOFS_NANOS = Testbed.SECOND;
+    private static final long PAUSE_AROUND_CHECKPOINTS_NANOS = Testbed.SECOND;
 
     /** A call that has just ended. */
     record Call(ClientId client, int bytes, long waitNanos, boolean isOk) {}
@@ -51,7 +50,7 @@ final class Caller implements SimNetwork.Node {
         this.random = world.seed().stream("caller", id.value());
         this.driver = new SessionRun(world, id, session, this::ended);
         this.operation = Bytes.wrap(new byte[workload.requestBytes()]);
-        this.pauseNanos = workload.calls() == Workload.Calls.PROOFS ? PAUSE_AROUND_PROOFS_NANOS : 0;
+        this.pauseNanos = workload.calls() == Workload.Calls.CHECKPOINTS ? PAUSE_AROUND_CHECKPOINTS_NANOS : 0;
     }
 
     /** Begins another loop of calls. A short pause before each call keeps the clients from marching in step. */
@@ -97,8 +96,8 @@ final class Caller implements SimNetwork.Node {
         began.put(ticket, world.now());
         if (workload.calls() == Workload.Calls.FAST_READS) {
             driver.read(ticket, operation);
-        } else if (workload.calls() == Workload.Calls.PROOFS && ticket % 2 == 0) {
-            driver.prove(ticket, ProofQuery.key(operation));
+        } else if (workload.calls() == Workload.Calls.CHECKPOINTS && ticket % 2 == 0) {
+            driver.requestCheckpoint(ticket);
         } else if (asksForReceipts) {
             driver.invoke(ticket, operation, Request.Kind.RECEIPT);
         } else {

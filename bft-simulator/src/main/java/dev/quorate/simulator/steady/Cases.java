@@ -188,11 +188,11 @@ final class Cases {
     /** Two clients with large requests nearly keep slow machines busy. More clients must not get much less done. */
     private static List<Case> load() {
         OnFastLinks two = new OnFastLinks(COLD, NONE);
-        Workload proofs = Workload.of(1, 30).withClients(1, 1).withCalls(Workload.Calls.PROOFS, 16, 8);
+        Workload checkpoints = Workload.of(1, 30).withClients(1, 1).withCalls(Workload.Calls.CHECKPOINTS, 16, 8);
         return List.of(
                 of("overload-8-clients", new OnFastLinks(COLD.withClients(8, 1), NONE), two, Goal.keeps(75)),
                 of("overload-64-clients", new OnFastLinks(COLD.withClients(64, 1), NONE), two, Goal.keeps(75)),
-                of("proofs-slow-usigs", proofs.withMachines(false, 200), Goal.waitsAtMost(1_500), NONE));
+                of("checkpoints-slow-usigs", checkpoints.withMachines(false, 200), Goal.waitsAtMost(1_500), NONE));
     }
 
     /** A case that is compared with the same workload in a healthy cluster. */

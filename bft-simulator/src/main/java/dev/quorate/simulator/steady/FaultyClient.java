@@ -241,7 +241,7 @@ final class FaultyClient implements SimNetwork.Node {
         return new Request(new RequestId(id, inSession, awaited.computeIfAbsent(inSession, first -> 1L)), operation);
     }
 
-    /** Asks for checkpoints, as for proofs. */
+    /** Asks for checkpoints, which needs no right. */
     void askForCheckpoints() {
         testbed.every(
                 50 * Testbed.MILLI,

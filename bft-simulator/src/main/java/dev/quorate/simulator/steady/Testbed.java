@@ -89,7 +89,7 @@ final class Testbed {
                 new Seed(setting.seed()),
                 members(setting, workload),
                 workload,
-                workload.calls() == Workload.Calls.PROOFS
+                workload.calls() == Workload.Calls.CHECKPOINTS
                         ? BlankResults.OnMap::new
                         : () -> new BlankResults(workload.resultBytes()));
     }

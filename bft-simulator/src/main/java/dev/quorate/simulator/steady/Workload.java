@@ -31,8 +31,8 @@ record Workload(
         FAST_READS,
         /** Reads that are ordered, in a cluster that is configured for fast ones. */
         ORDERED_READS,
-        /** A write and a proof in turn, with a pause in which the cluster becomes idle. */
-        PROOFS
+        /** A write and a request for a checkpoint in turn, with a pause in which the cluster becomes idle. */
+        CHECKPOINTS
     }
 
     /** Two clients with one small write each. */

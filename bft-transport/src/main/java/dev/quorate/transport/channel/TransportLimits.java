@@ -1,10 +1,10 @@
 package dev.quorate.transport.channel;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
-import dev.quorate.core.ProofQuery;
-import dev.quorate.core.StateProof;
+import dev.quorate.core.MessageSizes;
 import dev.quorate.core.message.Watch;
 import java.time.Duration;
 
@@ -84,17 +84,17 @@ public record TransportLimits(
         int largest = cluster.maxMessageBytes();
         int ordinary = limits.maxBatchMessageBytes();
         int piece = limits.get(Limit.MAX_FRAME_BYTES);
-        int request =
-                Math.max(limits.get(Limit.MAX_OPERATION_BYTES), 2 * ProofQuery.MAX_BOUND_BYTES) + SMALL_FRAME_BYTES;
-        // A client gets proofs and HANDOVERs, too. The answer to a watch is smaller than the largest proof.
-        int other = Math.max(StateProof.MAX_BYTES, cluster.sizes().handover());
+        int request = Math.max(limits.get(Limit.MAX_OPERATION_BYTES), 2 * KeyRange.MAX_BOUND_BYTES) + SMALL_FRAME_BYTES;
+        // A client gets the answers to watches, and HANDOVERs, too.
+        int other =
+                Math.max(MessageSizes.MAX_QUERY_ANSWER_BYTES, cluster.sizes().handover());
         int reply = Math.max(limits.get(Limit.MAX_RESULT_BYTES), other) + SMALL_FRAME_BYTES;
         // Twice what one session may have outstanding: a request, and its retransmission.
         int frames = 2 * limits.get(Limit.REQUESTS_PER_SESSION);
         // The same for watches, which are repeated or answered all at once.
         int open = Watch.MAX_PER_SESSION + Watch.MAX_POSITION_QUERIES;
         int outgoing = frames + 2 * open;
-        long watches = open * (2L * ProofQuery.MAX_BOUND_BYTES + SMALL_FRAME_BYTES);
+        long watches = open * (2L * KeyRange.MAX_BOUND_BYTES + SMALL_FRAME_BYTES);
         // Fit all outstanding requests of any size: the client holds them anyway, and a dropped one must wait for its
         // retransmission.
         long underWay = (long) limits.get(Limit.REQUESTS_PER_SESSION) * (Integer.BYTES + request);

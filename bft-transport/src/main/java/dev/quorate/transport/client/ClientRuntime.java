@@ -12,12 +12,10 @@ import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.MapChanges;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
-import dev.quorate.core.StateProof;
 import dev.quorate.core.backup.BackupFile;
 import dev.quorate.core.backup.BackupStream;
 import dev.quorate.core.backup.BackupTarget;
@@ -278,40 +276,6 @@ public final class ClientRuntime implements BftClient {
         return calls.start(result, () -> {
             var unused = loop.schedule(() -> result.completeExceptionally(refusal.direct()), 1, TimeUnit.MILLISECONDS);
         });
-    }
-
-    @Override
-    public CompletableFuture<StateProof> prove(ProofQuery query) {
-        return prove(query, Optional.empty());
-    }
-
-    @Override
-    public CompletableFuture<StateProof> prove(ProofQuery query, ClusterConfig checker) {
-        if (!checker.clusterId().equals(cluster().clusterId())) {
-            throw new IllegalArgumentException("the checker's configuration is that of another cluster");
-        }
-        return prove(query, Optional.of(checker));
-    }
-
-    private CompletableFuture<StateProof> prove(ProofQuery query, Optional<ClusterConfig> checker) {
-        Objects.requireNonNull(query, "query");
-        CompletableFuture<byte[]> encoded = new CompletableFuture<>();
-        CompletableFuture<StateProof> proof = new ClientFuture<>(isInCallback);
-        CompletableFuture<byte[]> unused = encoded.whenComplete((bytes, failure) -> complete(proof, bytes, failure));
-        return calls.start(proof, () -> session.prove(query, checker, encoded));
-    }
-
-    /** Passes a failure on as it is, without a {@code CompletionException} around it. */
-    private static void complete(CompletableFuture<StateProof> proof, byte[] encoded, Throwable failure) {
-        try {
-            if (failure == null) {
-                proof.complete(StateProof.decode(Bytes.wrap(encoded)));
-            } else {
-                proof.completeExceptionally(failure);
-            }
-        } catch (InvalidProofException e) {
-            proof.completeExceptionally(new IllegalStateException("a verified proof cannot be decoded", e));
-        }
     }
 
     @Override

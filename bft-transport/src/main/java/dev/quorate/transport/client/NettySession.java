@@ -9,7 +9,6 @@ import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limits;
 import dev.quorate.core.MapChanges;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
@@ -204,10 +203,6 @@ final class NettySession {
             Optional<KeyRange> range,
             CompletableFuture<byte[]> result) {
         startCancellable(result, ticket -> handleNext(new ClientEvent.ReadLocally(ticket, replica, operation, range)));
-    }
-
-    void prove(ProofQuery query, Optional<ClusterConfig> checker, CompletableFuture<byte[]> encoded) {
-        start(encoded, ticket -> handleNext(new ClientEvent.Prove(ticket, query, checker)));
     }
 
     /** Orders the request with which a backup begins. */

@@ -4,30 +4,24 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReadResult;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.map.ServiceMap;
 import dev.quorate.core.map.UncontainedError;
 import java.util.Collection;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Predicate;
 
-/** Decides which client may call a method, and which may read, watch or prove stored entries. */
+/** Decides which client may call a method, and which may read or watch stored entries. */
 final class AccessChecks {
     private final Collection<HostedObject> objects;
     private final CurrentCall current;
     private final Tables tables;
-    private final JournalRecorder recorder;
-    private volatile Predicate<ClientId> provers = client -> false;
 
     /** @param objects a live view of the service's objects */
-    AccessChecks(Collection<HostedObject> objects, CurrentCall current, Tables tables, JournalRecorder recorder) {
+    AccessChecks(Collection<HostedObject> objects, CurrentCall current, Tables tables) {
         this.objects = objects;
         this.current = current;
         this.tables = tables;
-        this.recorder = recorder;
     }
 
     /** Whether the client of an ordered operation may call any method. Each guard has the budget of a call. */
@@ -71,20 +65,6 @@ final class AccessChecks {
         }
     }
 
-    void proveTo(Predicate<ClientId> clients) {
-        provers = Objects.requireNonNull(clients, "clients");
-    }
-
-    /** A collection that does not exist is refused: a proof that it lacks a key would hide a misspelled name. */
-    boolean mayProve(ClientId client, ProofQuery query, StateMap state) throws OperationRefusedException {
-        if (!provers.test(client)) {
-            throw new OperationRefusedException(client + " may not get proofs: see ObjectService.provingTo");
-        }
-        recorder.requireMayProve(client, state);
-        tables.holding(query.from(), query.to());
-        return true;
-    }
-
     boolean mayWatch(ClientId client, KeyRange range, StateMap state) throws OperationRefusedException {
         Table<?, ?> table = tables.holding(range.from(), range.to());
         objects.forEach(HostedObject::distrust);
@@ -104,8 +84,7 @@ final class AccessChecks {
         boolean isShown = showsEntries(operation.client(), read.range(), state);
         if (!isShown && operation.needsReceipt()) {
             // A signed empty page would pass for the absence of the entries.
-            throw new OperationRefusedException(
-                    "The collection is empty, or this client may not read these keys: ask a method for the receipt");
+            throw new OperationRefusedException(PageRead.NOT_CERTIFIED);
         }
         return (isShown ? read.answer(state, operation.rules().limits()) : PageRead.Reply.EMPTY).encode();
     }

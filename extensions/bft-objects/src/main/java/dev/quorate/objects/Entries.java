@@ -4,11 +4,9 @@ import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.KeyRange;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ProvenEntries;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.StateMap;
 import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.core.runtime.Blocking;
 import dev.quorate.crypto.Bytes;
@@ -149,17 +147,14 @@ public final class Entries<K, V> {
 
     private CompletableFuture<Page<K, V>> read(BftClient client, PageRead read) {
         Values<K, V> values = new Values<>(layout);
-        return read.send(client).thenCompose(reply -> {
-            List<Bytes> stored =
-                    reply.entries().stream().map(StateMap.Entry::value).toList();
-            return values.fetch(client, stored)
-                    .thenApply(declarations -> new Page<>(
-                            reply.entries().stream()
-                                    .map(entry ->
-                                            Map.entry(layout.decodeKey(entry.key()), values.decode(entry.value())))
-                                    .toList(),
-                            reply.next()));
-        });
+        return read.send(client)
+                .thenCompose(reply -> values.fetch(client, reply.values())
+                        .thenApply(declarations -> new Page<>(
+                                reply.entries().stream()
+                                        .map(entry ->
+                                                Map.entry(layout.decodeKey(entry.key()), values.decode(entry.value())))
+                                        .toList(),
+                                reply.next())));
     }
 
     private KeyRange range(Span<K> span) {
@@ -167,34 +162,44 @@ public final class Entries<K, V> {
     }
 
     /**
-     * Requests a proof of the entries in a span, if the service {@linkplain ObjectService#provingTo allows it}. The proof
-     * reflects every completed call. The future fails like that of {@link BftClient#prove(ProofQuery)}.
+     * Requests a proof of the entries in a span: a receipt for {@linkplain #read(BftClient, Span, Bytes, int) reading} their first page,
+     * which needs the same limit and permission. It shows no other entry, and reflects every completed call. The future fails like
+     * that of {@link BftClient#invoke}, and with {@code REFUSED} if the whole collection is empty.
      */
     public CompletableFuture<EntryProof> prove(BftClient client, Span<K> span) {
-        return prove(client, Prefix.empty(), span);
+        return prove(client, new PageRead(range(span), Bytes.EMPTY, Integer.MAX_VALUE));
     }
 
-    /** Requests a proof of the entries in a span whose keys have the given prefix. */
+    /**
+     * Requests a proof of the entries in a span whose keys have the given prefix.
+     *
+     * @param span {@link Span#all}, {@link Span#after} the last key of the proof before, or one with both bounds inside the prefix
+     * @throws IllegalArgumentException for any other span, which no {@link WatchRule} can judge
+     */
     public CompletableFuture<EntryProof> prove(BftClient client, Prefix<K> prefix, Span<K> span) {
-        ProofQuery query = ProofQuery.range(layout.start(prefix, span), Optional.of(layout.end(prefix, span)));
-        return client.prove(query).thenCompose(proof -> {
-            try {
-                List<Bytes> values = proof.check(client.cluster()).entries().stream()
-                        .map(StateMap.Entry::value)
-                        .toList();
-                return new Values<>(layout)
-                        .fetch(client, values)
-                        .thenApply(declarations -> new EntryProof(declarations, proof));
-            } catch (InvalidProofException e) {
-                return CompletableFuture.failedFuture(e);
-            }
-        });
+        KeyRange all = layout.range(prefix);
+        Bytes end = layout.end(prefix, span);
+        KeyRange wanted = new KeyRange(layout.start(prefix, span), Optional.of(end));
+        if (wanted.equals(all) || layout.span(wanted.from(), end).isPresent()) {
+            return prove(client, new PageRead(wanted, Bytes.EMPTY, Integer.MAX_VALUE));
+        } else if (span.includesFrom() || !wanted.to().equals(all.to())) {
+            throw new IllegalArgumentException(
+                    "with a prefix, prove Span.all(), Span.after(key), or a span with both bounds inside the prefix");
+        }
+        return prove(client, new PageRead(all, layout.encodeKey(span.from().orElseThrow()), Integer.MAX_VALUE));
+    }
+
+    private CompletableFuture<EntryProof> prove(BftClient client, PageRead read) {
+        return read.certify(client)
+                .thenCompose(receipt -> new Values<>(layout)
+                        .fetch(client, PageRead.Reply.decode(receipt.result()).values())
+                        .thenApply(declarations -> new EntryProof(declarations, receipt)));
     }
 
     /**
      * Verifies a proof offline, and returns the proven entries.
      *
-     * @throws InvalidProofException if it is forged, or belongs to another cluster or collection
+     * @throws InvalidProofException if it is forged or {@linkplain ClusterHistory doubtful}, or belongs to another cluster or collection
      */
     public ProvenValues<K, V> check(EntryProof proof, ClusterConfig cluster) throws InvalidProofException {
         return check(proof, ClusterHistory.of(cluster));

@@ -9,39 +9,53 @@ import dev.quorate.core.RejectionReason;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateProof;
 import dev.quorate.core.receipt.ClusterHistory;
+import dev.quorate.core.receipt.ExecutedCall;
+import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.ObjectFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
  * A proof of entries of a stored collection, which anybody who has the cluster's configuration can {@linkplain Entries#check check}.
- * It is a {@link StateProof} with the declarations of the versions that wrote its values. Immutable.
+ * It is a {@link Receipt} for a read of these entries, with the declarations of the versions that wrote their values. In a proof
+ * that a release up to 1.0 has issued, a {@link StateProof} takes the receipt's place. Immutable.
  */
 public final class EntryProof {
     /** The maximum size of an encoded proof. */
     public static final int MAX_BYTES = 2 * StateProof.MAX_BYTES;
 
-    private static final byte[] MAGIC = "QUORATE ENTRIES 1\n".getBytes(StandardCharsets.US_ASCII);
+    private static final String MAGIC = "QUORATE ENTRIES ";
+    private static final String WITH_STATE_PROOF = MAGIC + "1\n";
+    private static final String WITH_RECEIPT = MAGIC + "2\n";
 
     private final SortedSet<String> declarations;
+
+    // Exactly one of these is null.
+    private final Receipt receipt;
     private final StateProof proof;
 
-    EntryProof(SortedSet<String> declarations, StateProof proof) {
+    EntryProof(SortedSet<String> declarations, Receipt receipt) {
+        this(declarations, receipt, null);
+    }
+
+    private EntryProof(SortedSet<String> declarations, Receipt receipt, StateProof proof) {
         this.declarations = declarations;
+        this.receipt = receipt;
         this.proof = proof;
     }
 
     /** Encodes this proof for storage or transmission. */
     public byte[] encode() {
         return Codec.bytesOf(out -> {
-            out.writeRawBytes(MAGIC);
-            out.writeByteArrayNoTag(proof.encode().unsafeArray());
+            out.writeRawBytes((receipt == null ? WITH_STATE_PROOF : WITH_RECEIPT).getBytes(StandardCharsets.US_ASCII));
+            out.writeByteArrayNoTag((receipt == null ? proof.encode() : receipt.encode()).unsafeArray());
             for (String declaration : declarations) {
                 out.writeStringNoTag(declaration);
             }
@@ -58,8 +72,7 @@ public final class EntryProof {
      * checked.
      */
     public static EntryProof decode(byte[] given) throws InvalidProofException {
-        byte[] bytes = ProofText.read(Bytes.wrap(given), new String(MAGIC, StandardCharsets.US_ASCII))
-                .unsafeArray();
+        byte[] bytes = ProofText.read(Bytes.wrap(given), MAGIC).unsafeArray();
         if (bytes.length > MAX_BYTES) {
             throw new InvalidProofException(
                     RejectionReason.OVERSIZE,
@@ -67,15 +80,18 @@ public final class EntryProof {
         }
         try {
             CodedInputStream in = CodedInputStream.newInstance(bytes);
-            if (!Arrays.equals(in.readRawBytes(MAGIC.length), MAGIC)) {
+            String header = new String(in.readRawBytes(WITH_RECEIPT.length()), StandardCharsets.US_ASCII);
+            if (!header.equals(WITH_RECEIPT) && !header.equals(WITH_STATE_PROOF)) {
                 throw new IOException("another kind of file");
             }
-            StateProof proof = StateProof.decode(Bytes.wrap(in.readByteArray()));
+            Bytes signed = Bytes.wrap(in.readByteArray());
             SortedSet<String> declarations = new TreeSet<>();
             while (!in.isAtEnd()) {
                 declarations.add(in.readString());
             }
-            EntryProof decoded = new EntryProof(declarations, proof);
+            EntryProof decoded = header.equals(WITH_RECEIPT)
+                    ? new EntryProof(declarations, Receipt.decode(signed))
+                    : new EntryProof(declarations, null, StateProof.decode(signed));
             if (!Arrays.equals(decoded.encode(), bytes)) {
                 throw new IOException("written in another way");
             }
@@ -93,6 +109,20 @@ public final class EntryProof {
     }
 
     /**
+     * Returns the receipt, which says who read the entries and when; empty for a proof of a release up to 1.0.
+     *
+     * @since 2.0
+     */
+    public Optional<Receipt> receipt() {
+        return Optional.ofNullable(receipt);
+    }
+
+    /** Returns what a verified call shows of a stored collection; empty unless it has read entries. For internal use only. */
+    public static Optional<ProvenEntries> entriesIn(ExecutedCall call) {
+        return PageRead.provenBy(call);
+    }
+
+    /**
      * Verifies the entries, and that the declarations match them exactly. The result holds raw bytes; use {@link Entries#check}
      * for objects.
      */
@@ -102,7 +132,12 @@ public final class EntryProof {
 
     /** Verifies like {@link #check(ClusterConfig)}, and applies the history's rule for old signatures. */
     public ProvenEntries check(ClusterHistory history) throws InvalidProofException {
-        ProvenEntries proven = history.check(proof);
+        ProvenEntries proven = receipt == null
+                ? history.check(proof)
+                : entriesIn(history.checkState(receipt))
+                        .orElseThrow(() -> new InvalidProofException(
+                                RejectionReason.MALFORMED,
+                                "the proof's receipt is not of a read of entries: check it as a receipt"));
         Set<Bytes> versions = new TreeSet<>();
         for (StateMap.Entry entry : proven.entries()) {
             if (entry.value().length() < ObjectFormat.VERSION_BYTES) {

@@ -49,7 +49,7 @@ final class HostedObjects {
 
     private final Methods methods = new Methods(this::namesOfPlainObjects);
     private final JournalRecorder recorder = new JournalRecorder(methods, tables);
-    private final AccessChecks access = new AccessChecks(objects.values(), current, tables, recorder);
+    private final AccessChecks access = new AccessChecks(objects.values(), current, tables);
     /** Looked up only. */
     private final IdentityHashMap<Signature, HostedObject> targets = new IdentityHashMap<>();
 

@@ -110,17 +110,6 @@ final class JournalRecorder {
         return JournalRead.of(operation.bytes()).isPresent() || JournalHead.isReadBy(operation);
     }
 
-    /** A proof shows neighbouring entries, which may be the journal's. The rules of the state's last entry decide. On any thread. */
-    void requireMayProve(ClientId client, StateMap state) throws OperationRefusedException {
-        Optional<JournalRules> last = rules.isEmpty()
-                ? Optional.empty()
-                : new JournalStore(state).lastVersion().flatMap(rules::in);
-        if (last.isPresent() && !last.get().isReadableBy(client)) {
-            throw new OperationRefusedException("A proof may show entries of the journal, which " + client
-                    + " may not read: ask for a receipt, or see JournalRules.readableBy");
-        }
-    }
-
     // --- recording
 
     void divert(Optional<Consumer<EntryBytes>> replay) {

@@ -4,7 +4,6 @@ import dev.quorate.core.AgreedValues;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
-import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limit;
@@ -13,12 +12,10 @@ import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.PredictingService;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.StateProof;
 import dev.quorate.core.backup.OpenedBackup;
 import dev.quorate.core.map.FailedAssertionException;
 import dev.quorate.core.receipt.Receipt;
@@ -337,23 +334,9 @@ public final class LocalClient implements BftClient {
     }
 
     @Override
-    public CompletableFuture<StateProof> prove(ProofQuery query) {
-        throw unsigned("proofs");
-    }
-
-    @Override
-    public CompletableFuture<StateProof> prove(ProofQuery query, ClusterConfig checker) {
-        throw unsigned("proofs");
-    }
-
-    @Override
     public CompletableFuture<Receipt> invokeWithReceipt(byte[] operation) {
-        throw unsigned("receipts");
-    }
-
-    private static UnsupportedOperationException unsigned(String what) {
-        return new UnsupportedOperationException(
-                "a LocalClient has no replicas that could sign " + what + ": use a TestCluster of bft-junit");
+        throw new UnsupportedOperationException(
+                "a LocalClient has no replicas that could sign receipts or proofs: use a TestCluster of bft-junit");
     }
 
     /** Returns an empty map, because there are no replicas. */

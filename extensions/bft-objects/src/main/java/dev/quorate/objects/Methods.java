@@ -32,6 +32,8 @@ import java.util.stream.Stream;
 /** The methods of a service. Finds the one that a client calls, also if the client has an earlier version of it. */
 final class Methods {
     static final String NO_SUCH_METHOD = "The replicas have no such method.";
+    static final String NOT_READ =
+            "The replicas have not read this call. A call with a receipt needs exactly the service's method and types: upgrade the client";
 
     /** In characters. A reason may quote the client's description. */
     private static final int MAX_REASON = 2_000;
@@ -164,8 +166,7 @@ final class Methods {
         if (operation.needsReceipt()
                 && forms.values().stream().noneMatch(form -> Signature.begins(operation.bytes(), form.head()))) {
             throw new OperationRefusedException(
-                    "The replicas have not read this call. A call with a receipt needs exactly the service's method and types: upgrade the client"
-                            + (operation.rules().has(Versions.Feature.EXPLAINED_MISMATCHES) ? TOO_EARLY : ""));
+                    NOT_READ + (operation.rules().has(Versions.Feature.EXPLAINED_MISMATCHES) ? TOO_EARLY : ""));
         }
         return find(operation.bytes(), operation.rules());
     }

@@ -7,7 +7,6 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReadResult;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
@@ -112,17 +111,6 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     public <T> ObjectService and(Class<T> type, Function<? super Agreed, ? extends T> object) {
         Supplier<T> made = () -> object.apply(objects.agreed());
         return and(type, made);
-    }
-
-    /**
-     * Lets clients get {@linkplain Entries#prove proofs} of the entries of all stored collections. By default, none may. A proof also
-     * shows up to 4 KiB of neighbouring entries, perhaps of another collection, so allow it only to clients that may read everything.
-     *
-     * @param clients called on any thread; must not use the objects
-     */
-    public ObjectService provingTo(Predicate<ClientId> clients) {
-        objects.access().proveTo(clients);
-        return this;
     }
 
     /**
@@ -311,12 +299,6 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     @Override
     public final Optional<TimerSource> timerSource() {
         return objects.all().anyMatch(HostedObject::hasTimers) ? Optional.of(timers) : Optional.empty();
-    }
-
-    @Override
-    protected final boolean mayProve(ClientId client, ProofQuery query, StateMap state)
-            throws OperationRefusedException {
-        return objects.access().mayProve(client, query, state);
     }
 
     @Override

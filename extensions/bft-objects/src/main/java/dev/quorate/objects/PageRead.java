@@ -5,12 +5,17 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.CodedInputStream;
 import dev.quorate.core.BftClient;
+import dev.quorate.core.CallKey;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
+import dev.quorate.core.ProofQuery;
+import dev.quorate.core.ProvenEntries;
 import dev.quorate.core.StateMap;
+import dev.quorate.core.receipt.ExecutedCall;
+import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Codec;
 import java.io.IOException;
@@ -22,7 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The call behind {@link Entries#read}. It makes a {@link WatchRule} part of a result, which older rules may not be fit for. So raising
+ * The call behind {@link Entries#read} and {@link Entries#prove}. It makes a {@link WatchRule} part of a result, which older rules may not be fit for. So raising
  * the level leaves {@link Limit#MAX_PAGE_ENTRIES} at 0.
  *
  * <pre>
@@ -40,6 +45,10 @@ record PageRead(KeyRange range, Bytes cursor, int limit) {
     /** Stands where a {@link Call} has its id. */
     private static final long ID = 0x4547415054524f51L;
 
+    /** The refusal of a receipt for an empty page that may stand for a forbidden one. It is a result, so it must not change. */
+    static final String NOT_CERTIFIED =
+            "The collection is empty, or this client may not read these keys: ask a method for the receipt";
+
     private static final int MAX_BYTES = 256 << 10;
 
     /** The lengths of a key and its value take no more. */
@@ -52,6 +61,10 @@ record PageRead(KeyRange range, Bytes cursor, int limit) {
         /** The cursor for the next page; empty after the last one. */
         Optional<Bytes> next() {
             return hasMore ? Optional.of(entries.get(entries.size() - 1).key()) : Optional.empty();
+        }
+
+        List<Bytes> values() {
+            return entries.stream().map(StateMap.Entry::value).toList();
         }
 
         byte[] encode() {
@@ -102,14 +115,24 @@ record PageRead(KeyRange range, Bytes cursor, int limit) {
         });
     }
 
+    private Bytes firstKey() {
+        return cursor.isEmpty() ? range.from() : Bytes.wrap(Arrays.copyOf(cursor.unsafeArray(), cursor.length() + 1));
+    }
+
     // --- at a replica
 
     /** Empty for any other operation. A malformed read is then refused like an unknown method. */
     static Optional<PageRead> of(Operation operation) {
-        byte[] given = operation.bytes().unsafeArray();
+        return operation.rules().limits().get(Limit.MAX_PAGE_ENTRIES) == 0
+                ? Optional.empty()
+                : decode(operation.bytes());
+    }
+
+    private static Optional<PageRead> decode(Bytes operation) {
+        byte[] given = operation.unsafeArray();
         CodedInputStream in = CodedInputStream.newInstance(given);
         try {
-            if (operation.rules().limits().get(Limit.MAX_PAGE_ENTRIES) == 0 || in.readFixed64() != ID) {
+            if (in.readFixed64() != ID) {
                 return Optional.empty();
             }
             return Optional.of(
@@ -125,10 +148,7 @@ record PageRead(KeyRange range, Bytes cursor, int limit) {
         int most = share(limits, Limit.MAX_CALL_READS, Math.min(limit, limits.get(Limit.MAX_PAGE_ENTRIES)));
         long bytesLeft = share(limits, Limit.MAX_CALL_READ_BYTES, share(limits, Limit.MAX_RESULT_BYTES, MAX_BYTES));
         List<StateMap.Entry> page = new ArrayList<>();
-        Bytes from =
-                cursor.isEmpty() ? range.from() : Bytes.wrap(Arrays.copyOf(cursor.unsafeArray(), cursor.length() + 1));
-        for (StateMap.Entry entry : state.range(from, range.to())) {
-
+        for (StateMap.Entry entry : state.range(firstKey(), range.to())) {
             bytesLeft -= entry.key().length() + entry.value().length() + FRAMING_BYTES;
             if (!page.isEmpty() && (page.size() >= most || bytesLeft < 0)) {
                 return new Reply(page, true);
@@ -162,13 +182,59 @@ record PageRead(KeyRange range, Bytes cursor, int limit) {
                         : completedFuture(reply));
     }
 
-    private static CompletableFuture<byte[]> explained(Throwable failure) {
-        boolean isUnknown = String.valueOf(failure.getMessage()).contains(Methods.NO_SUCH_METHOD);
-        return CompletableFuture.failedFuture(
-                isUnknown
-                        ? InvocationException.refused(
-                                "Reading entries needs feature level 4 and the limit maxPageEntries: have the administrators set both"
-                                        .getBytes(UTF_8))
-                        : failure);
+    /** Gets a receipt for this page. The future fails if the replicas refuse the read. */
+    CompletableFuture<Receipt> certify(BftClient client) {
+        return client.readWithReceipt(encode())
+                .thenApply(receipt -> {
+                    byte[] unused = receipt.result();
+                    return receipt;
+                })
+                .exceptionallyCompose(failure -> says(failure, NOT_CERTIFIED)
+                        // The watch fails with the reason if the client may not read the keys.
+                        ? client.watch(range)
+                                .thenCompose(
+                                        allowed -> refused(
+                                                "An empty collection has no proofs: get a receipt for a method that reads it, with Receipt.collecting"))
+                        : explained(failure));
+    }
+
+    private static <T> CompletableFuture<T> explained(Throwable failure) {
+        return says(failure, Methods.NO_SUCH_METHOD) || says(failure, Methods.NOT_READ)
+                ? refused(
+                        "Reading or proving entries needs feature level 4 and the limit maxPageEntries: have the administrators run 'limits set DIR maxPageEntries=10000'")
+                : CompletableFuture.failedFuture(failure);
+    }
+
+    private static boolean says(Throwable failure, String refusal) {
+        return String.valueOf(failure.getMessage()).contains(refusal);
+    }
+
+    private static <T> CompletableFuture<T> refused(String reason) {
+        return CompletableFuture.failedFuture(InvocationException.refused(reason.getBytes(UTF_8)));
+    }
+
+    // --- at a checker
+
+    /** What a verified call shows of the map; empty unless it has read a page. */
+    static Optional<ProvenEntries> provenBy(ExecutedCall call) {
+        try {
+            return decode(call.operation())
+                    .filter(read -> call.outcome() == CallKey.Outcome.Kind.RETURNED)
+                    .map(read -> read.proven(call, Reply.decode(call.value().toArray())));
+        } catch (UncheckedIOException | IllegalArgumentException | IndexOutOfBoundsException e) {
+            return Optional.empty(); // No key is left after the cursor, or another kind of service has replied.
+        }
+    }
+
+    private ProvenEntries proven(ExecutedCall call, Reply reply) {
+        ProofQuery query = new ProofQuery(firstKey(), range.to(), limit);
+        return new ProvenEntries(
+                call.epoch(),
+                call.position(),
+                query,
+                reply.entries(),
+                reply.next().map(query::after),
+                Bytes.EMPTY,
+                call.serviceVersion());
     }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The entries that an {@link EntryProof} proves, as of one checkpoint. They may have changed since. */
+/** The entries that an {@link EntryProof} proves, as of one position. They may have changed since. */
 public final class ProvenValues<K, V> {
     private final Values<K, V> values;
     private final ProvenEntries proven;
@@ -16,12 +16,12 @@ public final class ProvenValues<K, V> {
         this.proven = proven;
     }
 
-    /** Returns the position of the checkpoint. */
+    /** Returns the position at which the collection had these entries. */
     public SequenceNumber position() {
         return proven.position();
     }
 
-    /** Returns the service version at that checkpoint. Another version may keep the same data in other collections. */
+    /** Returns the service version at that position. Another version may keep the same data in other collections. */
     public int serviceVersion() {
         return proven.serviceVersion();
     }

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
  * method, so no check in a method applies to it. A rule may read the object's state. Its changes to plain fields are rolled back
  * before the next call. It cannot write to stored collections, and {@link Agreed} is not available.
  *
- * <p>Unless the limit {@code maxPageEntries} is 0, the rule also decides who may {@linkplain Entries#read read} the keys. A read
+ * <p>Unless the limit {@code maxPageEntries} is 0, the rule also decides who may {@linkplain Entries#read read} and {@linkplain Entries#prove prove} the keys. A read
  * is a call, so the rule must be deterministic, like a method.
  */
 @FunctionalInterface

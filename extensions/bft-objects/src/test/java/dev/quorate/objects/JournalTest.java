@@ -196,10 +196,9 @@ class JournalTest {
     }
 
     @Test
-    void neitherReceiptsNorProofsShowTooMuch() throws Exception {
-        try (TestCluster cluster = TestCluster.of(() -> service(RULES).provingTo(client -> true))
-                .replicas(1)
-                .open()) {
+    void receiptsDoNotShowTooMuch() throws Exception {
+        try (TestCluster cluster =
+                TestCluster.of(() -> service(RULES)).replicas(1).open()) {
             BftClient signed = Receipt.collecting(cluster.client(1), receipt -> {});
             assertThatThrownBy(() -> ObjectClient.of(Forged.class, signed).file(new Forged.Paid("a", 1000)))
                     .hasMessageContaining("needs exactly the service's method");
@@ -213,11 +212,6 @@ class JournalTest {
             assertThatThrownBy(() -> signed.invoke(hidden.encode()).join())
                     .hasMessageContaining("may not read these keys");
             assertThat(ObjectClient.of(Desk.class, signed).filed()).isZero();
-
-            Entries<String, Instant> ticks = Entries.ofTimers(Desk.class, "ticks", String.class);
-            ticks.prove(cluster.client(0), Span.all()).join();
-            assertThatThrownBy(() -> ticks.prove(cluster.client(1), Span.all()).join())
-                    .hasMessageContaining("may show entries of the journal");
         }
     }
 
@@ -385,20 +379,6 @@ class JournalTest {
         assertThat(other.declarations(0)).isNotEqualTo(service(RULES).declarations(0));
         assertThatThrownBy(() -> other.requireSideBySideWith(service(RULES).description(), 0))
                 .hasMessageContaining("readers 0-1");
-    }
-
-    @Test
-    void proofsFollowNoRulesBeforeTheirVersion() throws Exception {
-        ObjectService service =
-                service(RULES).withJournal(JournalRules.since(1).readableBy(client -> client.value() == 1));
-        JournalRecorder recorder = service.objects().recorder();
-        for (int version = 0; version < 2; version++) {
-            runs(LocalClient.of(service.serviceVersions(0, version)), file("a"));
-            ClientId other = new ClientId(1 - version);
-            assertThatThrownBy(() -> recorder.requireMayProve(other, service.state()))
-                    .hasMessageContaining("may not read");
-            recorder.requireMayProve(new ClientId(version), service.state());
-        }
     }
 
     @Test

@@ -173,19 +173,28 @@ class PrefixTest {
     @Test
     @Tag("long")
     void aProofCoversAPrefix() throws Exception {
-        try (TestCluster cluster = TestCluster.of(
-                        () -> ObjectService.of(Book.class, Trades::new).provingTo(any -> true))
+        try (TestCluster cluster = TestCluster.of(() -> ObjectService.of(Book.class, Trades::new))
                 .replicas(1)
+                .clients(2)
                 .open()) {
             ALL.forEach(ObjectClient.of(Book.class, cluster.client(0))::add);
             Prefix<Trade> prefix = Prefix.of(Trade.class, 1, "a");
 
             ProvenValues<Trade, List<String>> proven = TRADES.check(
-                    TRADES.prove(cluster.client(0), prefix, Span.all()).get(), cluster.config());
+                    TRADES.prove(cluster.client(1), prefix, Span.all()).get(), cluster.config());
 
             assertThat(proven.entries()).map(Map.Entry::getKey).containsExactly(FIRST, SECOND, LAST);
             assertThat(proven.covers(prefix, Span.all())).isTrue();
             assertThat(proven.covers(Prefix.of(Trade.class, 1), Span.all())).isFalse();
+
+            ProvenValues<Trade, List<String>> rest = TRADES.check(
+                    TRADES.prove(cluster.client(1), prefix, Span.after(FIRST)).get(), cluster.config());
+            assertThat(rest.entries()).map(Map.Entry::getKey).containsExactly(SECOND, LAST);
+            assertThat(rest.covers(prefix, Span.after(FIRST))).isTrue();
+            assertThat(rest.covers(prefix, Span.all())).isFalse();
+            assertThatThrownBy(() -> TRADES.prove(cluster.client(1), prefix, Span.from(SECOND))
+                            .get())
+                    .hasMessageContaining("with a prefix, prove");
         }
     }
 }

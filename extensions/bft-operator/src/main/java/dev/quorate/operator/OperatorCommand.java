@@ -162,6 +162,7 @@ public final class OperatorCommand implements Runnable {
                 ReplicaCommand.class, () -> new ReplicaCommand(service),
                 RecoverCommand.class, () -> new RecoverCommand(service),
                 RestoreCommand.class, () -> new RestoreCommand(service),
+                CheckReceiptCommand.class, () -> new CheckReceiptCommand(service),
                 CheckProofCommand.class, () -> new CheckProofCommand(service),
                 ExportJournalCommand.class, () -> new ExportJournalCommand(service));
         return new IFactory() {

@@ -5,6 +5,7 @@ import dev.quorate.objects.Entries;
 import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.StoredMap;
 import dev.quorate.objects.StoredTimers;
+import dev.quorate.objects.WatchRule;
 import dev.quorate.objects.journal.JournalRules;
 import java.time.Duration;
 import java.util.Map;
@@ -37,13 +38,12 @@ public interface Depot {
 
     static ObjectService service() {
         return ObjectService.of(Depot.class, Shelves::new)
-                .provingTo(client -> true)
                 .withJournal(
                         JournalRules.since(0).keptFor(Duration.ofDays(1)).readableBy(client -> client.value() == 0));
     }
 
     final class Shelves implements Depot {
-        private final StoredMap<Place, Crate> crates = new StoredMap<>();
+        private final StoredMap<Place, Crate> crates = new StoredMap<>(WatchRule.anyone());
         private final Map<String, Integer> counts = new TreeMap<>();
         private final StoredTimers<Place> spoiling = new StoredTimers<>(crates::remove);
         private final Agreed agreed;

@@ -164,7 +164,7 @@ class InspectingTest {
 
         run(0, "keys", "rotate", folder, "all");
         assertThat(run(0, "check-proof", first, proof, history, "--no-strict"))
-                .startsWith("{\n  'warnings': ['a proof of epoch 1 may be forged");
+                .startsWith("{\n  'warnings': ['a read of epoch 1 may be forged");
         assertThat(run(2, "check-proof", first, proof, history)).doesNotContain("'tin'");
         for (String command : List.of("verify-backup", "dump-backup")) {
             assertThat(run(0, command, backup, "--cluster", first, history, "--no-strict")

@@ -5,7 +5,6 @@ import dev.quorate.core.CallKey;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.crypto.Digest;
 import dev.quorate.objects.ObjectClient;
-import dev.quorate.objects.Span;
 import dev.quorate.objects.journal.Journal;
 import dev.quorate.objects.journal.JournalEntry;
 import dev.quorate.objects.journal.store.Chain;
@@ -61,18 +60,12 @@ final class Audit {
         this.lastOrder = lastOrder;
     }
 
-    /** A client that is no reader gets no entries. It gets no proof either, once the journal has an entry. */
-    static void checkNonReader(AppProcess process) throws Exception {
-        requireRefused(process, "entries", Journal.read(process.client, 0));
-        if (process.attempt(() -> process.tools.counters().add("visits", 1)).isPresent()) {
-            requireRefused(process, "a proof", Ledger.BOOKINGS.prove(process.client, Span.key(1L)));
-        }
-    }
-
-    private static void requireRefused(AppProcess process, String what, CompletableFuture<?> call) {
-        process.await(call, Long.MAX_VALUE);
-        if (!call.isCompletedExceptionally()) {
-            process.violated(Invariant.TRUE_JOURNAL, "may not read the journal, and gets " + what);
+    /** A client that is no reader gets no entries. */
+    static void checkNonReader(AppProcess process) {
+        CompletableFuture<?> read = Journal.read(process.client, 0);
+        process.await(read, Long.MAX_VALUE);
+        if (!read.isCompletedExceptionally()) {
+            process.violated(Invariant.TRUE_JOURNAL, "may not read the journal, and gets entries");
         }
     }
 

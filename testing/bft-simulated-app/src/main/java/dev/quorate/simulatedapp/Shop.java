@@ -90,7 +90,6 @@ public final class Shop implements Application {
 
     private ObjectService withoutLedger() {
         return Toolbox.service(ToolboxRules.forNewCluster())
-                .provingTo(client -> true)
                 .withJournal(JournalRules.since(0).keptFor(keptFor).readableBy(client -> client.value() < MOST_KEYS));
     }
 

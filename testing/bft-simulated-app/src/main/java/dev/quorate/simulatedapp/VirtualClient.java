@@ -2,17 +2,14 @@ package dev.quorate.simulatedapp;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limit;
 import dev.quorate.core.MapChanges;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.StateProof;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.client.Failures;
 import dev.quorate.core.message.Result;
@@ -90,17 +87,6 @@ final class VirtualClient implements BftClient, SessionRun.Listener {
     public CompletableFuture<byte[]> read(byte[] operation) {
         reads.accept(Bytes.copyOf(operation));
         return call(ticket -> session.read(ticket, Bytes.copyOf(operation)));
-    }
-
-    @Override
-    public CompletableFuture<StateProof> prove(ProofQuery query) {
-        return start(calls, ticket -> session.prove(ticket, query)).thenCompose(proof -> {
-            try {
-                return CompletableFuture.completedFuture(StateProof.decode(Bytes.wrap(proof)));
-            } catch (InvalidProofException e) {
-                return CompletableFuture.failedFuture(e);
-            }
-        });
     }
 
     private CompletableFuture<byte[]> call(LongConsumer step) {

@@ -6,7 +6,7 @@
  *       while threads use it. Each client's machine is cut off for up to four seconds, in a fault phase of at least ten.
  *   <li>Processes book orders with idempotency keys, and retry recent orders of any process of the same client.
  *   <li>Each booking sets a timer. Processes copy the journal, whose entries expire after six seconds, and look for their orders and
- *       timers. A client that is not a reader asks for entries and a proof.
+ *       timers. A client that is not a reader asks for entries.
  *   <li>Threads join a group, keep short leases, compete for a lock and a semaphore, take items, meet at a barrier and watch a map.
  *       If the clock skew is small, a process dies holding a lock that another waits for.
  *   <li>A thread overloads its client, unless the run has strategies.

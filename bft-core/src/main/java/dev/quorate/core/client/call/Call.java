@@ -5,14 +5,13 @@ import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.message.Request;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
  * One call of the application, from its start until its caller knows the outcome.
  *
  * <pre>
- *   start ─► QUEUED ◄─► ORDERED ─► PROVING
+ *   start ─► QUEUED ◄─► ORDERED
  *     │       ▲ │
  *     │       │ ▼                              any state ─► ENDED
  *     └────► READING
@@ -29,13 +28,11 @@ public final class Call {
         READING,
         /** Its request has a number, and no result yet. */
         ORDERED,
-        /** Its checkpoint is known, and its proof is being fetched. */
-        PROVING,
         ENDED
     }
 
     /** Stands in for the call of a request that the client makes for itself. */
-    public static final Call NONE = new Call(0, new ClientEvent.Invoke(0, Bytes.EMPTY), Optional.empty(), false, 0);
+    public static final Call NONE = new Call(0, new ClientEvent.Invoke(0, Bytes.EMPTY), false, 0);
 
     /** Calls are numbered from 1, in the order in which they are made. */
     public final long number;
@@ -44,7 +41,6 @@ public final class Call {
     public final boolean mayOvertake;
 
     private final ClientEvent.Invoke invoke;
-    private final Optional<ClientEvent.Prove> proof;
     private final long timesOutAt;
 
     private State state = State.ENDED;
@@ -52,15 +48,9 @@ public final class Call {
     private boolean wasOrdered;
     boolean hasTimer;
 
-    Call(
-            long number,
-            ClientEvent.Invoke invoke,
-            Optional<ClientEvent.Prove> proof,
-            boolean mayOvertake,
-            long timesOutAt) {
+    Call(long number, ClientEvent.Invoke invoke, boolean mayOvertake, long timesOutAt) {
         this.number = number;
         this.invoke = invoke;
-        this.proof = proof;
         this.mayOvertake = mayOvertake;
         this.timesOutAt = timesOutAt;
     }
@@ -85,11 +75,6 @@ public final class Call {
     /** Whether it is harmless to execute twice. */
     public boolean onlyReads() {
         return invoke.onlyReads();
-    }
-
-    /** The proof that it wants, if its request asks for that proof's checkpoint. */
-    public Optional<ClientEvent.Prove> proof() {
-        return proof;
     }
 
     /** Whether its request has to expire. A fast read changes nothing and has no order to keep, and must not wait for the time. */

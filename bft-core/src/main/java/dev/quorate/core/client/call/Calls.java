@@ -20,28 +20,26 @@ public final class Calls {
     private final Map<Long, Call> byNumber = new TreeMap<>();
     private final Map<Long, Call> byTicket = new TreeMap<>();
     private long lastNumber;
-    private int proofs;
 
     public Calls(CallTimes times) {
         this.times = times;
     }
 
     /** Opens a call that times out after {@code timeout} nanoseconds, once its {@linkplain #startTimer timer} is started. */
-    public Call open(ClientEvent.Invoke invoke, Optional<ClientEvent.Prove> proof, long timeout) {
-        return add(new Call(++lastNumber, invoke, proof, false, times.now() + timeout));
+    public Call open(ClientEvent.Invoke invoke, long timeout) {
+        return add(new Call(++lastNumber, invoke, false, times.now() + timeout));
     }
 
     public Call open(ClientEvent.Read read, boolean mayOvertake) {
         ClientEvent.Invoke invoke =
                 new ClientEvent.Invoke(read.ticket(), read.operation(), Request.Kind.OPERATION, true);
-        return add(new Call(++lastNumber, invoke, Optional.empty(), mayOvertake, times.now() + times.timeout()));
+        return add(new Call(++lastNumber, invoke, mayOvertake, times.now() + times.timeout()));
     }
 
     private Call add(Call call) {
         call.enter(Call.State.QUEUED);
         byNumber.put(call.number, call);
         byTicket.put(call.ticket(), call);
-        proofs += call.proof().isPresent() ? 1 : 0;
         return call;
     }
 
@@ -55,11 +53,6 @@ public final class Calls {
 
     public Optional<Call> withTicket(long ticket) {
         return Optional.ofNullable(byTicket.get(ticket));
-    }
-
-    /** How many of the calls want a proof. */
-    public int proofs() {
-        return proofs;
     }
 
     /** A call's timer has fired. */
@@ -91,7 +84,6 @@ public final class Calls {
         call.end(effects);
         byNumber.remove(call.number);
         byTicket.remove(call.ticket());
-        proofs -= call.proof().isPresent() ? 1 : 0;
         if (call.hasTimer) {
             effects.add(new ClientEffect.StopTimer(timer(call)));
         }

@@ -20,7 +20,6 @@ import java.time.Duration;
  *   <li>Its last {@code f} answers: a hedge, except for replicas that were late and have been silent since. It then has the read
  *       ordered. While fast reads keep failing, up to 63 in 64 are ordered right away.
  *   <li>The last {@code f} answers to a watch poll: a hedge. It then continues without them.
- *   <li>A proof: two hedges, doubling. It then asks the next replica.
  * </ul>
  *
  * <p>Since a measurement may span an outage, it can raise a timeout only to 8 times {@code clientRetryMillis}. After two

@@ -27,7 +27,7 @@ import java.util.TreeMap;
  * time. All times are in nanoseconds.
  *
  * <p>The client finishes what it has begun, then takes the earliest deadline that it can still meet. Of several offers for one
- * result or proof, it fetches one, and switches only to a replica that would finish in less than half the time. Nobody waits for
+ * result, it fetches one, and switches only to a replica that would finish in less than half the time. Nobody waits for
  * a replica's second offer.
  *
  * <p>Bound: one offer from each replica for each open call.

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /**
- * Bounds the large results, fast reads and proofs that a client holds on one replica's word alone. A faulty replica ignores its
+ * Bounds the large results and fast reads that a client holds on one replica's word alone. A faulty replica ignores its
  * {@linkplain Downloads credit}. What is not admitted can be asked for again.
  *
  * <p>Bound: {@value #MAX_BYTES} bytes from any {@code f} replicas together, or one answer from each.

@@ -12,10 +12,8 @@ import dev.quorate.core.client.link.Links;
 import dev.quorate.core.client.order.ClientSession;
 import dev.quorate.core.client.order.Outstanding;
 import dev.quorate.core.client.read.LocalReads;
-import dev.quorate.core.client.read.PendingProofs;
 import dev.quorate.core.client.read.PendingReads;
 import dev.quorate.core.message.Request;
-import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
 import java.time.Duration;
 import java.util.List;
@@ -52,7 +50,6 @@ final class CallScheduler implements ClientSession.Caller {
 
     final ClientSession session;
     final PendingReads reads;
-    final PendingProofs proofs;
     final LocalReads local;
 
     private final Links links;
@@ -71,7 +68,6 @@ final class CallScheduler implements ClientSession.Caller {
         calls = new Calls(times);
         session = new ClientSession(links, budget, this);
         reads = new PendingReads(links, calls, budget);
-        proofs = new PendingProofs(links, calls, budget);
         local = new LocalReads(links, calls, session::lastExecuted);
     }
 
@@ -85,7 +81,7 @@ final class CallScheduler implements ClientSession.Caller {
     // --- new calls
 
     void invoke(ClientEvent.Invoke invoke, List<ClientEffect> effects) {
-        submit(calls.open(invoke, Optional.empty(), times.timeout()), false, effects);
+        submit(calls.open(invoke, times.timeout()), false, effects);
     }
 
     void read(ClientEvent.Read read, List<ClientEffect> effects) {
@@ -99,21 +95,10 @@ final class CallScheduler implements ClientSession.Caller {
         }
     }
 
-    /** Orders a request for a checkpoint, after the earlier calls. {@link PendingProofs} does the rest. */
-    void prove(ClientEvent.Prove prove, List<ClientEffect> effects) {
-        ClientEvent.Invoke invoke = new ClientEvent.Invoke(prove.ticket(), Bytes.EMPTY, Request.Kind.CHECKPOINT, true);
-        Call call = calls.open(invoke, Optional.of(prove), times.timeout());
-        if (calls.proofs() > session.capacity() || isFull()) {
-            calls.fail(call, Reason.OVERLOADED, effects);
-        } else {
-            submit(call, false, effects);
-        }
-    }
-
     /** Orders the session's last request, unless the replicas do not have the session or cannot answer. Queued calls are not sent. */
     void close(long ticket, List<ClientEffect> effects) {
         ClientEvent.Invoke invoke = new ClientEvent.Invoke(ticket, Bytes.EMPTY, Request.Kind.CLOSE);
-        Call call = calls.open(invoke, Optional.empty(), CLOSE_TIMEOUT.toNanos());
+        Call call = calls.open(invoke, CLOSE_TIMEOUT.toNanos());
         if (session.close()) {
             session.start(call);
             calls.startTimer(call, effects);
@@ -194,10 +179,8 @@ final class CallScheduler implements ClientSession.Caller {
         return session.permits(queue.first()) ? Verdict.START : Verdict.WAIT_FOR_TURN;
     }
 
-    /** Proofs may wait long for their checkpoint, so they hold up only proofs. */
     private int callsUnderWay() {
-        boolean isForOthers = !queue.isEmpty() && queue.first().proof().isEmpty();
-        return session.size() + reads.size() + (isForOthers ? 0 : proofs.size());
+        return session.size() + reads.size();
     }
 
     private boolean hasRoomForAnswer() {
@@ -263,13 +246,7 @@ final class CallScheduler implements ClientSession.Caller {
 
     @Override
     public void onResult(Outstanding request, ClientEffect outcome, List<ClientEffect> effects) {
-        if (request.call.proof().isPresent()
-                && outcome instanceof ClientEffect.Complete complete
-                && complete.result().outcome() == Result.Outcome.OK) {
-            proofs.start(request, complete.result(), effects);
-        } else {
-            calls.end(request.call, Optional.of(outcome), effects);
-        }
+        calls.end(request.call, Optional.of(outcome), effects);
     }
 
     void onTimeout(long number, List<ClientEffect> effects) {

@@ -13,12 +13,10 @@ import dev.quorate.core.client.link.Downloads;
 import dev.quorate.core.client.link.Links;
 import dev.quorate.core.client.order.ClientSession;
 import dev.quorate.core.client.read.LocalReads;
-import dev.quorate.core.client.read.PendingProofs;
 import dev.quorate.core.client.read.PendingReads;
 import dev.quorate.core.client.watch.SharedWatches;
 import dev.quorate.core.message.AnswerPart;
 import dev.quorate.core.message.MessageType;
-import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
@@ -37,7 +35,6 @@ public final class ClientProtocol {
     private final CallScheduler scheduler;
     private final ClientSession session;
     private final PendingReads reads;
-    private final PendingProofs proofs;
     private final LocalReads local;
     private final SharedWatches watches;
 
@@ -52,7 +49,6 @@ public final class ClientProtocol {
         scheduler = new CallScheduler(links);
         this.session = scheduler.session;
         reads = scheduler.reads;
-        proofs = scheduler.proofs;
         local = scheduler.local;
         watches = new SharedWatches(links);
         configure(config, sealer);
@@ -127,12 +123,10 @@ public final class ClientProtocol {
             scheduler.cancel(cancel.ticket(), effects);
         } else if (event instanceof ClientEvent.Close close) {
             scheduler.close(close.ticket(), effects);
-        } else if (event instanceof ClientEvent.Prove prove) {
-            scheduler.prove(prove, effects);
         } else if (event instanceof ClientEvent.ProofReplyReceived received) {
             links.downloads.onAnswer(
                     received.reply(), received.reply().message().fetch(), effects);
-            receive(received.reply().message(), effects);
+            session.onOffer(received.reply().message(), effects);
         } else if (event instanceof ClientEvent.Watch watch) {
             watches.start(watch, effects);
         } else if (event instanceof ClientEvent.CancelWatch cancel) {
@@ -168,7 +162,6 @@ public final class ClientProtocol {
             case DEADLINE -> scheduler.onTimeout(timer.number(), effects);
             case READ -> reads.onTimer(timer.number(), effects).ifPresent(failed -> scheduler.order(failed, effects));
             case LOCAL -> local.onTimer(timer.number(), effects);
-            case PROOF -> proofs.onTimer(timer.number(), effects);
             case WATCH -> watches.onRetry(timer.number(), effects);
             case WATCH_END -> watches.onWaitOver(timer.number(), effects);
             case WATCH_HEDGE -> watches.onHedge(timer.number(), effects);
@@ -182,7 +175,6 @@ public final class ClientProtocol {
 
     private void onConnected(ReplicaId replica, List<ClientEffect> effects) {
         links.onConnected(replica);
-        proofs.onChannelChanged(replica, effects);
         watches.onConnected(replica, effects);
         local.onConnected(replica, effects);
         session.onConnected(replica, effects);
@@ -193,7 +185,6 @@ public final class ClientProtocol {
         links.onDisconnected(replica);
         session.onDisconnected(replica, effects);
         reads.hopeless(effects).forEach(failed -> scheduler.order(failed, effects));
-        proofs.onChannelChanged(replica, effects);
     }
 
     /** Continues the session in the next epoch: resends outstanding requests, and counts their replies from zero. */
@@ -203,7 +194,6 @@ public final class ClientProtocol {
         session.startOver(effects);
         scheduler.startWaiting(effects); // The new configuration may allow more outstanding requests.
         unanswered.forEach(read -> scheduler.order(read, effects));
-        proofs.startOver(effects);
         watches.startOver(effects);
     }
 
@@ -221,14 +211,6 @@ public final class ClientProtocol {
         session.receive(reply, effects);
     }
 
-    private void receive(ProofReply reply, List<ClientEffect> effects) {
-        if (reply.fetch().isQuestion()) {
-            session.onOffer(reply, effects);
-        } else {
-            proofs.receive(reply, effects);
-        }
-    }
-
     private Optional<ClientEffect> receive(AnswerPart part, List<ClientEffect> effects) {
         if (local.isForeign(part)) {
             return Optional.empty();
@@ -239,14 +221,14 @@ public final class ClientProtocol {
     }
 
     private long heldFrom(ReplicaId replica) {
-        return session.heldFrom(replica) + reads.heldFrom(replica) + proofs.heldFrom(replica);
+        return session.heldFrom(replica) + reads.heldFrom(replica);
     }
 
     private Optional<Downloads.Awaited> awaiting(MessageType answer, RequestId call) {
         return switch (answer) {
             case READ_REPLY -> reads.awaiting(call).or(() -> local.awaiting(call));
             case WATCH_REPLY -> watches.awaiting(call);
-            case PROOF_REPLY -> proofs.awaiting(call);
+            case PROOF_REPLY -> Optional.empty();
             default -> session.awaiting(call);
         };
     }

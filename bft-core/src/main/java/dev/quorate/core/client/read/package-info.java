@@ -1,5 +1,5 @@
 /**
- * Fast reads and proofs, whose answers are not ordered.
+ * Fast and local reads, whose answers are not ordered.
  *
  * <p>API level: internal.
  */

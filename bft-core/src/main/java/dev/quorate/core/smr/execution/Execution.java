@@ -307,7 +307,7 @@ public final class Execution {
             checkpointRequests.onOperation(at);
         }
         sweepIfDue(at, batch);
-        // Not beside requests for the replica alone: a proof takes such a batch for one that has changed nothing.
+        // Not beside requests for the replica alone: a backup takes such a batch for one that has changed nothing.
         boolean firesTimers =
                 rules.has(Versions.Feature.TIMERS) && batch.hasTime() && (isPulse || !operations.isEmpty());
         scheduled = at;

@@ -18,11 +18,11 @@ import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import java.util.function.Supplier;
 
-/** What clients ask without having it ordered: fast and local reads, proofs, backups and watches. None of it changes the replicated state. */
+/** What clients ask without having it ordered: fast and local reads, key changes, backups and watches. None of it changes the replicated state. */
 public final class Queries {
     private final FastReads reads;
     private final LocalAnswers local;
-    private final ProofSource proofs;
+    private final KeyChangeSource keyChanges;
     private final BackupSource backups;
     private final HeldWatches watches;
 
@@ -39,7 +39,7 @@ public final class Queries {
             Supplier<Mode> mode) {
         this.local = local;
         reads = new FastReads(config, replies, local, execution, effects, mode);
-        proofs = new ProofSource(config, self, sealer, uploads, checkpoints, effects);
+        keyChanges = new KeyChangeSource(config, self, uploads, effects);
         backups = new BackupSource(config, self, sealer, checkpoints, execution.checkpointRequests(), effects);
         watches = new HeldWatches(self, config.limits(), uploads, execution, effects, checkpoints::hasDiverged);
     }
@@ -48,7 +48,7 @@ public final class Queries {
     public boolean receive(Verified<? extends Message> received) {
         switch (received.message().type()) {
             case READ -> reads.onRead(received.as(Read.class));
-            case FETCH_PROOF -> proofs.onFetch(received.as(FetchProof.class));
+            case FETCH_PROOF -> keyChanges.onFetch(received.as(FetchProof.class));
             case FETCH_BACKUP -> backups.onFetch(received.as(FetchBackup.class));
             case WATCH -> onWatch(received.as(Watch.class));
             default -> {
@@ -69,8 +69,6 @@ public final class Queries {
     public void onAnswer(Event event) {
         if (event instanceof Event.ReadDone read) {
             reads.onDone(read);
-        } else if (event instanceof Event.ProofMade made) {
-            proofs.onMade(made);
         } else if (event instanceof Event.NodesRead read && read.request() instanceof FetchBackup fetch) {
             backups.onRead(fetch, read.content());
         } else if (event instanceof Event.ChangesRead read) {
@@ -80,7 +78,7 @@ public final class Queries {
 
     /** The replica begins with this memory. */
     public void recall(Event.Recovered memory) {
-        proofs.recall(memory.handovers(), memory.beforeHandovers());
+        keyChanges.recall(memory.handovers(), memory.beforeHandovers());
         backups.recall(memory.handovers());
     }
 
@@ -94,11 +92,6 @@ public final class Queries {
         watches.onInstalled();
     }
 
-    /** A checkpoint has become stable, or its state was written. */
-    public void onCheckpoint() {
-        proofs.serve();
-    }
-
     /** After every event. */
     public void update() {
         backups.update();
@@ -107,7 +100,7 @@ public final class Queries {
     /** A status interval has passed. */
     public void onTick() {
         watches.onTick();
-        proofs.onTick();
+        keyChanges.onTick();
         backups.onTick();
     }
 }

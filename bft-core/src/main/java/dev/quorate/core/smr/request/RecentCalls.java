@@ -23,7 +23,7 @@ public final class RecentCalls {
     private final long leastBulkBytes;
     /** Below the view timeout: a primary that waits for calls must not seem silent. */
     private final long quietTicks;
-    /** Two fifths of the clients' timeout, which leaves a proof the time for its own snapshot. */
+    /** Two fifths of the clients' timeout, which leaves a backup the time for its own snapshot. */
     private final long idleTicks;
 
     /** The bytes of each client in this section, and in the one before. */

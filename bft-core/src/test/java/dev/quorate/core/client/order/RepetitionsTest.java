@@ -16,7 +16,6 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -117,7 +116,7 @@ class RepetitionsTest {
     }
 
     private static Call call(ClientEvent.Invoke invoke) {
-        return new Calls(new CallTimes()).open(invoke, Optional.empty(), 0);
+        return new Calls(new CallTimes()).open(invoke, 0);
     }
 
     private boolean repeatsFirst(Repetitions repetitions, ClientEvent.Invoke invoke, ClusterConfig config) {

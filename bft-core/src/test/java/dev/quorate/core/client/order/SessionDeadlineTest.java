@@ -10,7 +10,6 @@ import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.Limit;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
 import dev.quorate.core.client.ClientEvent;
@@ -22,7 +21,6 @@ import dev.quorate.crypto.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -229,14 +227,6 @@ class SessionDeadlineTest {
                 .whatever();
 
         assertThat(expire(1, 5)).containsExactly("2 " + kind + " until 6 h");
-    }
-
-    @Test
-    void soIsTheRequestOfAProof() {
-        client.on(new ClientEvent.Prove(1, ProofQuery.key(ClientSteps.bytes("k")), Optional.empty()))
-                .whatever();
-
-        assertThat(expire(1, 5)).containsExactly("2 CHECKPOINT until 6 h");
     }
 
     @Test

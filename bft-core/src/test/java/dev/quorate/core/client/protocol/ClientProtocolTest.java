@@ -8,9 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ConfigAndKeys;
-import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.View;
@@ -21,10 +19,8 @@ import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
-import dev.quorate.crypto.Bytes;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -90,28 +86,6 @@ class ClientProtocolTest {
                 .nothingElse();
 
         busy.on(new ClientEvent.Cancel(65)).stopsTimer(-65).sends(0, 65, "a").nothingElse();
-    }
-
-    @Test
-    void aProofRefusedByAFullQueueDoesNotDisplaceALaterOne() {
-        int fitting = ClientSteps.MAX_OUTSTANDING * 65;
-        ProofQuery query = new ProofQuery(Bytes.EMPTY, Optional.empty(), 1);
-        client.invokesAll(1, Collections.nCopies(fitting, "a").toArray(String[]::new))
-                .whatever();
-        client.on(new ClientEvent.Prove(1000, query, Optional.empty()))
-                .fails(1000, InvocationException.Reason.OVERLOADED)
-                .nothingElse();
-        client.on(new ClientEvent.Cancel(3))
-                .whatever()
-                .on(new ClientEvent.Cancel(4))
-                .whatever();
-
-        client.on(new ClientEvent.Prove(1001, query, Optional.empty()))
-                .startsTimer(-fitting - 2, 10_000)
-                .nothingElse();
-        client.on(new ClientEvent.Prove(1002, query, Optional.empty()))
-                .startsTimer(-fitting - 3, 10_000)
-                .nothingElse();
     }
 
     @Test

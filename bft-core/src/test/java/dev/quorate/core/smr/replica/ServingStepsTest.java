@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.Unsigned;
 import dev.quorate.core.map.MapRoot;
@@ -42,7 +41,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** A replica passes requests for proofs, backups and states to their sources, with the events that those wait for. */
+/** A replica passes requests for key changes, backups and states to their sources, with the events that those wait for. */
 class ServingStepsTest extends TestParts {
     private static final RequestId CALL = new RequestId(new ClientId(0), 1, 1);
     private static final Bytes CONTENT = Bytes.wrap(new byte[] {1});
@@ -60,7 +59,7 @@ class ServingStepsTest extends TestParts {
     }
 
     private Step askForProof(RequestId id) {
-        return ask(new FetchProof(id, ProofQuery.key(CONTENT), seq(4), 0));
+        return ask(new FetchProof(id));
     }
 
     private static List<ReplicaMessage> replies(Step step) {
@@ -103,23 +102,12 @@ class ServingStepsTest extends TestParts {
     }
 
     @Test
-    void aProofIsMadeWhenItsCheckpointBecomesStable() {
-        recallHandover();
-        askForProof(CALL);
-        write(4);
+    void aRequestForEntriesIsRefusedAtOnce() {
+        ProofReply reply = (ProofReply) replies(askForProof(CALL)).get(0);
 
-        assertThat(stabilize(4).of(Effect.MakeProof.class).get(0).draft().handovers())
-                .containsExactly(CONTENT);
-        assertThat(replies(on(new Event.ProofMade(CALL, Result.ok(CONTENT)))))
-                .containsExactly(new ProofReply(SELF, CALL, Result.ok(CONTENT)));
-    }
-
-    @Test
-    void aProofIsMadeWhenTheStableStateIsWritten() {
-        askForProof(CALL);
-        stabilize(4);
-
-        assertThat(write(4).of(Effect.MakeProof.class)).hasSize(1);
+        assertThat(reply.fetch()).isEqualTo(CALL);
+        assertThat(reply.result().outcome()).isEqualTo(Result.Outcome.REFUSED);
+        assertThat(reply.result().value().toArray()).asString().contains("upgrade this client");
     }
 
     @Test

@@ -4,7 +4,6 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ReadSource;
 import dev.quorate.sample.kv.KvResult;
-import dev.quorate.sample.kv.ProvenRange;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -47,7 +46,7 @@ final class GetCommand implements Callable<Integer> {
         }
         Bytes keyBytes = client.parse(key);
         Optional<Bytes> value = proof.isWanted()
-                ? proof.fetch(client, () -> ProvenRange.queryOfKey(keyBytes)).entries().stream()
+                ? proof.fetch(client, kv -> kv.proveGet(keyBytes)).entries().stream()
                         .map(KvResult.Entry::value)
                         .findFirst()
                 : source.isChosen()

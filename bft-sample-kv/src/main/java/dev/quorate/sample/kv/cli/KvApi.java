@@ -7,8 +7,8 @@ import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.StateProof;
 import dev.quorate.core.receipt.ExecutedCall;
+import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.gateway.api.Api;
 import dev.quorate.gateway.api.Futures;
@@ -266,7 +266,7 @@ record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fr
     public CompletableFuture<Proof<T, T>> prove(BftClient client, Keys<T> keys) {
         KeyRange range = range(keys);
         KvClient kv = new KvClient(client);
-        CompletableFuture<StateProof> asked = range.isSingleKey()
+        CompletableFuture<Receipt> asked = range.isSingleKey()
                 ? kv.proveGet(range.from())
                 : kv.proveScan(range.from(), range.to(), KvLimits.MAX_SCAN_ENTRIES);
         return asked.thenApply(proof -> {

@@ -6,6 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.ProofText;
 import dev.quorate.core.StateProof;
+import dev.quorate.core.receipt.ClusterHistory;
+import dev.quorate.core.receipt.ExecutedCall;
+import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.TextFiles;
 import dev.quorate.gateway.json.Json;
@@ -13,6 +16,7 @@ import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.inspect.CheckProofCommand;
 import dev.quorate.operator.inspect.Evidence;
+import dev.quorate.operator.inspect.ProofFile;
 import dev.quorate.sample.kv.ProvenRange;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -32,12 +36,12 @@ import picocli.CommandLine.Spec;
         description = {
             "Check a proof from 'kv get --proof' or 'kv scan --proof', and print what it shows. Works offline, without a key.",
             "Proofs of replicated objects are printed as JSON, the format that other programs use for all proofs.",
-            "The exit code is 2 if the proof is invalid, and 3 if it shows that the key is absent.",
+            "The exit code is 2 if the proof is invalid or doubtful, and 3 if it shows that the key is absent.",
             "A proof does not show that its values are still current."
         })
 final class KvCheckProofCommand implements Callable<Integer> {
-    /** Begins the binary form, whose values may look like anything. */
-    private static final String BINARY = "quorate-proof";
+    /** Begins the binary forms, whose values may look like anything. */
+    private static final String BINARY = "quorate-";
 
     @Spec
     private CommandSpec spec;
@@ -57,29 +61,41 @@ final class KvCheckProofCommand implements Callable<Integer> {
             Bytes proof =
                     Bytes.wrap(answer.map(json -> json.get("proof").asText().getBytes(UTF_8))
                             .orElse(given));
-            if (CheckProofCommand.isOfObjects(proof)) {
+            if (ProofFile.of(proof).isOfObjects()) {
                 return new CheckProofCommand().check(evidence, given);
             }
             if (answer.isEmpty() && !text.startsWith(BINARY)) {
                 evidence.doubtOtherJson(text, "proof");
             }
-            ProvenRange proven =
-                    ProvenRange.check(StateProof.decode(proof), evidence.trust().history());
+            ProvenRange proven = check(proof, evidence.trust().history());
             if (answer.isPresent() && !KvApi.agrees(answer.get(), proven)) {
                 throw evidence.refused(
                         "the answer differs from what its proof shows. Check the text of 'proof' alone to see that",
                         null);
             }
-            return print(proven);
+            return print(proven, ProofFile.of(proof).receipt());
         } catch (InvalidProofException e) {
             throw evidence.refused(e.getMessage(), e);
         }
     }
 
-    private int print(ProvenRange proven) throws IOException {
+    static ProvenRange check(Bytes proof, ClusterHistory history) throws InvalidProofException {
+        ProofFile file = ProofFile.of(proof);
+        Optional<Receipt> receipt = file.receipt();
+        return receipt.isPresent()
+                ? ProvenRange.check(receipt.get(), history)
+                : ProvenRange.check(StateProof.decode(file.binary()), history);
+    }
+
+    private int print(ProvenRange proven, Optional<Receipt> receipt) throws IOException, InvalidProofException {
+        Optional<ExecutedCall> read = receipt.isPresent()
+                ? Optional.of(evidence.trust().history().checkState(receipt.get()))
+                : Optional.empty();
         PrintWriter out = spec.commandLine().getOut();
         evidence.trust().warnings().forEach(warning -> out.println("warning: " + warning));
-        out.println("valid at position " + proven.position().value() + " in " + proven.epoch());
+        out.println("valid at position " + proven.position().value() + " in epoch " + proven.epoch());
+        read.ifPresent(call -> out.println("read at " + call.time() + " by " + call.client()
+                + call.clientName().map(name -> " (" + name + ")").orElse("")));
         evidence.trust().historyEnd().forEach((name, value) -> out.println(name + ": " + value));
         if (!proven.isSingleKey() || proven.more()) {
             printRange(proven, out);
@@ -105,7 +121,7 @@ final class KvCheckProofCommand implements Callable<Integer> {
             return Optional.of(Json.read(text)).filter(json -> json.has("proof"));
         } catch (IllegalArgumentException notJson) {
             // A binary proof may hold an answer as one of its values.
-            if (text.contains("\"BEGIN-QUORATE-PROOF\\n") && !text.startsWith(BINARY)) {
+            if (text.contains("\"BEGIN-QUORATE-") && !text.startsWith(BINARY)) {
                 throw CliException.mistake("save the gateway's answer unchanged. " + notJson.getMessage(), notJson);
             }
             return Optional.empty();

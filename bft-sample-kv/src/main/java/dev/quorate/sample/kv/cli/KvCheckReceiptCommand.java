@@ -3,6 +3,7 @@ package dev.quorate.sample.kv.cli;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.codec.Untyped;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.inspect.CheckReceiptCommand;
 import dev.quorate.sample.kv.FormatException;
@@ -11,12 +12,13 @@ import dev.quorate.sample.kv.KvResult;
 import dev.quorate.sample.kv.OperationFormat;
 import dev.quorate.sample.kv.ResultFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
-/** {@code kv check-receipt}, which also decodes the calls of the commands that have {@code --receipt}. */
+/** {@code kv check-receipt}, which also decodes the calls of the commands that have {@code --receipt} or {@code --proof}. */
 @Command(name = "check-receipt")
 final class KvCheckReceiptCommand extends CheckReceiptCommand {
     @Override
@@ -56,6 +58,8 @@ final class KvCheckReceiptCommand extends CheckReceiptCommand {
             return method("delete", delete.key());
         } else if (operation instanceof KvOperation.CompareAndSet cas) {
             return method("compare-and-set", cas.key(), cas.expected().orElse(null), cas.update());
+        } else if (operation instanceof KvOperation.Scan scan) {
+            return method("scan", scan.from(), scan.to().orElse(null));
         } else if (operation instanceof KvOperation.Size) {
             return method("size");
         }
@@ -80,6 +84,11 @@ final class KvCheckReceiptCommand extends CheckReceiptCommand {
             shown.put("result", applied.applied());
         } else if (result instanceof KvResult.Value value) {
             shown.put("result", value.value().map(Text::escape).orElse(null));
+        } else if (result instanceof KvResult.Page page) {
+            List<?> entries = page.entries().stream()
+                    .map(entry -> Untyped.object("key", Text.escape(entry.key()), "value", Text.escape(entry.value())))
+                    .toList();
+            shown.put("result", Untyped.object("entries", entries, "more", page.more()));
         } else if (result instanceof KvResult.Count count) {
             shown.put("result", count.count());
         } else if (result instanceof KvResult.Refused refused) {

@@ -81,7 +81,7 @@ final class ScanCommand implements Callable<Integer> {
     }
 
     private void listProven(Bytes first, Optional<Bytes> end) throws IOException, InterruptedException {
-        ProvenRange range = proof.fetch(client, () -> ProvenRange.queryOfRange(first, end, wanted(0)));
+        ProvenRange range = proof.fetch(client, kv -> kv.proveScan(first, end, wanted(0)));
         Page page = new Page(range.entries(), range.more());
         int listed = print(page);
         if (page.more() && wanted(listed) > 0) {

@@ -1,25 +1,19 @@
 package dev.quorate.sample.kv.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Limit;
-import dev.quorate.core.MapService;
-import dev.quorate.core.Operation;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
-import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.Ports;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.KvResult;
 import dev.quorate.sample.kv.ProvenRange;
-import dev.quorate.sample.kv.ResultFormat;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
-import dev.quorate.sample.kv.layout.KvLayout;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -97,7 +91,8 @@ class ProofCommandTest {
         List<String> lines =
                 ends(exitCode, "check-proof", cluster, proof).out().lines().toList();
         assertThat(lines.get(0)).matches("valid at position \\d+ in epoch \\d+");
-        return lines.subList(1, lines.size());
+        assertThat(lines.get(1)).matches("read at \\S+ by client 0.*");
+        return lines.subList(2, lines.size());
     }
 
     @Test
@@ -159,20 +154,17 @@ class ProofCommandTest {
         ends(0, "members", "add", dir, Ports.address());
         start(n);
 
-        assertThat(ends(2, "check-proof", dir, proof).err()).contains("the configuration is of the later epoch 1");
         assertThat(shown(0, founding)).contains("value: blue 2");
-        ends(0, "get", dir, "color", "--proof", proof);
-        assertThat(shown(0, founding)).contains("value: blue 2");
+        assertThat(shown(0, dir)).contains("value: blue 2");
         ends(0, "put", dir, "color", "red");
-        ends(0, "get", dir, "color", "--proof", proof, "--since", founding);
-        assertThat(shown(0, founding)).contains("value: red");
+        ends(0, "get", dir, "color", "--proof", proof);
+        assertThat(ends(2, "check-proof", founding, proof).err()).contains("your cluster.yaml is older");
         assertThat(shown(0, dir)).contains("value: red");
 
         stop(replicas.remove(replicas.get(0).status().primary().value()));
         ends(0, "put", dir, "color", "green");
-        ends(0, "get", dir, "color", "--proof", proof, "--since", dir);
+        ends(0, "get", dir, "color", "--proof", proof);
         assertThat(shown(0, dir)).contains("value: green");
-        assertThat(ends(2, "check-proof", founding, proof).err()).contains("has no handovers");
     }
 
     @Test
@@ -198,7 +190,7 @@ class ProofCommandTest {
         assertThat(shown(0, dir)).as("cut after its first key").contains("entries: 1 (a limit has cut the scan short)");
 
         ends(0, "get", dir, "c", "--proof", proof, "--text");
-        assertThat(Path.of(proof)).content().startsWith("BEGIN-QUORATE-PROOF");
+        assertThat(Path.of(proof)).content().startsWith("BEGIN-QUORATE-RECEIPT");
         assertThat(shown(0, dir)).contains("value: 3");
         Files.writeString(Path.of(proof), "{\"entries\": []}\n" + Files.readString(Path.of(proof)));
         assertThat(ends(2, "check-proof", dir, proof, "--strict").err()).contains("the text in braces may be forged");
@@ -211,26 +203,43 @@ class ProofCommandTest {
         assertThat(ends(2, "get", dir, "a", "--proof", proof + "-folder/a").err())
                 .contains("an existing directory");
         assertThat(ends(2, "check-proof", dir, proof + "s").err()).contains("there is no proof");
-        assertThat(ends(2, "get", dir, "a", "--since", founding).err()).contains("needs --proof");
+        assertThat(ends(2, "get", dir, "a", "--text").err()).contains("needs --proof");
         assertThat(ends(2, "check-proof", proof, founding).err()).contains("not a proof");
         KvFolder other = KvFolder.create(temp.resolve("other"), Protocol.PBFT, Ports.next(1), 1);
         assertThat(ends(2, "check-proof", other.path().toString(), proof).err()).contains("another cluster");
-        assertThat(ends(
-                                2,
-                                "get",
-                                dir,
-                                "a",
-                                "--proof",
-                                proof,
-                                "--since",
-                                other.path().toString())
-                        .err())
-                .contains("another cluster");
+
+        Path receipt = temp.resolve("put.receipt");
+        ends(0, "put", dir, "a", "2", "--receipt", receipt.toString());
+        assertThat(ends(2, "check-proof", dir, receipt.toString()).err()).contains("not of a successful get or scan");
+        assertThat(ends(2, "get", dir, "a", "--proof", receipt.toString()).err())
+                .contains("exists and is not a proof");
+    }
+
+    @Test
+    void aProofHoldsNoOtherEntryAndIsNotTakenForItsValue() throws Exception {
+        create(Protocol.PBFT, 1);
+        start(0);
+        ends(0, "put", dir, "neighbour", "secret");
+        ends(
+                0,
+                "put",
+                dir,
+                "name",
+                ends(0, "get", dir, "neighbour", "--proof", "-").out());
+
+        ends(0, "get", dir, "name", "--proof", proof);
+
+        assertThat(Path.of(proof)).binaryContent().asString(ISO_8859_1).doesNotContain("neighbour", "secret");
+        assertThat(shown(0, dir)).first().isEqualTo("key: name");
+        ends(0, "scan", dir, "n", "nb", "--proof", proof);
+        assertThat(ends(0, "check-receipt", dir, proof).out())
+                .contains("\"scan\"", "\"name\"")
+                .doesNotContain("Bytes");
     }
 
     @Test
     @Tag("long")
-    void aStoreThatHasNotFinishedMigratingProvesNothing() throws Exception {
+    void aStoreProvesItsEntriesWhileItMigrates() throws Exception {
         create(Protocol.PBFT, 1);
         Files.delete(folder.storeFile());
         folder.permitFill();
@@ -238,10 +247,10 @@ class ProofCommandTest {
         try (KvClient kv = folder.connect(folder.config(), 0)) {
             kv.fill(0, 4096, 1).get();
             kv.put(text("zebra"), text("here")).get();
-            assertThat(ends(1, "get", dir, "zebra", "--proof", proof).err()).contains("kv migrate");
+            ends(0, "get", dir, "zebra", "--proof", proof);
 
             assertThat(kv.migrate().get()).isPositive();
-            assertThat(ends(1, "get", dir, "zebra", "--proof", proof).err()).contains("kv migrate");
+            ends(0, "get", dir, "zebra", "--proof", proof);
 
             assertThat(kv.migrate().get()).isZero();
             ends(0, "get", dir, "zebra", "--proof", proof);
@@ -249,28 +258,17 @@ class ProofCommandTest {
         }
     }
 
-    /** A faulty replica need not ask the store, and all signatures of its proof are valid. */
+    /** A faulty replica of release 1.0 could prove an absence in a map that was still being filled, with valid signatures. */
     @Test
-    void theCheckerRefusesAnAbsenceInAMapThatIsStillBeingFilled() throws Exception {
-        create(Protocol.PBFT, 1);
-        replicas.put(0, new ClusterFolder(folder.path()).start(0, new MapService() {
-                    @Override
-                    protected byte[] execute(Operation operation, StateMap state) {
-                        state.put(KvLayout.key(text("ant")), KvLayout.value(operation.sequenceNumber(), text("moved")));
-                        return ResultFormat.encode(new KvResult.Count(1));
-                    }
+    void aSavedProofNeedsTheMarkerOfAMigratedStore() throws Exception {
+        Path sample = Path.of(ProofCommandTest.class.getResource("unmarked-map").toURI());
 
-                    @Override
-                    protected boolean mayProve(ClientId client, ProofQuery query, StateMap state) {
-                        return true;
-                    }
-                }));
-        try (KvClient kv = folder.connect(folder.config(), 0)) {
-            kv.migrate().get();
-            Files.write(
-                    Path.of(proof), kv.proveGet(text("zebra")).get().encode().toArray());
-        }
-
-        assertThat(ends(2, "check-proof", dir, proof).err()).contains("had not finished kv migrate");
+        assertThat(ends(
+                                2,
+                                "check-proof",
+                                sample.resolve("cluster.yaml").toString(),
+                                sample.resolve("sample.proof").toString())
+                        .err())
+                .contains("had not finished kv migrate");
     }
 }

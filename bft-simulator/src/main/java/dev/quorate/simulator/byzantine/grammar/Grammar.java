@@ -314,7 +314,7 @@ public final class Grammar {
         return new ReadReply(parts.sender(), read, stamp, answer(given.stream().map(ReadReply::answer)));
     }
 
-    /** Answers a known request with a proof that was made for any other, with a refusal, or with something else. */
+    /** Answers a known request with key changes, with a refusal, or with something else. */
     private ProofReply proofReply() {
         RequestId request = choices.pick(proposals.requests()).message().id();
         Stream<Result> given =

@@ -5,7 +5,6 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.MapChanges;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SignedChange;
@@ -211,11 +210,11 @@ public final class SessionRun {
         world.network().send(new Packet(peer, core().sealer().seal(fetch).frame()), places.of(from));
     }
 
-    /** Asks for a proof; {@code ticket} names the invocation. */
-    public void prove(long ticket, ProofQuery query) {
+    /** Asks for a checkpoint, which needs no right; {@code ticket} names the invocation. */
+    public void requestCheckpoint(long ticket) {
         flush();
         notForService.add(ticket);
-        handle(new ClientEvent.Prove(ticket, query, Optional.empty()));
+        handle(new ClientEvent.Invoke(ticket, Bytes.EMPTY, Request.Kind.CHECKPOINT, true));
     }
 
     public void watch(ClientEvent.Watch watch) {

@@ -2,7 +2,6 @@ package dev.quorate.simulator.node.client;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.Renewal;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.client.ClientEvent;
@@ -33,7 +32,7 @@ public final class SimClient implements SimNetwork.Node {
     private static final int MANY_EPOCHS = 10;
     private static final int DRAWS_FOR_A_READ = 10;
 
-    private static final double SHARE_OF_PROOFS = 0.15;
+    private static final double SHARE_OF_CHECKPOINTS = 0.15;
     private static final double SHARE_OF_BACKUPS = 0.03;
 
     private final World world;
@@ -58,8 +57,7 @@ public final class SimClient implements SimNetwork.Node {
     private int remaining;
     private boolean lastRound;
 
-    /** The map of which it asks for proofs; empty if it asks for none. */
-    private Optional<ServiceOnMap.Shape> proven = Optional.empty();
+    private boolean asksForCheckpoints;
 
     private Optional<ClusterConfig> lastKnown = Optional.empty();
     /** Which operations it may read locally; empty if it reads none. */
@@ -98,9 +96,9 @@ public final class SimClient implements SimNetwork.Node {
         clockAhead = Math.max(0, ahead.toHours());
     }
 
-    /** From now on some of its calls ask for proofs of a map with this shape. */
-    public void askForProofs(ServiceOnMap.Shape shape) {
-        proven = Optional.of(shape);
+    /** From now on some of its calls ask for a checkpoint. */
+    public void askForCheckpoints() {
+        asksForCheckpoints = true;
     }
 
     /** It also watches a map with this shape, from its start on. */
@@ -271,9 +269,8 @@ public final class SimClient implements SimNetwork.Node {
         return asksForBackups && !lastRound && random.chance(SHARE_OF_BACKUPS);
     }
 
-    /** Empty unless its next call asks for a proof. */
-    Optional<ProofQuery> nextQuery() {
-        return proven.filter(shape -> random.chance(SHARE_OF_PROOFS)).map(shape -> shape.randomQuery(random));
+    boolean asksForCheckpointNext() {
+        return asksForCheckpoints && random.chance(SHARE_OF_CHECKPOINTS);
     }
 
     Bytes nextOperation() {

@@ -3,7 +3,6 @@ package dev.quorate.simulator.node.client;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.MapChanges;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.message.RequestId;
@@ -51,11 +50,10 @@ final class SimWatcher implements SessionRun.Listener {
         this.world = world;
         this.random = world.seed().stream("watcher", client.value());
         this.driver = new SessionRun(world, client, SESSION, this);
-        ProofQuery common = shape.randomQuery(random);
+        KeyRange common = shape.randomRange(random);
         for (int count = random.between(1, 4); count > 0; count--) {
-            ProofQuery keys = random.chance(SHARE_ON_COMMON_RANGE) ? common : shape.randomQuery(random);
-            followers.add(
-                    new Follower(new KeyRange(keys.from(), keys.to()), Duration.ofMillis(random.pick(WAIT_MILLIS))));
+            KeyRange keys = random.chance(SHARE_ON_COMMON_RANGE) ? common : shape.randomRange(random);
+            followers.add(new Follower(keys, Duration.ofMillis(random.pick(WAIT_MILLIS))));
         }
     }
 

@@ -7,7 +7,6 @@ import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.PredictingService;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReadResult;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotPart;
@@ -63,15 +62,14 @@ public class ServiceOnMap extends MapService {
             return new Shape(holdsRegisters, 0, 0);
         }
 
-        /** A key or a range that a client may want proven, or watch. */
-        public ProofQuery randomQuery(Randomness random) {
+        /** A key or a range that a client may want to watch. */
+        public KeyRange randomRange(Randomness random) {
             int number = random.below(ballastKeys + 1);
             return switch (random.below(4)) {
-                case 0 -> ProofQuery.key(REGISTERS);
-                case 1 -> ProofQuery.key(Ballast.key(number));
-                case 2 -> new ProofQuery(Ballast.key(number), Optional.empty(), random.between(1, 8));
-                default ->
-                    ProofQuery.range(Ballast.key(number), Optional.of(Ballast.key(number + random.between(1, 20))));
+                case 0 -> KeyRange.key(REGISTERS);
+                case 1 -> KeyRange.key(Ballast.key(number));
+                case 2 -> new KeyRange(Ballast.key(number), Optional.empty());
+                default -> new KeyRange(Ballast.key(number), Optional.of(Ballast.key(number + random.between(1, 20))));
             };
         }
     }
@@ -177,16 +175,6 @@ public class ServiceOnMap extends MapService {
         ballast.migrate(state);
         wrapped.migrateToVersion(next);
         version = next;
-    }
-
-    @Override
-    protected boolean mayProve(ClientId client, ProofQuery query, StateMap state) {
-        return allowsProof(client, query);
-    }
-
-    /** Each client lacks the right to about one in sixteen of its {@linkplain Shape#randomQuery queries}. */
-    public static boolean allowsProof(ClientId client, ProofQuery query) {
-        return query.to().isPresent() || query.limit() % 4 != client.value() % 4;
     }
 
     @Override

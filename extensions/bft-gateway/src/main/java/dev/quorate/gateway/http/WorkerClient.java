@@ -5,9 +5,7 @@ import dev.quorate.core.CallKey;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.MapChanges;
-import dev.quorate.core.ProofQuery;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.StateProof;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.core.runtime.ClientView;
 import dev.quorate.crypto.Bytes;
@@ -48,16 +46,17 @@ final class WorkerClient extends ClientView {
 
     @Override
     public CompletableFuture<Receipt> readWithReceipt(byte[] operation) {
-        return invokeWithReceipt(operation);
+        return repeatable(() -> client.readWithReceipt(operation), WorkerClient::bytesOf);
     }
 
     @Override
     public CompletableFuture<Receipt> invokeWithReceipt(byte[] operation) {
-        // A receipt holds both its encoding and its parts.
-        return ordered(
-                operation,
-                () -> client.invokeWithReceipt(operation),
-                receipt -> 2L * receipt.encode().length());
+        return ordered(operation, () -> client.invokeWithReceipt(operation), WorkerClient::bytesOf);
+    }
+
+    /** A receipt holds both its encoding and its parts. */
+    private static long bytesOf(Receipt receipt) {
+        return 2L * receipt.encode().length();
     }
 
     private <T> CompletableFuture<T> ordered(
@@ -68,13 +67,6 @@ final class WorkerClient extends ClientView {
     @Override
     public CompletableFuture<byte[]> read(byte[] operation) {
         return repeatable(() -> client.read(operation), result -> result.length);
-    }
-
-    @Override
-    public CompletableFuture<StateProof> prove(ProofQuery query) {
-        // A proof holds both its encoding and its parts.
-        return repeatable(
-                () -> client.prove(query), proof -> 2L * proof.encode().length());
     }
 
     @Override

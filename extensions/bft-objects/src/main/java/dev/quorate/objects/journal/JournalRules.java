@@ -92,10 +92,9 @@ public final class JournalRules {
     }
 
     /**
-     * Returns a copy that lets the matching clients read the arguments and results of all clients' calls. Only these clients can
-     * get proofs.
+     * Returns a copy that lets the matching clients read the arguments and results of all clients' calls.
      *
-     * @param clients the same at all replicas; called on any thread; must not use the objects
+     * @param clients the same at all replicas; must not use the objects
      */
     public JournalRules readableBy(Predicate<ClientId> clients) {
         return new JournalRules(since, keptFor, bytesPerClient, clients);

@@ -3,7 +3,9 @@ package dev.quorate.objects.guide;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.Limit;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.Entries;
 import dev.quorate.objects.EntryProof;
@@ -12,8 +14,14 @@ import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.ProvenValues;
 import dev.quorate.objects.Span;
 import dev.quorate.objects.Watch;
+import dev.quorate.objects.codec.Codecs;
+import dev.quorate.objects.codec.KeyCodec;
 import dev.quorate.objects.guide.Accounts.DeniedException;
 import dev.quorate.objects.guide.Accounts.Transfer;
+import dev.quorate.testing.Patience;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -34,7 +42,7 @@ class LedgerClusterTest {
             TestCluster.of(LedgerClusterTest::service).clients(2).build();
 
     private static ObjectService service() {
-        return ObjectService.of(Accounts.class, Ledger::new).provingTo(client -> client.value() == 0);
+        return ObjectService.of(Accounts.class, Ledger::new);
     }
 
     private void pay(String account, long cents) throws DeniedException {
@@ -66,6 +74,48 @@ class LedgerClusterTest {
     }
 
     @Test
+    void aProofHoldsNoOtherEntry() throws Exception {
+        for (String account : List.of("anna-a", "anna-b", "anna-c")) {
+            pay(account, 5);
+        }
+
+        assertThat(Audit.evidence(cluster.client(0), "anna-b"))
+                .asString(StandardCharsets.ISO_8859_1)
+                .contains(stored("anna-b"))
+                .doesNotContain(stored("anna-a"), stored("anna-c"), stored("bank"), "bookings");
+    }
+
+    private static String stored(String key) {
+        return new String(KeyCodec.of(Codecs.of(String.class)).encode(key), StandardCharsets.ISO_8859_1);
+    }
+
+    @Test
+    void aSavedProofOfVersion2Verifies() throws Exception {
+        Path sample = Path.of(LedgerClusterTest.class.getResource("proof-2").toURI());
+
+        assertThat(Audit.verify(
+                        Files.readAllBytes(sample.resolve("ann.proof")),
+                        ClusterConfig.load(sample.resolve("cluster.yaml")),
+                        "ann"))
+                .isEqualTo(5);
+    }
+
+    @Test
+    void aRefusedProofNamesTheRemedy() throws Exception {
+        assertThatThrownBy(() ->
+                        Accounts.BALANCES.prove(cluster.client(0), Span.all()).join())
+                .hasMessageContaining("An empty collection has no proofs: get a receipt for a method");
+
+        try (TestCluster closed = TestCluster.of(LedgerClusterTest::service)
+                .replicas(1)
+                .limits(Patience.limits().with(Limit.MAX_PAGE_ENTRIES, 0))
+                .open()) {
+            assertThatThrownBy(() -> Audit.evidence(closed.client(0), "ann"))
+                    .hasMessageContaining("limits set DIR maxPageEntries=");
+        }
+    }
+
+    @Test
     void aProofShowsAValueOrItsAbsence() throws Exception {
         pay("ann", 5);
         byte[] evidence = Audit.evidence(cluster.client(0), "ann");
@@ -77,7 +127,8 @@ class LedgerClusterTest {
                 .hasMessageContaining("does not cover");
         assertThatThrownBy(() -> BOOKINGS.check(EntryProof.decode(evidence), cluster.config()))
                 .hasMessageContaining("not of Accounts.bookings");
-        assertThatThrownBy(() -> Audit.evidence(cluster.client(1), "ann")).hasMessageContaining("provingTo");
+        assertThatThrownBy(() -> BOOKINGS.prove(cluster.client(1), Span.all()).join())
+                .hasMessageContaining("The WatchRule of Accounts.bookings does not let client 1");
         assertThatThrownBy(() -> Entries.ofMap(Accounts.class, "balance", String.class, Long.class)
                         .prove(cluster.client(0), Span.all())
                         .join())
@@ -94,8 +145,7 @@ class LedgerClusterTest {
     @Tag("long")
     void aLaterVersionServesWatchesAndProvesWhatBothVersionsWrote() throws Exception {
         pay("ann", 5);
-        cluster.upgrade(() ->
-                ObjectService.of(Second.Accounts.class, Second.Ledger::new).provingTo(client -> true));
+        cluster.upgrade(() -> ObjectService.of(Second.Accounts.class, Second.Ledger::new));
         Watch<Long, Accounts.Booking> earlier = Entries.ofQueue(Accounts.class, "bookings", Accounts.Booking.class)
                 .watch(cluster.client(1), Span.all());
         pay("ann", 2);

@@ -51,7 +51,6 @@ final class Deployed {
 
     static ObjectService service() {
         return ObjectService.of(Escrows.class, Ledger::new)
-                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).readableBy(client -> true))
-                .provingTo(client -> true);
+                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).readableBy(client -> true));
     }
 }

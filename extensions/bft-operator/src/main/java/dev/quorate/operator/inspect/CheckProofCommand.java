@@ -1,14 +1,14 @@
 package dev.quorate.operator.inspect;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.ProofText;
 import dev.quorate.core.ProvenEntries;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.StateProof;
+import dev.quorate.core.receipt.ClusterHistory;
+import dev.quorate.core.receipt.ExecutedCall;
+import dev.quorate.core.receipt.Receipt;
 import dev.quorate.core.wrapper.ForwardingService;
-import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.EntryProof;
 import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.codec.Untyped;
@@ -17,8 +17,8 @@ import dev.quorate.operator.cli.CliException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,11 +28,10 @@ import picocli.CommandLine.Mixin;
         name = "check-proof",
         description = {
             "Check a proof, and print its range and entries as JSON. Works offline, without a key.",
-            "The exit code is 2 if the proof is invalid, and 3 if it shows that the key is absent.",
+            "The exit code is 2 if the proof is invalid or doubtful, and 3 if it shows that the key is absent.",
             "A proof does not show that its values are still current."
         })
 public final class CheckProofCommand implements Callable<Integer> {
-    static final String OF_OBJECTS = "QUORATE ENTRIES";
     private static final String STORED = "stored ";
 
     private final Supplier<? extends ReplicatedService> service;
@@ -44,7 +43,7 @@ public final class CheckProofCommand implements Callable<Integer> {
         this(() -> null);
     }
 
-    /** @param service names the collection and the keys of a proof without entries, which has no declarations of its own */
+    /** @param service decodes a proof without entries, or a bare receipt, which have no declarations of their own */
     public CheckProofCommand(Supplier<? extends ReplicatedService> service) {
         this.service = service;
     }
@@ -54,47 +53,62 @@ public final class CheckProofCommand implements Callable<Integer> {
         return check(evidence, evidence.read("proof", ProofText.MAX_BYTES));
     }
 
-    /** Whether a proof, binary or as text, is that of a replicated object. */
-    public static boolean isOfObjects(Bytes proof) throws InvalidProofException {
-        Predicate<Bytes> isMarked = bytes -> new String(bytes.unsafeArray(), UTF_8).startsWith(OF_OBJECTS);
-        return isMarked.test(proof) || isMarked.test(ProofText.read(proof, "quorate-proof"));
-    }
-
     /** Prints what the content of the file proves, and returns the exit code. */
     public int check(Evidence from, byte[] given) throws IOException {
-        Bytes bytes = from.unwrap(given, "proof");
-        States state = new States();
-        ProvenEntries proven;
         try {
-            if (isOfObjects(bytes)) {
-                EntryProof proof = EntryProof.decode(bytes.unsafeArray());
-                proven = proof.check(from.trust().history());
-                proof.declarations().forEach(state::learn);
-            } else {
-                proven = from.trust().history().check(StateProof.decode(bytes));
-            }
+            return check(from, ProofFile.of(from.unwrap(given, "proof")));
         } catch (InvalidProofException e) {
             throw from.refused(e.getMessage(), e);
         }
-        boolean needsClasses =
-                proven.entries().isEmpty() || !from.answer().members().isEmpty();
-        List<String> current = needsClasses && ForwardingService.unwrap(service.get()) instanceof ObjectService objects
+    }
+
+    private int check(Evidence from, ProofFile file) throws IOException, InvalidProofException {
+        ClusterHistory history = from.trust().history();
+        Optional<Receipt> receipt = file.receipt();
+        ExecutedCall read = receipt.isPresent() ? history.checkState(receipt.get()) : null;
+        States state = new States();
+        ProvenEntries proven;
+        if (file.isOfObjects()) {
+            EntryProof proof = EntryProof.decode(file.binary().unsafeArray());
+            proven = proof.check(history);
+            proof.declarations().forEach(state::learn);
+        } else if (read != null) {
+            proven = EntryProof.entriesIn(read)
+                    .orElseThrow(
+                            () -> from.refused("the receipt is not of a read of entries: use check-receipt", null));
+        } else {
+            proven = history.check(StateProof.decode(file.binary()));
+        }
+        boolean lacksDeclarations = proven.entries().isEmpty() || !file.isOfObjects();
+        List<String> current =
+                lacksDeclarations || !from.answer().members().isEmpty() ? declarationsOf(service) : List.of();
+        if (lacksDeclarations) {
+            current.forEach(state::learn);
+        }
+        from.compareMembers("proof", member -> from.answer().compare(member, proven, state, current));
+        Map<String, Object> shown =
+                read == null ? describe(proven, from.trust()) : from.trust().describe(read);
+        shown.putAll(state.proven(proven));
+        from.print(shown);
+        return proven.entries().isEmpty() && proven.query().isSingleKey() ? CliException.NOT_THERE : 0;
+    }
+
+    private static Map<String, Object> describe(ProvenEntries proven, TrustOptions trust) {
+        Map<String, Object> shown = Untyped.object("epoch", proven.epoch());
+        shown.putAll(trust.historyEnd());
+        shown.put("position", proven.position().value());
+        shown.put("serviceVersion", proven.serviceVersion());
+        return shown;
+    }
+
+    /** The declarations of the stored collections in the program's own classes. */
+    static List<String> declarationsOf(Supplier<? extends ReplicatedService> service) {
+        return ForwardingService.unwrap(service.get()) instanceof ObjectService objects
                 ? objects.description()
                         .lines()
                         .filter(line -> line.startsWith(STORED))
                         .map(line -> line.substring(STORED.length()))
                         .toList()
                 : List.of();
-        if (proven.entries().isEmpty()) {
-            current.forEach(state::learn);
-        }
-        from.compareMembers("proof", member -> from.answer().compare(member, proven, state, current));
-        Map<String, Object> shown = Untyped.object("epoch", proven.epoch().number());
-        shown.putAll(from.trust().historyEnd());
-        shown.put("position", proven.position().value());
-        shown.put("serviceVersion", proven.serviceVersion());
-        shown.putAll(state.proven(proven));
-        from.print(shown);
-        return proven.entries().isEmpty() && proven.query().isSingleKey() ? CliException.NOT_THERE : 0;
     }
 }

@@ -1,17 +1,22 @@
 package dev.quorate.operator.inspect;
 
 import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.ProvenEntries;
+import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.objects.DecodedCall;
+import dev.quorate.objects.EntryProof;
 import dev.quorate.objects.codec.Untyped;
 import dev.quorate.objects.inspect.JournalEntries;
+import dev.quorate.objects.inspect.States;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,6 +44,17 @@ public class CheckReceiptCommand implements Callable<Integer> {
                     "Confirm the receipt by its entry in a current journal export, rather than by its signatures, and print that entry.")
     private Path journal;
 
+    private final Supplier<? extends ReplicatedService> service;
+
+    public CheckReceiptCommand() {
+        this(() -> null);
+    }
+
+    /** @param service decodes a read of a stored collection, whose receipt has no declarations */
+    public CheckReceiptCommand(Supplier<? extends ReplicatedService> service) {
+        this.service = service;
+    }
+
     @Override
     public Integer call() throws IOException {
         ExecutedCall call;
@@ -63,15 +79,7 @@ public class CheckReceiptCommand implements Callable<Integer> {
                                 .compare(member, decoded)
                                 .and(isDecoded || !member.equals("result") ? Verdict.VERIFIED : Verdict.UNVERIFIED));
 
-        Map<String, Object> shown = Untyped.object("epoch", call.epoch(), "signers", call.signers());
-        shown.putAll(evidence.trust().remarks(call));
-        shown.put("position", call.position().value());
-        shown.put("index", call.index());
-        shown.put("time", call.time());
-        shown.put("client", call.client().value());
-        shown.put("clientName", call.clientName().orElse(null));
-        shown.put("serviceVersion", call.serviceVersion());
-        call.key().ifPresent(key -> shown.put("keySha256", key.toBytes().toHex()));
+        Map<String, Object> shown = evidence.trust().describe(call);
         shown.putAll(described);
         evidence.print(shown);
         return exitCode(described);
@@ -94,7 +102,17 @@ public class CheckReceiptCommand implements Callable<Integer> {
 
     /** The members that tell of the operation and its outcome. */
     protected Map<String, Object> show(ExecutedCall call) {
-        return DecodedCall.of(call).toMap();
+        return EntryProof.entriesIn(call)
+                .map(this::showRead)
+                .orElseGet(() -> DecodedCall.of(call).toMap());
+    }
+
+    private Map<String, Object> showRead(ProvenEntries proven) {
+        States state = new States();
+        CheckProofCommand.declarationsOf(service).forEach(state::learn);
+        Map<String, Object> shown = Untyped.object("method", "Entries.read", "outcome", "returned");
+        shown.putAll(state.proven(proven));
+        return shown;
     }
 
     /** The name of a member of a gateway's answer that contradicts a reply in the service's own format. The answer is empty for a bare receipt. */

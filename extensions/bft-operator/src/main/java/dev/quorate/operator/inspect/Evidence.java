@@ -93,7 +93,7 @@ public final class Evidence {
         StringWriter content = new StringWriter();
         TextFiles.reader(new ByteArrayInputStream(given)).transferTo(content);
         String text = content.toString().strip();
-        if (text.startsWith("quorate-" + noun + "\0") || text.startsWith(CheckProofCommand.OF_OBJECTS)) {
+        if (ProofFile.isBinary(Bytes.wrap(given))) {
             return Bytes.wrap(given); // The binary form may hold an answer as one of its values.
         }
         // Headers or a mail may surround the answer.

@@ -6,6 +6,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.core.receipt.Receipt;
+import dev.quorate.objects.codec.Untyped;
 import dev.quorate.operator.cli.Text;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -87,6 +88,20 @@ public final class TrustOptions {
 
     Map<String, Object> remarks(ExecutedCall call) {
         return historyOption.remarks(history, call);
+    }
+
+    /** The members that say who signed a call, and who made it when. */
+    Map<String, Object> describe(ExecutedCall call) {
+        Map<String, Object> shown = Untyped.object("epoch", call.epoch(), "signers", call.signers());
+        shown.putAll(remarks(call));
+        shown.put("position", call.position().value());
+        shown.put("index", call.index());
+        shown.put("time", call.time());
+        shown.put("client", call.client().value());
+        shown.put("clientName", call.clientName().orElse(null));
+        shown.put("serviceVersion", call.serviceVersion());
+        call.key().ifPresent(key -> shown.put("keySha256", key.toBytes().toHex()));
+        return shown;
     }
 
     /** The members that say where {@code --history} ends. */

@@ -38,7 +38,6 @@ public final class Books implements Bank {
 
     static ObjectService service() {
         return ObjectService.of(Bank.class, Books::new)
-                .provingTo(client -> true)
                 .withJournal(JournalRules.since(0).keptFor(JOURNAL_RETENTION).readableBy(client -> true));
     }
 

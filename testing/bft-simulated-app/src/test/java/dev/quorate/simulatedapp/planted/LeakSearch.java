@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Checks {@code bounded-memory} without the sizes that replicas report. A client keeps opening sessions, calling, proving and watching.
+ * Checks {@code bounded-memory} without the sizes that replicas report. A client keeps opening sessions, calling, asking for checkpoints and watching.
  * Under this even load, no collection in a replica's protocol may keep growing.
  */
 final class LeakSearch implements Application, CoreFactory {
@@ -91,7 +91,7 @@ final class LeakSearch implements Application, CoreFactory {
     @Override
     public void start(World world, RunPlan plan, List<SimClient> clients) {
         SimClient client = clients.get(0);
-        client.askForProofs(SHAPE);
+        client.askForCheckpoints();
         client.askForReceipts();
         client.watch(SHAPE);
         for (int round = 0; round < ROUNDS; round++) {

@@ -8,13 +8,13 @@ import static dev.quorate.simulator.fault.Feature.ABSENCE;
 import static dev.quorate.simulator.fault.Feature.BACKUPS;
 import static dev.quorate.simulator.fault.Feature.BULK_CALLS;
 import static dev.quorate.simulator.fault.Feature.CHANGES;
+import static dev.quorate.simulator.fault.Feature.CHECKPOINT_REQUESTS;
 import static dev.quorate.simulator.fault.Feature.FAULTY_REPLICAS;
 import static dev.quorate.simulator.fault.Feature.FULL_RESTARTS;
 import static dev.quorate.simulator.fault.Feature.LOCAL_READS;
 import static dev.quorate.simulator.fault.Feature.MAP;
 import static dev.quorate.simulator.fault.Feature.MISMATCHES;
 import static dev.quorate.simulator.fault.Feature.OPERATORS;
-import static dev.quorate.simulator.fault.Feature.PROOFS;
 import static dev.quorate.simulator.fault.Feature.RANDOM_FAULTS;
 import static dev.quorate.simulator.fault.Feature.RARE_LIMITS;
 import static dev.quorate.simulator.fault.Feature.THIN_LINKS;
@@ -85,18 +85,10 @@ final class OutcomeFaults {
                     new Edit("smr/execution/Execution", "[[results.get(i)]], view)", "results.get(0)"),
                     pbft()),
             new PlantedFault(
-                    Invariant.TRUE_PROOFS,
-                    "a proof needs no right",
-                    new Edit(
-                            "service/ProofMaker",
-                            "[[!map.mayProve(client, draft.query(), Tree.of(draft.map(), this))]]",
-                            "false"),
-                    pbft(MAP, PROOFS)),
-            new PlantedFault(
-                    Invariant.TRUE_PROOFS,
-                    "a proof is of the checkpoint before",
+                    Invariant.RECENT_CHECKPOINTS,
+                    "a client is promised the checkpoint before",
                     new Edit("smr/execution/CheckpointRequests", "[[lastOperation.isAfter(last)]]", "false"),
-                    pbft(MAP, PROOFS)),
+                    pbft(MAP, CHECKPOINT_REQUESTS)),
             new PlantedFault(
                     Invariant.TRUE_RECEIPTS,
                     "each receipt names the first index",
@@ -236,11 +228,6 @@ final class OutcomeFaults {
                             "objects/journal/store/JournalStore",
                             "[[rules.keptFor()]]",
                             "rules.keptFor().minusSeconds(1)"),
-                    application()),
-            new PlantedFault(
-                    Invariant.TRUE_JOURNAL,
-                    "a proof needs no right",
-                    new Edit("objects/JournalRecorder", "[[!last.get().isReadableBy(client)]]", "false"),
                     application()),
             new PlantedFault(
                     Invariant.TRUE_JOURNAL,

@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A client asks an idle cluster for a checkpoint, at position 2. K = 4. */
-final class CheckpointForProofTest {
+final class CheckpointForClientTest {
     private final Cluster cluster = new Cluster(new MinBftParts(), 3, List.of(0, 1, 2));
 
     private void ask() {
