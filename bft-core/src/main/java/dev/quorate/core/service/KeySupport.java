@@ -1,5 +1,6 @@
 package dev.quorate.core.service;
 
+import dev.quorate.core.CallKey;
 import dev.quorate.core.KeyedCalls;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
@@ -22,8 +23,8 @@ public final class KeySupport {
 
     /** Refuses an operation with a key, unless the service supports keys. */
     public static void requireFor(Operation operation, ReplicatedService service) throws OperationRefusedException {
-        if (ServiceWrapper.find(service, MapService.class).isPresent()) {
-            return; // It refuses a key that nothing has taken off.
+        if (!CallKey.isKeyed(operation.bytes()) || ServiceWrapper.find(service, MapService.class).isPresent()) {
+            return; // MapService.execute refuses the key, unless KeyedCalls has removed it.
         }
         try {
             KeyedCalls.requireNoKey(operation);
