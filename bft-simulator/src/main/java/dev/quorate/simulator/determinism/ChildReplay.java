@@ -115,7 +115,7 @@ final class ChildReplay {
         ReplicatedService first = subject.create();
         Map<String, String> declarations = new TreeMap<>(first.declarations(first.newestServiceVersion()));
         if (task.machine().has(Machine.Trait.STATIC_STATE)) {
-            fillStaticState(subject, runs.get(runs.size() - 1));
+            fillUnsavedState(subject, runs.get(runs.size() - 1));
         }
         List<List<Step>> steps = new ArrayList<>();
         for (List<Recording.Call> calls : runs) {
@@ -148,7 +148,7 @@ final class ChildReplay {
     }
 
     /** Lets another instance run only the later calls, so that static caches fill as in a replica that has restarted. */
-    private void fillStaticState(ReplaySubject subject, List<Recording.Call> calls) throws Exception {
+    private void fillUnsavedState(ReplaySubject subject, List<Recording.Call> calls) throws Exception {
         int skipped = calls.size() * (task.machine().isEast() ? 1 : 2) / 3;
         new Replayer(subject, subject.create()).replay(calls.subList(skipped, calls.size()));
     }

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class EggTimers extends MapService {
     private static final Bytes LAST = Bytes.fromHex("01");
 
-    final AtomicInteger fired = new AtomicInteger();
+    final transient AtomicInteger fired = new AtomicInteger();
     private final MapTimers timers = new MapTimers(this, Bytes.fromHex("fe"), this::remind);
 
     @Override

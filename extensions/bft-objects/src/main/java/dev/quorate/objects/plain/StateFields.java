@@ -1,7 +1,7 @@
 package dev.quorate.objects.plain;
 
 import dev.quorate.core.SnapshotReader;
-import dev.quorate.core.service.StaticState;
+import dev.quorate.core.service.UnsavedState;
 import dev.quorate.objects.codec.Access;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Codecs;
@@ -52,7 +52,7 @@ public final class StateFields {
     public StateFields(Object example, Object other, Predicate<Field> isStored, Class<?> agreed) {
         this.isStored = isStored;
         this.owner = example.getClass();
-        List<String> mistakes = new ArrayList<>(StaticState.mistakes(owner));
+        List<String> mistakes = new ArrayList<>(UnsavedState.mistakes(owner));
         for (Class<?> type = example.getClass(); type != Object.class; type = type.getSuperclass()) {
             for (Field field : type.getDeclaredFields()) {
                 try {

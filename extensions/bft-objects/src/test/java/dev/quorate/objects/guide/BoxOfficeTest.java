@@ -38,6 +38,8 @@ class BoxOfficeTest {
         Journal.Page page = Journal.read(auditor, from).join();
         if (page.missed() > 0) {
             throw new IllegalStateException(page.missed() + " entries have expired unread");
+        } else if (page.end() < from) {
+            throw new IllegalStateException("the cluster has lost entries that were copied");
         }
         page.entries().forEach(archive);
         return page.next();

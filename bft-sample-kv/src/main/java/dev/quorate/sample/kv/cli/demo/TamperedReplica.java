@@ -43,7 +43,7 @@ public final class TamperedReplica extends ForwardingService {
     private static final Bytes FORGERY =
             Bytes.wrap(OperationFormat.encode(new KvOperation.Put(Balance.KEY, FALSE_BALANCE)));
 
-    private final AtomicBoolean mustAlter = new AtomicBoolean();
+    private final transient AtomicBoolean mustAlter = new AtomicBoolean();
     private volatile boolean lies;
 
     private TamperedReplica(ReplicatedService store) {

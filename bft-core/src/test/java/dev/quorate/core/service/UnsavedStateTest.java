@@ -1,7 +1,20 @@
 package dev.quorate.core.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.MapService;
+import dev.quorate.core.Operation;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.SnapshotReader;
+import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.StateMap;
+import dev.quorate.core.StateView;
+import dev.quorate.core.timer.MapTimers;
+import dev.quorate.core.wrapper.ForwardingService;
+import dev.quorate.crypto.Bytes;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-class StaticStateTest {
+class UnsavedStateTest {
     record Holder(List<String> names) {}
 
     enum Kind {
@@ -66,9 +79,83 @@ class StaticStateTest {
         }
     }
 
+    static class Orders extends MapService {
+        final Map<String, String> open = new TreeMap<>();
+        final List<String> kinds = List.of("a");
+        final transient AtomicLong calls = new AtomicLong();
+        long nextId;
+
+        @Override
+        protected byte[] execute(Operation operation, StateMap state) {
+            return new byte[0];
+        }
+    }
+
+    static final class SavedOrders extends Orders {
+        @Override
+        protected StateView freezeFields() {
+            long frozen = nextId;
+            return out -> out.writeLong(frozen);
+        }
+    }
+
+    static final class Reminders extends MapService {
+        final MapTimers timers = new MapTimers(this, Bytes.fromHex("fe"), (timer, state) -> {});
+
+        @Override
+        protected byte[] execute(Operation operation, StateMap state) {
+            return new byte[0];
+        }
+    }
+
+    record Logged(ReplicatedService inner) implements ReplicatedService {
+        @Override
+        public byte[] execute(Operation operation) throws Exception {
+            return inner.execute(operation);
+        }
+
+        @Override
+        public void snapshot(SnapshotWriter out) throws IOException {
+            inner.snapshot(out);
+        }
+
+        @Override
+        public void restore(SnapshotReader in) throws IOException {
+            inner.restore(in);
+        }
+    }
+
+    @Test
+    void aMapServiceHasMutableFieldsOnlyIfItSavesThem() {
+        assertThatThrownBy(() -> UnsavedState.requireNone(new Orders()))
+                .hasMessageContainingAll("Orders.open is mutable", "Orders.nextId is mutable")
+                .hasMessageNotContainingAny("kinds", "calls");
+        assertThatNoException().isThrownBy(() -> UnsavedState.requireNone(new SavedOrders()));
+    }
+
+    @Test
+    void aForwardingServiceHasNoMutableFields() {
+        class Counting extends ForwardingService {
+            long calls;
+
+            Counting() {
+                super(new Reminders());
+            }
+        }
+
+        assertThatThrownBy(() -> UnsavedState.requireNone(new Counting())).hasMessageContaining("Counting.calls");
+    }
+
+    @Test
+    void aWrapperMustNotHideTimers() {
+        assertThatThrownBy(() -> UnsavedState.requireNone(new Logged(new Reminders())))
+                .hasMessageContaining("Logged.inner has timers");
+        assertThatNoException().isThrownBy(() -> UnsavedState.requireNone(new Logged(new SavedOrders())));
+    }
+
     @Test
     void eachMutableFieldIsNamed() {
-        assertThat(StaticState.mistakes(Mutable.class))
+        assertThat(UnsavedState.mistakes(Mutable.class))
                 .map(mistake -> mistake.split("[.:]", -1)[1])
                 .containsExactlyInAnyOrder(
                         "OF_INTERFACE",
@@ -88,7 +175,7 @@ class StaticStateTest {
 
     @Test
     void constantsPass() {
-        assertThat(StaticState.mistakes(Constant.class)).isEmpty();
-        assertThat(StaticState.mistakes(Kind.class)).isEmpty();
+        assertThat(UnsavedState.mistakes(Constant.class)).isEmpty();
+        assertThat(UnsavedState.mistakes(Kind.class)).isEmpty();
     }
 }

@@ -1,12 +1,15 @@
 package dev.quorate.core.service;
 
 import dev.quorate.core.ConfigException;
+import dev.quorate.core.MapService;
 import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.core.wrapper.ServiceWrapper;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
@@ -24,10 +27,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds mutable collections and counters in the static fields of a service's class and its supertypes. No snapshot holds them, so
- * a restart would lose acknowledged writes. It sees neither what an unmodifiable view shows, nor into other classes than records.
+ * Finds mutable collections and counters in fields that no snapshot holds, so that a restart would lose acknowledged writes: the
+ * static fields of a service's class and its supertypes, and the instance fields of a service that saves none. It sees neither what an unmodifiable view shows, nor into other classes than records.
  */
-public final class StaticState {
+public final class UnsavedState {
     /** Some of the JDK's unmodifiable containers accept an {@code addAll} of nothing. */
     private static final Pattern CONSTANT_CONTAINERS =
             Pattern.compile("java\\.util\\.(AbstractMap\\$|Collections\\$(Empty|Singleton|Copies)).*");
@@ -35,15 +38,21 @@ public final class StaticState {
     /** The JDK's atomic classes, without the field updaters, which hold no value. */
     private static final Pattern ATOMICS = Pattern.compile("java\\.util\\.concurrent\\.atomic\\.(?!.*Updater).*");
 
-    private StaticState() {}
+    private static final Set<String> SAVING_METHODS = Set.of("freezeFields", "freeze", "snapshot");
+
+    private UnsavedState() {}
 
     /**
-     * Checks a byte-level service and those that it wraps. Its other static variables may be settings or loggers, so they pass.
+     * Checks a byte-level service and those that it wraps. Its other variables may be settings or loggers, so they pass.
      *
      * @throws ConfigException naming each such field, and the remedy
      */
     public static void requireNone(ReplicatedService service) {
-        List<String> mistakes = mistakes(service.getClass(), StaticState::isCounterOrContainer);
+        List<String> mistakes = new ArrayList<>(mistakes(service.getClass(), UnsavedState::isCounterOrContainer));
+        fieldsOf(service.getClass())
+                .filter(field -> !Modifier.isStatic(field.getModifiers()))
+                .forEach(field ->
+                        instanceMistake(field, service).ifPresent(mistake -> mistakes.add(nameOf(field) + mistake)));
         if (!mistakes.isEmpty()) {
             throw new ConfigException(String.join("\n", mistakes));
         } else if (service instanceof ServiceWrapper wrapper) {
@@ -57,15 +66,49 @@ public final class StaticState {
     }
 
     private static List<String> mistakes(Class<?> type, Predicate<Class<?>> mustBeFinal) {
+        return fieldsOf(type)
+                .filter(field -> Modifier.isStatic(field.getModifiers()))
+                .flatMap(field -> mistake(field, mustBeFinal)
+                        .map(mistake -> nameOf(field) + ": static, so it would not be replicated" + mistake)
+                        .stream())
+                .toList();
+    }
+
+    private static Optional<String> instanceMistake(Field field, ReplicatedService service) {
+        Object value = valueOf(field, service);
+        if (value instanceof ReplicatedService inner
+                && inner.timerSource().isPresent()
+                && service.timerSource().isEmpty()) {
+            return Optional.of(" has timers, which would never fire: forward timerSource() to it");
+        }
+        boolean isVariable = !Modifier.isFinal(field.getModifiers()) && isCounterOrContainer(field.getType());
+        return savesNoFields(service)
+                        && !Modifier.isTransient(field.getModifiers())
+                        && (isVariable || mutablePart(value).isPresent())
+                ? Optional.of(
+                        " is mutable, and a restart would lose it: keep state in the map, make a setting final and unmodifiable,"
+                                + " and mark a cache or a metric transient")
+                : Optional.empty();
+    }
+
+    private static boolean savesNoFields(ReplicatedService service) {
+        return service instanceof ForwardingService
+                || (service instanceof MapService
+                        && Stream.<Class<?>>iterate(
+                                        service.getClass(), type -> type != MapService.class, Class::getSuperclass)
+                                .flatMap(type -> Stream.of(type.getDeclaredMethods()))
+                                .noneMatch(method -> SAVING_METHODS.contains(method.getName())));
+    }
+
+    private static Stream<Field> fieldsOf(Class<?> type) {
         return withSupertypes(type)
                 .distinct()
                 .flatMap(each -> Stream.of(each.getDeclaredFields()))
-                .filter(field -> Modifier.isStatic(field.getModifiers()) && !isGenerated(field))
-                .flatMap(field -> mistake(field, mustBeFinal)
-                        .map(mistake -> field.getDeclaringClass().getSimpleName() + "." + field.getName()
-                                + ": static, so it would not be replicated" + mistake)
-                        .stream())
-                .toList();
+                .filter(field -> !isGenerated(field));
+    }
+
+    private static String nameOf(Field field) {
+        return field.getDeclaringClass().getSimpleName() + "." + field.getName();
     }
 
     private static Stream<Class<?>> withSupertypes(Class<?> type) {
@@ -73,7 +116,7 @@ public final class StaticState {
             return Stream.empty();
         }
         Stream<Class<?>> parents = Stream.concat(Stream.of(type.getSuperclass()), Stream.of(type.getInterfaces()));
-        return Stream.concat(Stream.of(type), parents.flatMap(StaticState::withSupertypes));
+        return Stream.concat(Stream.of(type), parents.flatMap(UnsavedState::withSupertypes));
     }
 
     /** Compilers, coverage agents and proxy libraries add fields, and not all mark them as synthetic. */
@@ -91,10 +134,14 @@ public final class StaticState {
         if (!Modifier.isFinal(field.getModifiers()) && mustBeFinal.test(field.getType())) {
             return Optional.of(": make it final, or an instance field");
         }
-        return mutablePart(valueOf(field, null), Collections.newSetFromMap(new IdentityHashMap<>()))
+        return mutablePart(valueOf(field, null))
                 .map(part -> ", but it holds a mutable " + part.getClass().getTypeName()
                         + ": keep state in an instance field, make a constant with List.of, Set.copyOf or Map.copyOf,"
                         + " and move metrics to another class");
+    }
+
+    private static Optional<Object> mutablePart(Object value) {
+        return mutablePart(value, Collections.newSetFromMap(new IdentityHashMap<>()));
     }
 
     private static Optional<Object> mutablePart(Object value, Set<Object> seen) {
