@@ -29,8 +29,12 @@ final class BackupDoubts {
             doubts.add(e.getMessage());
         }
         for (String doubt : doubts) {
-            listener.orElseThrow(() -> new InvalidBackupException(doubt + ". To accept it anyway, call acceptDoubts"))
-                    .accept(doubt);
+            report(doubt);
         }
+    }
+
+    void report(String doubt) throws InvalidBackupException {
+        listener.orElseThrow(() -> new InvalidBackupException(doubt + ". To accept it anyway, call acceptDoubts"))
+                .accept(doubt);
     }
 }

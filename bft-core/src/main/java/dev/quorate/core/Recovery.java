@@ -224,20 +224,22 @@ public final class Recovery implements Closeable {
         boolean isSigned = given.filter(
                         decision -> decision.signed().signatures().size() >= SignedChange.needed(inForce))
                 .isPresent();
-        if (!isSigned && !isCarriedOut(reached)) {
+        Path kept = EpochFile.DECISION.in(folder, inForce.epoch().number() + 1);
+        if (!isSigned && !Files.exists(kept)) {
             doubts.judge(backups, last, folder);
+        } else if (!isSigned && !holds(kept, reached)) {
+            doubts.report(
+                    "this directory has carried out another decision for the epoch of these backups: use " + kept);
         }
         return reached;
     }
 
     /** A command that was interrupted is repeated, and then finds its own decision in the history. */
-    private boolean isCarriedOut(Decision decision) throws IOException {
-        Path kept = EpochFile.DECISION.in(folder, inForce.epoch().number() + 1);
+    private static boolean holds(Path file, Decision decision) throws IOException {
         try {
-            return Files.exists(kept)
-                    && Decision.in(SignedChange.decode(Bytes.wrap(Files.readAllBytes(kept))))
-                            .filter(earlier -> earlier.fingerprint().equals(decision.fingerprint()))
-                            .isPresent();
+            return Decision.in(SignedChange.decode(Bytes.wrap(Files.readAllBytes(file))))
+                    .filter(earlier -> earlier.fingerprint().equals(decision.fingerprint()))
+                    .isPresent();
         } catch (IllegalArgumentException | ConfigException damaged) {
             return false;
         }

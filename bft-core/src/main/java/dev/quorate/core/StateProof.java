@@ -1,7 +1,7 @@
 package dev.quorate.core;
 
-import dev.quorate.core.proof.ProofChecker;
 import dev.quorate.core.proof.ProofContent;
+import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,11 +21,10 @@ public final class StateProof {
     public static final int MAX_BYTES = 2 << 20;
 
     private final Bytes encoded;
-    private final ProofContent content;
 
     private StateProof(Bytes encoded) throws InvalidProofException {
         this.encoded = encoded;
-        this.content = ProofContent.decode(encoded);
+        ProofContent.decode(encoded);
     }
 
     /**
@@ -59,10 +58,10 @@ public final class StateProof {
      *
      * @param cluster a trusted configuration from the proof's epoch, or from an earlier one if the proof includes the handovers
      *     since then
-     * @throws InvalidProofException if the proof cannot be verified against that configuration
+     * @throws InvalidProofException if the proof is invalid, or {@linkplain ClusterHistory doubtful}
      */
     public ProvenEntries check(ClusterConfig cluster) throws InvalidProofException {
-        return ProofChecker.check(content, cluster).entries();
+        return ClusterHistory.of(cluster).check(this);
     }
 
     @Override

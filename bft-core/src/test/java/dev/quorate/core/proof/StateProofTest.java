@@ -20,6 +20,7 @@ import dev.quorate.core.StateMap;
 import dev.quorate.core.StateProof;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.nio.file.Path;
@@ -173,7 +174,10 @@ class StateProofTest {
         StateProof proof = StateProof.decode(prover.prove(KEY));
 
         for (ClusterConfig config : configs) {
-            assertThat(proof.check(config).epoch())
+            assertThat(ClusterHistory.of(config)
+                            .reportingTo(doubt -> {})
+                            .check(proof)
+                            .epoch())
                     .isEqualTo(prover.config().epoch().number());
         }
     }
@@ -226,8 +230,14 @@ class StateProofTest {
     void proofsOfVersion1StayValid(String protocol) throws Exception {
         Path samples = Path.of(StateProofTest.class.getResource("version-1").toURI());
 
-        ProvenEntries proven = StateProof.read(samples.resolve(protocol + ".proof"))
-                .check(ClusterConfig.load(samples.resolve(protocol + ".yaml")));
+        StateProof proof = StateProof.read(samples.resolve(protocol + ".proof"));
+        ClusterConfig earlier = ClusterConfig.load(samples.resolve(protocol + ".yaml"));
+
+        ProvenEntries proven =
+                ClusterHistory.of(earlier).reportingTo(doubt -> {}).check(proof);
+        if (protocol.equals("pbft")) { // Its cluster has shrunk below the earlier quorum.
+            assertThatThrownBy(() -> proof.check(earlier)).hasMessageContaining("may be forged");
+        }
 
         assertThat(proven.entries()).containsExactly(new StateMap.Entry(text("key-123"), text("value of 123")));
         assertThat(proven.epoch()).isEqualTo(1);

@@ -126,7 +126,7 @@ class ClusterSamplesTest {
             assertThat(reminders.remind(Set.of(), Duration.ZERO)).isEqualTo(5);
             assertThat(run("export-journal", directory, export))
                     .contains(": 1. The next number is " + (exported + 1) + ".");
-            run("export-journal", directory, again, Exports.untilItsEnd(again));
+            run("export-journal", directory, again);
             assertThat(ExportJournalTest.readable(Files.readString(again)))
                     .isEqualTo(ExportJournalTest.readable(Files.readString(export))
                             // The stored export began in epoch 1.

@@ -135,7 +135,11 @@ class InspectingTest {
 
         assertThat(check(2, "receipt", "{\"detail\":\"level 4\"}")).contains("only a problem: level 4");
 
-        check(0, "receipt", "```\n{\"receipt\":\"" + receipts.get(0).toText().replace("\n", "\\n") + "\"}\n```");
+        check(
+                0,
+                "receipt",
+                "```\n{\"result\":\"500\",\"receipt\":\""
+                        + receipts.get(0).toText().replace("\n", "\\n") + "\"}\n```");
 
         byte[] forged = receipts.get(1).encode().toArray();
         forged[new String(forged, StandardCharsets.ISO_8859_1).indexOf("taken")]++;
@@ -229,6 +233,7 @@ class InspectingTest {
                 () -> ObjectService.of(Depot.class, InKilos::new),
                 exitCode,
                 "check-proof",
+                "--no-strict",
                 cluster.folder().path(),
                 dir.resolve("proof"));
     }
@@ -245,7 +250,8 @@ class InspectingTest {
     }
 
     private String checkAnswer(int exitCode, String answer) throws IOException {
-        return check(exitCode, "proof", answer.replace('\'', '"'));
+        Path file = Files.writeString(dir.resolve("proof"), answer.replace('\'', '"'));
+        return run(exitCode, "check-proof", "--no-strict", cluster.folder().configFile(), file);
     }
 
     private String prove(Span<Depot.Place> span) {

@@ -3,9 +3,11 @@ package dev.quorate.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.InvalidBackupException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
+import dev.quorate.core.Restore;
 import dev.quorate.core.Trouble;
 import dev.quorate.core.Versions;
 import dev.quorate.junit.TestCluster;
@@ -19,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -91,7 +94,7 @@ class RecoverCommandTest {
             assertThatThrownBy(bad.getKey()::get).hasMessageContaining("The administrators have refused this call");
             assertThat(call(cluster, "f")).isEqualTo("a b c d e f");
             assertThat(cluster.config().recoveries().checkpoints()).containsOnlyKeys(0L);
-            assertThat(Notebook.run(4, "verify-backup", backup, "--cluster", folder(), "--strict"))
+            assertThat(Notebook.run(4, "verify-backup", backup, "--cluster", folder()))
                     .doesNotContain("warning");
             cluster.awaitCaughtUp();
             cluster.killAll();
@@ -100,6 +103,49 @@ class RecoverCommandTest {
                     .contains("is from epoch 1");
             cluster.startAll();
             assertThat(call(cluster, "")).isEqualTo("a b c d e f");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void backupsWithAnUndoneCallAreUsedAgainOnlyOnRequest() throws Exception {
+        try (TestCluster cluster = cluster(Protocol.PBFT, 0).open()) {
+            call(cluster, "a");
+            call(cluster, "b");
+            cluster.awaitCaughtUp();
+            cluster.killAll();
+            Path backup = backUp("all.backup");
+            String fingerprint =
+                    Terminal.fingerprintIn(Notebook.run(0, "verify-backup", backup, "--cluster", folder()));
+            Notebook.run(4, "dump-backup", backup, "--cluster", folder());
+            List<Object> undo = List.of("recover", folder(), backup, "--up-to", 1, "--accept-changes", "1-99");
+            Notebook.run(0, undo);
+            Notebook.run(0, undo);
+
+            Path administrator = Files.createDirectories(directory.resolve("administrator/history"))
+                    .getParent();
+            for (String file : List.of("cluster.yaml", "history/epoch-1.decision")) {
+                Files.copy(folder().resolve(file), administrator.resolve(file));
+            }
+            List<Object> another = List.of("recover", administrator, backup, "--dry-run");
+            assertThat(Notebook.run(2, another)).contains("another decision", "--no-strict");
+            assertThat(Notebook.run(0, another, "--no-strict")).contains("warning: ");
+            Path unasked = directory.resolve("unasked");
+            Restore restore = Restore.of(List.of(backup), cluster.folder(), step -> {});
+            assertThatThrownBy(() -> restore.withKeysOf(cluster.folder(), unasked, new Notebook(0)))
+                    .isInstanceOf(InvalidBackupException.class)
+                    .hasMessageContaining("acceptDoubts");
+
+            cluster.startAll();
+            assertThat(call(cluster, "c")).doesNotContain("b");
+            cluster.killAll();
+            List<Object> command =
+                    List.of("restore", unasked, backup, "--from", folder(), "--backup-fingerprint", fingerprint);
+            assertThat(Notebook.run(2, command)).contains("has withdrawn", "--no-strict");
+            Files.writeString(folder().resolve("history/epoch-1.decision"), "damaged");
+            assertThat(Notebook.run(2, command)).contains("is damaged", "--no-strict");
+            assertThat(unasked.resolve("cluster.yaml")).doesNotExist();
+            assertThat(Notebook.run(0, command, "--no-strict")).contains("warning: ");
         }
     }
 
@@ -130,6 +176,12 @@ class RecoverCommandTest {
             Files.move(second.resolve("admin-1.key"), folder().resolve("admin-1.key"));
             assertThat(Notebook.run(2, "recover", folder(), backup, "--refuse", bad))
                     .contains("has carried out another decision");
+            assertThat(Notebook.run(2, "recover", folder(), backup, "--refuse", bad, "--no-strict")
+                            .lines())
+                    .last()
+                    .asString()
+                    .contains("has carried out another decision")
+                    .doesNotContain("warning");
             cluster.startAll();
 
             assertThat(call(cluster, "f")).isEqualTo("a b c d e f");

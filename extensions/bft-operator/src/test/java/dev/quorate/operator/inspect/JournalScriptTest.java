@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Versions;
+import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.ObjectService;
@@ -25,6 +26,7 @@ import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.Period;
 import java.time.YearMonth;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -156,6 +158,58 @@ class JournalScriptTest {
         callWithEveryType();
         assertThat(cluster.export(export)).content().contains("entryBytes", "replyType", "\"failed\"");
         auditor.expect(0, "", CHECK, cluster.save(dir).configFile(), export, "--strict");
+        auditor.repeatInPython();
+    }
+
+    @Test
+    void exitCodeZeroNeedsAResultOrAWholePeriod() throws Exception {
+        Auditor auditor = new Auditor(dir);
+        Path trusted = cluster.save(dir).configFile();
+        Instant founded = cluster.now();
+        auditor.expect(4, "first entry", CHECK, trusted, cluster.export(dir.resolve("empty")), "--from", founded);
+
+        List<Receipt> receipts = new ArrayList<>();
+        Everything service = ObjectClient.of(Everything.class, Receipt.collecting(cluster, receipts::add));
+        service.times(null);
+        Instant began = cluster.now();
+        assertThat(catchThrowable(() -> service.fail(1))).isInstanceOf(CodedException.class);
+        auditor.expect(
+                0, "returned", "check-receipt", trusted, write(receipts.get(0).toText()));
+        auditor.expect(
+                3, "threw", "check-receipt", trusted, write(receipts.get(1).toText()));
+
+        Path export = cluster.export(dir.resolve("export"));
+        auditor.expectAsTyped(
+                2, "at the latest " + cluster.now(), List.of(CHECK, trusted.toString(), export.toString()));
+        auditor.expect(0, "", CHECK, trusted, export, "--no-strict");
+        auditor.expect(0, "", CHECK, trusted, export, "--from", began);
+        auditor.expect(4, "first entry", CHECK, trusted, export, "--from", began.minusMillis(1));
+        auditor.expect(4, "first entry", CHECK, trusted, export, "--until", founded);
+        auditor.repeatInPython();
+    }
+
+    @Test
+    void aPeriodIsIncompleteUnlessItsEntriesRuleOutARestore() throws Exception {
+        Auditor auditor = new Auditor(dir);
+        Path trusted = cluster.save(dir).configFile();
+        Everything service = ObjectClient.of(Everything.class, cluster);
+        service.times(null);
+        service.times(null);
+        Instant lastKept = cluster.now();
+        cluster.skipPositionsLikeARestore();
+        auditor.expect(4, "was restored", CHECK, trusted, cluster.export(dir.resolve("quiet")), "--from", lastKept);
+        service.times(null);
+        Instant resumed = cluster.now();
+        service.times(null);
+        Path export = cluster.export(dir.resolve("export"));
+
+        auditor.expect(0, "", CHECK, trusted, export, "--until", lastKept);
+        auditor.expect(4, "was restored", CHECK, trusted, export, "--until", lastKept.plusMillis(1));
+        auditor.expect(4, "was restored", CHECK, trusted, export, "--from", resumed.minusMillis(1));
+        auditor.expect(0, "", CHECK, trusted, export, "--from", resumed);
+        Instant between = resumed.minusMillis(1);
+        auditor.expect(
+                4, "was restored", CHECK, trusted, auditor.redact(export, "--from", "" + between), "--from", between);
         auditor.repeatInPython();
     }
 

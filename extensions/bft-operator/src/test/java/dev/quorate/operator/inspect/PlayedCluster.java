@@ -22,6 +22,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.UsigConfig;
 import dev.quorate.core.Versions;
+import dev.quorate.core.backup.Seeding;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Origin;
 import dev.quorate.core.message.Result;
@@ -126,6 +127,10 @@ final class PlayedCluster extends ClientView {
 
     void advance(Duration time) {
         now = now.plus(time);
+    }
+
+    void skipPositionsLikeARestore() {
+        position += Seeding.SKIPPED_POSITIONS;
     }
 
     // --- calls
