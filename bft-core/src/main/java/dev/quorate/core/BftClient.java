@@ -143,6 +143,7 @@ public interface BftClient extends AutoCloseable {
      * @param file the file to create, readable only by its owner
      * @param serviceFiles the files from which the service is constructed, by name: up to 16 text files of at most 1 MiB, such as
      *     {@link Fingerprint#settings}
+     * @throws ConfigException if these come from a directory whose {@code settings.list} is missing, or names a missing file
      * @throws IOException if the file already exists, or cannot be written
      * @throws InvocationException with {@link InvocationException.Reason#REFUSED} if a requirement is not met, with
      *     {@link InvocationException.Reason#OVERLOADED} if another backup keeps running, or as for {@link #invoke}
@@ -184,6 +185,15 @@ public interface BftClient extends AutoCloseable {
 
     /** Submits a reconfiguration: see {@link ClusterAdmin#change(SignedChange)}. */
     default CompletableFuture<ClusterConfig> change(SignedChange change) {
+        return change(change, false);
+    }
+
+    /**
+     * Submits a reconfiguration, which may {@linkplain ClusterAdmin#allowNoFaultTolerance give up fault tolerance} if that is allowed.
+     *
+     * @since 2.0
+     */
+    default CompletableFuture<ClusterConfig> change(SignedChange change, boolean allowNoFaultTolerance) {
         throw new UnsupportedOperationException("this runtime cannot change the configuration");
     }
 

@@ -2,7 +2,6 @@ package dev.quorate.core;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reconfigures a running cluster: its replicas, clients, keys, limits and administrators. Clients keep working meanwhile.
@@ -20,6 +19,7 @@ import org.slf4j.LoggerFactory;
 public final class ClusterAdmin implements AutoCloseable {
     private final BftClient client;
     private final List<Identity> administrators;
+    private volatile boolean noFaultToleranceAllowed;
 
     private ClusterAdmin(BftClient client, List<Identity> administrators) {
         this.client = client;
@@ -44,14 +44,14 @@ public final class ClusterAdmin implements AutoCloseable {
     }
 
     /**
-     * Signs and submits a reconfiguration. The future completes with the new configuration once it is in effect. Unlike the
-     * commands, this accepts a configuration that tolerates no fault, and logs a warning.
+     * Signs and submits a reconfiguration. The future completes with the new configuration once it is in effect.
      *
      * <p>On failure, it completes with an {@link InvocationException}. {@link InvocationException.Reason#REFUSED} means that the
      * replicas refused the reconfiguration, and the message says why. After {@link InvocationException.Reason#TIMEOUT}, it may
      * still take effect.
      *
-     * @throws IllegalArgumentException if the resulting configuration is invalid; the message says why
+     * @throws IllegalArgumentException if the resulting configuration is invalid, or
+     *     {@linkplain #allowNoFaultTolerance tolerates no fault} any more; the message says why
      * @throws ConfigException if one of the keys is not an administrator's
      */
     public CompletableFuture<ClusterConfig> change(ClusterChange change) {
@@ -60,21 +60,17 @@ public final class ClusterAdmin implements AutoCloseable {
 
     /** Submits a reconfiguration that was signed elsewhere. */
     public CompletableFuture<ClusterConfig> change(SignedChange change) {
-        if (losesTolerance(change)) {
-            LoggerFactory.getLogger(ClusterAdmin.class)
-                    .warn(
-                            "The next epoch tolerates no fault (f = 0), so one replica's key can forge its results and receipts."
-                                    + " Add a successor before removing a replica");
-        }
-        return client.change(change);
+        return client.change(change, noFaultToleranceAllowed);
     }
 
-    private boolean losesTolerance(SignedChange change) {
-        try {
-            return cluster().f() > 0 && change.next(cluster()).f() == 0;
-        } catch (IllegalArgumentException | ConfigException e) {
-            return false; // The future reports why the change is refused.
-        }
+    /**
+     * Accepts reconfigurations that leave too few replicas to tolerate a fault. One replica's key can then forge results and receipts.
+     *
+     * @since 2.0
+     */
+    public ClusterAdmin allowNoFaultTolerance() {
+        noFaultToleranceAllowed = true;
+        return this;
     }
 
     @Override

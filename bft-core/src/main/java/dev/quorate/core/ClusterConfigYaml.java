@@ -72,7 +72,7 @@ final class ClusterConfigYaml {
 
     static ClusterConfig load(Path file) throws IOException {
         try {
-            return parse(TextFiles.read(file, MAX_FILE_BYTES), file.toString());
+            return parse(TextFiles.readWithPlainSpaces(file, MAX_FILE_BYTES), file.toString());
         } catch (NoSuchFileException e) {
             throw new ConfigException("there is no cluster configuration " + file, e);
         } catch (TextFiles.NotTextException e) {

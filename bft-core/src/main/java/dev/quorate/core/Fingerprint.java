@@ -2,25 +2,23 @@ package dev.quorate.core;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quorate.core.backup.SettingsFiles;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.TextFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
  * A cluster fingerprint, which parties compare to confirm that they hold the same files. It covers
- * {@link ClusterConfig#fingerprint}, the replicas' addresses, and the service's settings: all files in the cluster directory
- * whose names end with {@code .properties}. The encoding and line endings of these files are ignored, so read them with
+ * {@link ClusterConfig#fingerprint}, the replicas' addresses, and the service's {@linkplain #settings settings}.
+ * The encoding and line endings of these files are ignored, so read them with
  * {@link TextFiles#read}.
  *
  * @param value {@value #BYTES} bytes. The sender of the files chooses much of their content, so the fingerprint must be
@@ -28,8 +26,6 @@ import java.util.stream.Stream;
  */
 public record Fingerprint(Bytes value) {
     public static final int BYTES = 20;
-
-    private static final int MAX_SETTINGS_BYTES = 1 << 20;
 
     public Fingerprint {
         if (value.length() != BYTES) {
@@ -63,16 +59,13 @@ public record Fingerprint(Bytes value) {
         return new Fingerprint(Bytes.wrap(Arrays.copyOf(digest.toArray(), BYTES)));
     }
 
-    /** Reads the service's settings from a directory, and returns each file's content in UTF-8, by file name. */
+    /**
+     * Reads the service's settings from a directory, and returns each file's content in UTF-8, by file name. They are the
+     * {@code .properties} files that {@code settings.list} names, which is written when a party joins or a replica first starts. In a
+     * directory without that list they are all such files, and {@link BftClient#backUp} refuses them, since some may be private.
+     */
     public static SortedMap<String, Bytes> settings(Path folder) throws IOException {
-        SortedMap<String, Bytes> settings = new TreeMap<>();
-        for (String name : settingsFiles(folder)) {
-            settings.put(
-                    name,
-                    Bytes.wrap(TextFiles.read(folder.resolve(name), MAX_SETTINGS_BYTES)
-                            .getBytes(UTF_8)));
-        }
-        return settings;
+        return new SettingsFiles(folder).read();
     }
 
     private static String withoutFinalLineBreaks(String text) {
@@ -85,20 +78,8 @@ public record Fingerprint(Bytes value) {
 
     /** Returns the names of the files in a directory that its fingerprint covers, and that every party therefore needs. */
     public static List<String> files(Path folder) throws IOException {
-        return Stream.concat(Stream.of("cluster.yaml"), settingsFiles(folder).stream())
+        return Stream.concat(Stream.of("cluster.yaml"), new SettingsFiles(folder).names().stream())
                 .toList();
-    }
-
-    private static List<String> settingsFiles(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.map(file -> file.getFileName().toString())
-                    .filter(name -> name.toLowerCase(Locale.ROOT).endsWith(".properties") && !name.startsWith("."))
-                    .sorted()
-                    .toList();
-        }
     }
 
     /**

@@ -25,6 +25,15 @@ public enum Protocol {
         return (n - 1) / replicasForEachFault;
     }
 
+    /** Throws if {@code n} replicas tolerate no fault. */
+    void requireTolerance(int n) {
+        if (maxFaulty(n) == 0) {
+            throw new ConfigException(
+                    "%s needs %d replicas to tolerate a fault, and this cluster has %d. Add replicas, or accept that with --force (in Java, allowNoFaultTolerance)"
+                            .formatted(configName, replicasForEachFault + 1, n));
+        }
+    }
+
     /**
      * Returns the quorum size for {@code n} replicas. Any two quorums share a replica that does not equivocate: in PBFT a correct
      * one, in MinBFT one whose USIG prevents it.

@@ -37,6 +37,16 @@ public record UsigConfig(String provider, Map<String, String> settings, List<Usi
         }
     }
 
+    /**
+     * Returns whether these are Quorate's software USIGs. Whoever controls a replica's machine can copy one, so the cluster
+     * tolerates only crashes.
+     *
+     * @since 2.0
+     */
+    public boolean isSoftware() {
+        return Set.of("ed25519", "hmac", "isolated").contains(provider);
+    }
+
     /** Returns the USIG identity of one replica of the cluster. */
     public UsigIdentity identity(ReplicaId replica) {
         return identities.get(replica.value());

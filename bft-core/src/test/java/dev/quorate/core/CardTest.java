@@ -89,8 +89,9 @@ class CardTest {
     @ParameterizedTest
     @MethodSource("savedFiles")
     void aFingerprintSurvivesEditors(Function<String, byte[]> save) throws IOException {
-        Path settings = Files.writeString(temporary.resolve("store.properties"), "# A comment\na=1\n");
-        Fingerprint fingerprint = Founding.of(List.of(card)).write(temporary);
+        Path settings = Files.writeString(temporary.resolve("store.properties"), "#Comment\na=1\n");
+        Fingerprint fingerprint =
+                Founding.of(List.of(card)).allowNoFaultTolerance().write(temporary);
         ClusterFolder folder = new ClusterFolder(temporary);
 
         for (Path file : List.of(settings, folder.configFile())) {

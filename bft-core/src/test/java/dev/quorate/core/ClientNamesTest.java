@@ -70,6 +70,7 @@ class ClientNamesTest {
     void aRestoreLeavesNamesWithTheOldClients() throws IOException {
         ClusterConfig founded = Founding.of(
                         List.of(party("alpha").card(), party("beta").card()))
+                .allowNoFaultTolerance()
                 .config(temporary);
 
         assertThat(RestoredConfig.clients(named, founded, Map.of()))
@@ -85,7 +86,7 @@ class ClientNamesTest {
     void aFounderNoticesThatTheAssemblerHasMovedItsName() throws IOException {
         Party alpha = party("alpha");
         Party beta = party("beta");
-        Founding founding = Founding.of(List.of(alpha.card(), beta.card()));
+        Founding founding = Founding.of(List.of(alpha.card(), beta.card())).allowNoFaultTolerance();
         ClusterConfig moved = ClusterConfig.parse(founding.config(temporary)
                 .toYaml()
                 .replace("    name: \"alpha\"\n", "")

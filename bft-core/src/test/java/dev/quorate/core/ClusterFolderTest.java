@@ -22,7 +22,8 @@ class ClusterFolderTest {
     private Path temporary;
 
     private ClusterFolder create(String... addresses) throws IOException {
-        return ClusterFolder.create(temporary.resolve("cluster"), PBFT, List.of(addresses), 2, Versions.newest());
+        return ClusterFolder.create(
+                temporary.resolve("cluster"), PBFT.allowNoFaultTolerance(), List.of(addresses), 2, Versions.newest());
     }
 
     @Test
@@ -86,5 +87,17 @@ class ClusterFolderTest {
         }
         FolderFiles.write(folder, renewed);
         assertThat(folder.config()).isEqualTo(changed);
+    }
+
+    @Test
+    void noToleranceIsGivenUpUnasked() {
+        List<String> three = List.of("a:1", "b:1", "c:1");
+
+        assertThatThrownBy(() -> ClusterFolder.create(temporary, PBFT, three, 1, Versions.newest()))
+                .hasMessageContaining("allowNoFaultTolerance");
+        assertThatThrownBy(() -> ClusterFolder.create(
+                        temporary, ClusterFolder.Choices.of(Protocol.MINBFT), three, 1, Versions.newest()))
+                .hasMessageContaining("withUsig");
+        assertThat(temporary).isEmptyDirectory();
     }
 }

@@ -59,7 +59,7 @@ class FoundingTest {
         assertThat(config.protocol()).isEqualTo(Protocol.MINBFT);
         assertThat(config.versions()).isEqualTo(Versions.newest());
         assertThat(config.administrators().threshold()).isEqualTo(2);
-        assertThat(config.clients()).hasSize(4).allMatch(ClientInfo::mayBackUp);
+        assertThat(config.clients()).extracting(ClientInfo::mayBackUp).containsExactly(true, true, true, false);
         assertThat(beta.numbers(config)).isEqualTo(Map.of(Role.REPLICA, 1, Role.CLIENT, 1, Role.ADMIN, 1));
         assertThat(Founding.of(cards).threshold(3).config(temporary).clusterId())
                 .isNotEqualTo(config.clusterId());

@@ -60,6 +60,11 @@ public final class TestUsigs {
             }
 
             @Override
+            public boolean mayFollow(UsigContext context, UsigIdentity before, UsigIdentity now) {
+                return true;
+            }
+
+            @Override
             public UsigIdentity renew(UsigContext context, long epoch) {
                 own.renew(Math.max(epoch, own.epoch + 1));
                 return own.identity();

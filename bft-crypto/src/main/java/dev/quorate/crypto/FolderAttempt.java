@@ -48,7 +48,13 @@ public final class FolderAttempt implements Closeable {
     /** Returns whether the directory holds neither files nor another attempt. */
     public boolean isAlone() throws IOException {
         return Scratch.list(folder).stream()
-                .allMatch(file -> file.equals(scratch.path()) || file.endsWith(LOST_AND_FOUND));
+                .allMatch(file ->
+                        file.equals(scratch.path()) || file.endsWith(LOST_AND_FOUND) || isGitignore(name(file)));
+    }
+
+    /** It outlives "rm -r folder/*", and nobody relies on keys because of it. */
+    private static boolean isGitignore(String name) {
+        return DurableWrite.finalName(name).equals(KeyFiles.GITIGNORE);
     }
 
     /** Claims those of the given directory entries that do not exist yet. */
@@ -76,7 +82,7 @@ public final class FolderAttempt implements Closeable {
         Set<String> claimed = read(attempt.resolve(CLAIMED));
         List<String> names = Scratch.list(folder).stream()
                 .map(FolderAttempt::name)
-                .filter(name -> !name.endsWith(SUFFIX))
+                .filter(name -> !name.endsWith(SUFFIX) && !isGitignore(name))
                 .toList();
 
         List<String> own = names.stream()

@@ -5,8 +5,10 @@ import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
@@ -27,6 +29,11 @@ import org.bouncycastle.util.io.pem.PemWriter;
  * <p>Only Ed25519 keys are read and written; the scheme's name is that of {@link SignatureScheme#DEFAULT}.
  */
 public final class KeyFiles {
+    static final String GITIGNORE = ".gitignore";
+
+    private static final List<String> SECRETS =
+            List.of("/*.key", "/*.key.*", "/usig/", "/usig-*/", "/store-*/", "/enrolment/");
+
     private static final String PRIVATE_KEY = "PRIVATE KEY";
     /** RFC 8410, section 3. */
     private static final ASN1ObjectIdentifier ED25519 = new ASN1ObjectIdentifier("1.3.101.112");
@@ -41,15 +48,36 @@ public final class KeyFiles {
         DurableWrite.OWN_SECRET.create(file, encode(key));
     }
 
-    /** Durably writes a new private file for a key that the directory's owner has to read, even if root writes it. */
+    /**
+     * Durably writes a new private file for a key that the directory's owner has to read, even if root writes it. The directory's
+     * keys are {@linkplain #hideFromGit hidden from Git}.
+     */
     public static void writeForFolder(Path file, PrivateKey key) throws IOException {
+        hideFromGit(file.toAbsolutePath().getParent());
         DurableWrite.FOLDER_SECRET.create(file, encode(key));
+    }
+
+    /**
+     * Adds the keys, USIGs and stores of a cluster directory to its {@code .gitignore}.
+     *
+     * @since 2.0
+     */
+    public static void hideFromGit(Path folder) throws IOException {
+        Path file = folder.resolve(GITIGNORE);
+        // No links, which Git ignores too: root must not copy another file's content for the directory's owner.
+        String text = Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+                ? Files.readString(file, StandardCharsets.ISO_8859_1)
+                : "";
+        if (!text.lines().toList().containsAll(SECRETS) && Files.isDirectory(folder) && !Files.isSymbolicLink(file)) {
+            String lines = (text.isEmpty() ? "" : text + "\n") + String.join("\n", SECRETS) + "\n";
+            DurableWrite.FOLDER_FILE.replace(file, lines.getBytes(StandardCharsets.ISO_8859_1));
+        }
     }
 
     /** Reads a private key; throws {@link InvalidKeyException} naming the file if it holds none that is usable. */
     public static PrivateKey read(Path file) throws IOException, InvalidKeyException {
         try {
-            String text = TextFiles.read(file, MAX_FILE_BYTES);
+            String text = TextFiles.readWithPlainSpaces(file, MAX_FILE_BYTES);
             Optional<ExternalKey> external = ExternalKey.parse(text);
             return external.isPresent() ? external.get().asPrivateKey() : fromPem(text);
         } catch (TextFiles.NotTextException e) {

@@ -33,8 +33,7 @@ public final class TextFiles {
     }
 
     /**
-     * Reads a text file in UTF-8, with or without a byte-order mark, or in UTF-16 with one. The mark is dropped, and no-break
-     * spaces, which come along with text from a web page, become ordinary spaces.
+     * Reads a text file in UTF-8, with or without a byte-order mark, or in UTF-16 with one. Only the mark is dropped.
      *
      * @throws NotTextException if it is longer than {@code maxBytes}, or in another encoding
      */
@@ -45,12 +44,21 @@ public final class TextFiles {
                     charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
             if (text.indexOf('\0') < 0) {
                 boolean marked = !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK;
-                return text.substring(marked ? 1 : 0).replace(NO_BREAK_SPACE, ' ');
+                return text.substring(marked ? 1 : 0);
             }
         } catch (CharacterCodingException e) {
             // Reported below.
         }
         throw new NotTextException(file + " is not a text file in UTF-8: save it in that encoding");
+    }
+
+    /**
+     * Reads a file like {@link #read}, but replaces no-break spaces, which come along with text from a web page.
+     *
+     * @since 2.0
+     */
+    public static String readWithPlainSpaces(Path file, int maxBytes) throws IOException {
+        return read(file, maxBytes).replace(NO_BREAK_SPACE, ' ');
     }
 
     /**

@@ -41,7 +41,8 @@ class TextFilesTest {
         Files.writeString(file, TEXT);
         assertThat(TextFiles.read(file, 100)).isEqualTo(TEXT);
         Files.writeString(file, "a:\u00A01");
-        assertThat(TextFiles.read(file, 100)).isEqualTo("a: 1");
+        assertThat(TextFiles.read(file, 100)).isEqualTo("a:\u00A01");
+        assertThat(TextFiles.readWithPlainSpaces(file, 100)).isEqualTo("a: 1");
         Files.writeString(file, "");
         assertThat(TextFiles.read(file, 100)).isEmpty();
     }

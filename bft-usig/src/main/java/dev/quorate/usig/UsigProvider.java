@@ -2,10 +2,12 @@ package dev.quorate.usig;
 
 import dev.quorate.crypto.Plugins;
 import java.io.IOException;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
+import java.util.stream.Stream;
 
 /**
  * One kind of USIG, found through {@link java.util.ServiceLoader} by its name in the cluster configuration. It must have a public
@@ -104,9 +106,7 @@ public interface UsigProvider {
      * @param before that replica's identity in the cluster's configuration; any number of generations may have begun since
      * @param now an identity of a later generation
      */
-    default boolean mayFollow(UsigContext context, UsigIdentity before, UsigIdentity now) {
-        return true;
-    }
+    boolean mayFollow(UsigContext context, UsigIdentity before, UsigIdentity now);
 
     /**
      * Returns the settings that administrators may change in a running cluster. An open USIG gets them through
@@ -149,7 +149,7 @@ public interface UsigProvider {
      * Returns the provider with the given name.
      *
      * @throws IllegalArgumentException if there is none, in which case the message lists the known providers; also if there are
-     *     two, or one on the class path cannot be loaded
+     *     two, one on the class path cannot be loaded, or this one lacks {@link #mayFollow}
      */
     static UsigProvider named(String name) {
         List<String> known = new ArrayList<>();
@@ -173,6 +173,15 @@ public interface UsigProvider {
         if (found.isEmpty()) {
             throw new IllegalArgumentException("no USIG provider on the class path has the name '" + name + "'; known: "
                     + String.join(", ", known) + ". Is the provider's jar on the class path?");
+        }
+        Class<?> type = found.get(0).getClass();
+        // Up to 1.0 the method had a default, so a provider may have been compiled without it.
+        if (Stream.of(type.getMethods())
+                .anyMatch(
+                        method -> method.getName().equals("mayFollow") && Modifier.isAbstract(method.getModifiers()))) {
+            throw new IllegalArgumentException(
+                    "the USIG provider " + type.getName() + " must implement mayFollow. 'return true' keeps"
+                            + " the rule of Quorate 1.0, which accepts any new key; a stricter rule must reach all replicas together");
         }
         return found.get(0);
     }

@@ -95,6 +95,11 @@ public abstract class ClientView implements BftClient {
     }
 
     @Override
+    public CompletableFuture<ClusterConfig> change(SignedChange change, boolean allowNoFaultTolerance) {
+        return client.change(change, allowNoFaultTolerance);
+    }
+
+    @Override
     public List<ReplicaId> contradicted() {
         return client.contradicted();
     }

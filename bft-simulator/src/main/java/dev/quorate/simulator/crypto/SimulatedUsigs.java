@@ -98,6 +98,11 @@ public final class SimulatedUsigs {
         }
 
         @Override
+        public boolean mayFollow(UsigContext context, UsigIdentity before, UsigIdentity now) {
+            return true;
+        }
+
+        @Override
         public UsigIdentity renew(UsigContext context, long generation) {
             if (generation <= of(machine).identity().epoch()) {
                 throw new IllegalArgumentException("generation " + generation + " has begun already");

@@ -33,6 +33,11 @@ public final class OfflineUsigs implements UsigProvider {
     }
 
     @Override
+    public boolean mayFollow(UsigContext context, UsigIdentity before, UsigIdentity now) {
+        return true;
+    }
+
+    @Override
     public UsigIdentity renew(UsigContext context, long epoch) {
         throw new UnsupportedOperationException("only verifies");
     }

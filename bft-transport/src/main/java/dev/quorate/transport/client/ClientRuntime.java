@@ -5,6 +5,7 @@ import dev.quorate.core.BackupListener;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.ConfigException;
 import dev.quorate.core.Identity;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.InvocationException.Reason;
@@ -338,7 +339,11 @@ public final class ClientRuntime implements BftClient {
     }
 
     @Override
-    public CompletableFuture<ClusterConfig> change(SignedChange change) {
+    public CompletableFuture<ClusterConfig> change(SignedChange change, boolean allowNoFaultTolerance) {
+        if (!allowNoFaultTolerance && losesTolerance(change, session.cluster())) {
+            throw new IllegalArgumentException(
+                    "the next configuration tolerates no fault: add a successor before removing a replica, or call ClusterAdmin.allowNoFaultTolerance");
+        }
         int length = change.encode().length();
         int most = session.cluster().limits().get(Limit.MAX_OPERATION_BYTES);
         if (length > most) {
@@ -347,6 +352,14 @@ public final class ClientRuntime implements BftClient {
         }
         CompletableFuture<ClusterConfig> inForce = new ClientFuture<>(isInCallback);
         return calls.start(inForce, () -> session.change(change, inForce));
+    }
+
+    private static boolean losesTolerance(SignedChange change, ClusterConfig inForce) {
+        try {
+            return inForce.f() > 0 && change.next(inForce).f() == 0;
+        } catch (IllegalArgumentException | ConfigException e) {
+            return false; // The future reports why the change is refused.
+        }
     }
 
     @Override

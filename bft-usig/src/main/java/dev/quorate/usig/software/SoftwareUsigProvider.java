@@ -26,6 +26,12 @@ abstract class SoftwareUsigProvider implements UsigProvider {
         this.name = name;
     }
 
+    /** The replica holds the secret itself, so no rule could tell a genuine successor from a forged one. */
+    @Override
+    public boolean mayFollow(UsigContext context, UsigIdentity before, UsigIdentity now) {
+        return true;
+    }
+
     /** Called when a USIG is made for the first time: makes what its kind shares, unless it is there. */
     abstract void prepare(Path directory) throws IOException;
 

@@ -10,6 +10,7 @@ import dev.quorate.core.MapStatistics;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.UsigConfig;
 import dev.quorate.monitor.Dashboard.Action;
 import java.util.List;
 import java.util.Map;
@@ -116,6 +117,9 @@ final class ClusterView {
                 .with("protocol", cluster.protocol().configName())
                 .with("n", cluster.n())
                 .with("f", cluster.f())
+                .with(
+                        "crashesOnly",
+                        cluster.usig().filter(UsigConfig::isSoftware).isPresent())
                 .with("actions", actions.stream().map(Action::name).toList())
                 .with("replicas", replicas)
                 .with("epoch", epoch())

@@ -97,7 +97,7 @@ final class StatusMeters {
                 () -> cluster().protocol().quorum(cluster().n()));
         gauge(
                 "quorate.tolerated.faults",
-                "Faulty replicas that the cluster tolerates",
+                "Faulty replicas that the cluster tolerates; with a software USIG, they may only crash",
                 () -> cluster().f());
     }
 

@@ -58,7 +58,10 @@ function showState(cluster) {
 
 function showEpoch(cluster) {
   const epoch = cluster.epoch;
-  write($('epoch'), `${cluster.protocol.toUpperCase()}, tolerates ${count(cluster.f, 'faulty replica', 'faulty replicas')}.`
+  const tolerance = cluster.crashesOnly
+    ? `with a software USIG: ${count(cluster.f, 'replica', 'replicas')} may crash`
+    : `tolerates ${count(cluster.f, 'faulty replica', 'faulty replicas')}`;
+  write($('epoch'), `${cluster.protocol.toUpperCase()}, ${tolerance}.`
     + ` Feature level ${cluster.level}, service version ${cluster.serviceVersion}. Epoch ${epoch.number}`
     + (epoch.number ? `, since batch ${epoch.begin.toLocaleString()}.` : '.')
     + (epoch.changes.length ? ` Changed since epoch ${epoch.since}: ${epoch.changes.join('; ')}.` : ''));

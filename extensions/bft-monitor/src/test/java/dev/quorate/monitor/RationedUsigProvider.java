@@ -29,6 +29,11 @@ public final class RationedUsigProvider implements UsigProvider {
     }
 
     @Override
+    public boolean mayFollow(UsigContext context, UsigIdentity before, UsigIdentity now) {
+        return true;
+    }
+
+    @Override
     public UsigIdentity renew(UsigContext context, long epoch) throws IOException {
         return renamed(software.renew(context, epoch), NAME);
     }

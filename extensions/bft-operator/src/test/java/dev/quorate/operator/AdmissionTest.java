@@ -33,7 +33,7 @@ class AdmissionTest {
                 .open()) {
             String dir = cluster.folder().path().toString();
             String home = temporary.resolve("home").toString();
-            terminal.expect(0, "card", home, "new", Ports.address(), "--protocol", "minbft");
+            terminal.expect(0, "card", home, "new", Ports.address(), "--protocol", "minbft", "--usig", "ed25519");
             terminal.expect(0, "card", home + "2", "new", "host:1", "--roles", "replica");
             String card = home + "/new.card";
             assertThat(terminal.expect(2, "members", "add", dir, "--card", home + "2/new.card"))

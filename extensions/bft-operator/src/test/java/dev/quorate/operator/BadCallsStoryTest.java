@@ -88,7 +88,14 @@ class BadCallsStoryTest {
         for (int party = 0; party < n; party++) {
             parties.add(directory.resolve("p" + party));
             Notebook.run(
-                    0, "card", parties.get(party), "p" + party, "127.0.0.1:" + Ports.next(), "--protocol", protocol);
+                    0,
+                    "card",
+                    parties.get(party),
+                    "p" + party,
+                    "127.0.0.1:" + Ports.next(),
+                    "--protocol",
+                    protocol,
+                    protocol.equals("minbft") ? List.of("--usig", "ed25519") : List.of());
             cards.add(parties.get(party).resolve("p" + party + ".card"));
         }
         Notebook.run(0, "found", parties.get(0), cards, "--service-version", "1");

@@ -140,9 +140,11 @@ class ChangeOutcomeTest {
             terminal.expect(0, "keys", "rotate", dir, "replica-0");
             assertThat(terminal.expect(2, "keys", "rotate", dir, "replica-1")).contains("could not read the new key");
             terminal.expect(0, "members", "add", dir, Ports.address());
-            terminal.expect(0, "card", temporary.toString(), "alpha", "host:1", "--protocol", "minbft");
-            String founded = terminal.expect(0, "found", temporary.toString(), temporary + "/alpha.card");
-            terminal.expect(0, "join", temporary.toString(), "--fingerprint", Terminal.fingerprintIn(founded));
+            terminal.expect(
+                    0, "card", temporary.toString(), "alpha", "host:1", "--protocol", "minbft", "--usig", "ed25519");
+            String founded = terminal.expect(0, "found", temporary.toString(), temporary + "/alpha.card", "--force");
+            terminal.expect(
+                    0, "join", temporary.toString(), "--force", "--fingerprint", Terminal.fingerprintIn(founded));
 
             for (Path made : List.of(
                     folder.replicaKey(0),

@@ -29,8 +29,8 @@ class FoundCommandTest {
     private void makeCards() {
         for (String name : NAMES) {
             String address = "[fd23::" + NAMES.indexOf(name) + "]:17000";
-            assertThat(terminal.expect(0, "card", at(name), name, address, "--protocol", "minbft"))
-                    .contains("BEGIN-QUORATE-CARD", "not against a compromised replica");
+            assertThat(terminal.expect(0, "card", at(name), name, address, "--protocol", "minbft", "--usig", "ed25519"))
+                    .contains("BEGIN-QUORATE-CARD");
         }
     }
 
@@ -48,7 +48,8 @@ class FoundCommandTest {
         String fingerprint = Terminal.fingerprintIn(founded);
         Files.copy(temporary.resolve("alpha/cluster.yaml"), temporary.resolve("beta/cluster.yaml"));
 
-        assertThat(founded).contains("(gamma) at [fd23::2]:17000", "2 of 3 administrators", "compromised replica");
+        assertThat(founded)
+                .contains("(gamma) at [fd23::2]:17000", "2 of 3 administrators", "3 replicas, of which 1 may crash");
         assertThat(found(0, "repeated")).contains(fingerprint);
         assertThat(terminal.expect(0, "fingerprint", at("beta"))).contains(fingerprint, "(beta)");
         assertThat(terminal.expect(2, "status", at("beta"))).contains("has not joined");
@@ -130,6 +131,7 @@ class FoundCommandTest {
     @Test
     void filesThatWereReplacedAfterJoiningAreNotSaidToMatch() throws IOException {
         makeCards();
+        Files.writeString(temporary.resolve("beta/service.properties"), "owner=beta");
         String agreed = Terminal.fingerprintIn(found(0, "beta"));
         assertThat(terminal.expect(0, "join", at("beta"), "--fingerprint", agreed))
                 .contains("fingerprint matches");
@@ -140,5 +142,34 @@ class FoundCommandTest {
         assertThat(terminal.expect(0, "join", at("beta"), "--fingerprint", agreed))
                 .contains("have changed since")
                 .doesNotContain("matches");
+    }
+
+    @Test
+    void tooFewCardsNeedForceFromTheCoordinatorAndFromEachParty() {
+        makeCards();
+        String alpha = at("alpha/alpha.card");
+        String beta = at("beta/beta.card");
+
+        assertThat(terminal.expect(2, "found", at("beta"), alpha, beta)).contains("needs 3 replicas", "--force");
+        terminal.expect(2, "found", at("beta"), beta);
+        String agreed = Terminal.fingerprintIn(terminal.expect(0, "found", at("beta"), alpha, beta, "--force"));
+
+        assertThat(terminal.expect(2, "join", at("beta"), "--fingerprint", agreed))
+                .contains("--force");
+        assertThat(temporary.resolve("beta/replica.key")).exists();
+        terminal.expect(0, "join", at("beta"), "--fingerprint", agreed, "--force");
+        terminal.expect(0, "join", at("beta"), "--fingerprint", agreed);
+    }
+
+    @Test
+    void minBftHasNoDefaultUsig() {
+        terminal.expect(0, "init", at("pbft"));
+
+        assertThat(List.of(
+                        terminal.expect(2, "card", at("new"), "new", "host:1", "--protocol", "minbft"),
+                        terminal.expect(2, "init", at("new"), "--protocol", "minbft", "--counter", "synced"),
+                        terminal.expect(2, "keys", "usig", at("pbft"), "0")))
+                .allMatch(refusal -> refusal.contains("needs --usig"));
+        assertThat(temporary.resolve("new")).doesNotExist();
     }
 }

@@ -41,12 +41,12 @@ class FoundingInAProgramTest {
         for (Path file : cardFiles) {
             cards.add(Card.load(file));
         }
-        return Founding.of(cards).mapOnDisk(true).write(home);
+        return Founding.of(cards).mapOnDisk(true).allowNoFaultTolerance().write(home);
     }
 
     /** At each party, once it has cluster.yaml. */
     static Replica start(Path home, String agreed, ReplicatedService service) throws IOException {
-        ClusterFolder folder = new Party(home).join(Fingerprint.parse(agreed));
+        ClusterFolder folder = new Party(home).join(Fingerprint.parse(agreed), true, false);
         return folder.start(folder.ownReplica(), service);
     }
 

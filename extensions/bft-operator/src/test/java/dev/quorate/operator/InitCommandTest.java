@@ -39,9 +39,10 @@ class InitCommandTest {
     }
 
     @Test
-    void warnsThatSoftwareUsigsDoNotProtectAgainstATakeover() {
-        assertThat(new Terminal().expect(0, "init", temporary.toString(), "--protocol", "minbft"))
-                .containsOnlyOnce("not against a compromised replica");
+    void withASoftwareUsigReplicasMayOnlyCrash() {
+        assertThat(new Terminal().expect(0, "init", temporary.toString(), "--protocol", "minbft", "--usig", "ed25519"))
+                .contains("1 that may crash")
+                .doesNotContain("faulty");
     }
 
     @Test
@@ -57,10 +58,11 @@ class InitCommandTest {
     @Test
     void aWrongUsigSettingLeavesNothingInTheWayOfTheCorrectedCommand() {
         for (String wrong : List.of("countr=log", "counter=lug")) {
-            assertThat(init("--protocol", "minbft", "--usig-setting", wrong)).isEqualTo(2);
+            assertThat(init("--protocol", "minbft", "--usig", "ed25519", "--usig-setting", wrong))
+                    .isEqualTo(2);
             assertThat(temporary).isEmptyDirectory();
         }
-        assertThat(init("--protocol", "minbft", "--usig-setting", "counter=log"))
+        assertThat(init("--protocol", "minbft", "--usig", "ed25519", "--usig-setting", "counter=log"))
                 .isZero();
     }
 
@@ -69,5 +71,13 @@ class InitCommandTest {
         assertThat(new Terminal().expect(2, "init", temporary.toString(), "--clients", "5000"))
                 .contains("from 1 to 4000");
         assertThat(temporary).isEmptyDirectory();
+    }
+
+    @Test
+    void severalReplicasThatTolerateNoFaultNeedForce() {
+        assertThat(init("--replicas", "3")).isEqualTo(2);
+        assertThat(temporary).isEmptyDirectory();
+
+        assertThat(init("--replicas", "3", "--force")).isZero();
     }
 }

@@ -116,7 +116,7 @@ class LeavingTest {
                 run(0, "members", "add", folder(), "127.0.0.1:" + Ports.next());
                 cluster.start(4);
             } else if (protocol == Protocol.PBFT) {
-                run(0, "protocol", folder(), "minbft");
+                run(0, "protocol", folder(), "minbft", "--usig", "ed25519");
             }
             String key =
                     cluster.config().administrators().keys().get(3).encoded().toHex();

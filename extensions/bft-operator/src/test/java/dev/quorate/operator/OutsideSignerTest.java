@@ -80,8 +80,8 @@ class OutsideSignerTest {
                 dir,
                 "--admin-signature",
                 file(Base64.getMimeEncoder().encodeToString(signature)));
-        String founded = terminal.expect(0, "found", dir, dir + "/alpha.card");
-        terminal.expect(0, "join", dir, "--fingerprint", Terminal.fingerprintIn(founded));
+        String founded = terminal.expect(0, "found", dir, dir + "/alpha.card", "--force");
+        terminal.expect(0, "join", dir, "--force", "--fingerprint", Terminal.fingerprintIn(founded));
     }
 
     private String file(String text) throws IOException {

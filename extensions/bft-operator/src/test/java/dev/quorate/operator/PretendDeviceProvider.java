@@ -36,6 +36,11 @@ public final class PretendDeviceProvider implements UsigProvider, UsigEnrolment 
     }
 
     @Override
+    public boolean mayFollow(UsigContext context, UsigIdentity before, UsigIdentity now) {
+        return true;
+    }
+
+    @Override
     public UsigIdentity renew(UsigContext context, long epoch) throws IOException {
         return init(context, epoch);
     }

@@ -376,7 +376,7 @@ class RecoveryBordersTest {
 
     @Test
     void volatileCountersRuleOutARecovery() {
-        Notebook.run(0, "init", folder(), "--protocol", "minbft", "--counter", "volatile");
+        Notebook.run(0, "init", folder(), "--protocol", "minbft", "--usig", "ed25519", "--counter", "volatile");
 
         assertThat(Notebook.run(2, "recover", folder(), folder().resolve("cluster.yaml")))
                 .contains("volatile", "Restore it");

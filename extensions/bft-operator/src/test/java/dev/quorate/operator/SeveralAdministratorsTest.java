@@ -46,10 +46,11 @@ class SeveralAdministratorsTest {
     @Test
     @Tag("long")
     void aChangeThatWaitsKeepsItsTrustedCountersIfItsCommandIsRepeated() throws Exception {
-        terminal.expect(1, "protocol", dir, "minbft");
+        terminal.expect(1, "protocol", dir, "minbft", "--usig", "ed25519");
         terminal.expect(0, "sign", second.path().toString(), change(1));
-        terminal.expect(0, "protocol", dir, "minbft", "--dry-run");
-        assertThat(terminal.expect(2, "protocol", dir, "minbft", "--counter", "synced", "--dry-run"))
+        terminal.expect(0, "protocol", dir, "minbft", "--usig", "ed25519", "--dry-run");
+        assertThat(terminal.expect(
+                        2, "protocol", dir, "minbft", "--usig", "ed25519", "--counter", "synced", "--dry-run"))
                 .contains("of another kind");
 
         terminal.expect(0, "apply", dir, change(1));
@@ -79,7 +80,7 @@ class SeveralAdministratorsTest {
     @Test
     @Tag("long")
     void aForgottenOptionDoesNotReplaceTheAdministrators() {
-        assertThat(terminal.expect(2, "admins", dir)).contains("--admins 1", "fingerprint");
+        assertThat(terminal.expect(0, "admins", dir)).contains("admin 1", "2 of 2");
         assertThat(terminal.expect(2, "admins", dir, "--threshold", "1")).contains("--keep");
         assertThat(Path.of(change(1))).doesNotExist();
 

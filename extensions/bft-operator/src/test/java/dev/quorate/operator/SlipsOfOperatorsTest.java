@@ -5,21 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.junit.TestCluster;
-import dev.quorate.operator.change.AdminsCommand;
-import dev.quorate.operator.cli.OneLineErrors;
-import dev.quorate.operator.cli.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
-import picocli.CommandLine.Command;
 
 /** A command that is typed in the wrong folder, twice or only to try it out must not lock anybody out. */
 class SlipsOfOperatorsTest {
@@ -54,7 +48,8 @@ class SlipsOfOperatorsTest {
                 "replica-3.key");
 
         assertThat(terminal.expect(2, "keys", "rotate", copy, "all")).contains("on the member's machine");
-        assertThat(terminal.expect(2, "protocol", copy, "minbft")).contains("on its machine");
+        assertThat(terminal.expect(2, "protocol", copy, "minbft", "--usig", "ed25519"))
+                .contains("on its machine");
 
         assertThat(folder.config().epoch().isFirst()).isTrue();
     }
@@ -127,40 +122,14 @@ class SlipsOfOperatorsTest {
         return copy.toString();
     }
 
-    /** A program whose operator gives the same answer to every question. */
-    @Command(subcommands = AdminsCommand.class)
-    record Answering(String answer) implements Program {
-        @Override
-        public String startedAs() {
-            return "test";
-        }
-
-        @Override
-        public Optional<String> ask(String question) {
-            return Optional.of(answer);
-        }
-
-        int run(String... args) {
-            return OneLineErrors.in(new CommandLine(this)).execute(args);
-        }
-    }
-
     @Test
-    void theOnlyAdministratorStaysUnlessTheOperatorConfirms() throws IOException {
-        assertThat(new Answering("").run("admins", dir)).isEqualTo(1);
+    void withoutOptionsTheAdministratorsAreOnlyListed() throws IOException {
+        String key = folder.config().administrators().keys().get(0).encoded().toHex();
+
+        assertThat(terminal.expect(0, "admins", dir)).contains(key, "1 of 1 administrators");
+        assertThat(terminal.expect(2, "admins", dir, "--threshold", "1")).contains("--keep", "--admins");
 
         assertThat(folder.config().epoch().isFirst()).isTrue();
         assertThat(folder.administratorKey(1)).doesNotExist();
-    }
-
-    @Test
-    @Tag("long")
-    void theOnlyAdministratorIsReplacedIfConfirmedExplicitOrScripted() throws IOException {
-        assertThat(new Answering("n").run("admins", dir, "--dry-run")).isZero();
-        assertThat(new Answering("Y").run("admins", dir)).isZero();
-        assertThat(new Answering("n").run("admins", dir, "--admins", "1")).isZero();
-        terminal.expect(0, "admins", dir);
-
-        assertThat(folder.config().epoch().number()).isEqualTo(3);
     }
 }

@@ -60,7 +60,7 @@ class TwentyChangesTest {
 
             cluster.change(change -> change.clientName(new ClientId(1), Optional.of("rival")));
             terminal.expect(0, "keys", "rotate", dir, "all");
-            terminal.expect(0, "admins", dir);
+            terminal.expect(0, "admins", dir, "--admins", "1");
             String recent = receipt(cluster, "recent");
             while (folder.config().epoch().number() < CHANGES) {
                 rotate(cluster, (int) folder.config().epoch().number() % founded.n());

@@ -2,11 +2,14 @@ package dev.quorate.operator;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.Address;
 import dev.quorate.core.Card;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Fingerprint;
 import dev.quorate.core.NewCard;
+import dev.quorate.core.Party;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.crypto.Bytes;
@@ -82,7 +85,7 @@ class UsigCommandTest {
         assertThat(type(0, "usig challenge ./alpha ./alpha/alpha.card " + BETA + " " + ROOTS))
                 .contains("it is your own", "Not proven yet");
         type(0, "usig answer ./beta " + CHALLENGE);
-        assertThat(type(0, "found ./alpha ./alpha/alpha.card " + BETA))
+        assertThat(type(0, "found ./alpha ./alpha/alpha.card --force " + BETA))
                 .contains("replica 0 is this party's own", "replica 1 is NOT verified", "usig challenge");
 
         assertThat(type(0, "usig check ./alpha " + ANSWER)).contains("Verified", "beta", "Not proven");
@@ -90,10 +93,33 @@ class UsigCommandTest {
         String printed = type(0, "fingerprint ./alpha");
         assertThat(printed).contains("replica 1 (beta) is verified").doesNotContain("NOT");
         Files.copy(file("alpha/cluster.yaml"), file("beta/cluster.yaml"));
-        assertThat(type(0, "join ./beta --fingerprint " + Terminal.fingerprintIn(printed)))
+        assertThat(type(0, "join ./beta --force --fingerprint " + Terminal.fingerprintIn(printed)))
                 .contains("replica 0 is NOT verified", "replica 1 is this party's own");
         challengeAndAnswer(); // Also after the USIG has got its number.
         type(0, "usig check ./alpha " + ANSWER);
+    }
+
+    @Test
+    void aClusterIsFoundedAndJoinedOnlyWithVerifiedDevices() throws IOException {
+        type(0, "card ./gamma gamma 10.0.0.3:1" + MINBFT);
+        String found = "found ./alpha ./alpha/alpha.card ./gamma/gamma.card " + BETA;
+        challengeAndAnswer();
+        type(0, "usig check ./alpha " + ANSWER);
+
+        assertThat(type(2, found)).contains("replica 2 is NOT verified", "--force");
+        assertThat(file("alpha/cluster.yaml")).doesNotExist();
+
+        type(0, "usig challenge ./alpha ./gamma/gamma.card " + ROOTS);
+        type(0, "usig answer ./gamma ./alpha/alpha-to-gamma.challenge");
+        type(0, "usig check ./alpha ./gamma/alpha-to-gamma.answer");
+        String agreed = Terminal.fingerprintIn(type(0, found));
+        type(0, "join ./alpha --fingerprint " + agreed);
+
+        Files.copy(file("alpha/cluster.yaml"), file("beta/cluster.yaml"));
+        assertThat(type(2, "join ./beta --fingerprint " + agreed)).contains("replica 0 is NOT verified");
+        assertThatThrownBy(() -> new Party(file("beta")).join(Fingerprint.parse(agreed)))
+                .hasMessageContaining("not verified");
+        assertThat(file("beta/replica.key")).exists();
     }
 
     @Test
@@ -141,7 +167,7 @@ class UsigCommandTest {
         EnrolmentFile.ANSWER.write(file(ANSWER), List.of(challenge.get(0), answer.get(1), answer.get(2)));
 
         assertThat(type(1, "usig check ./alpha " + ANSWER)).contains("is wrong, so the USIG of mallory");
-        assertThat(type(0, "found ./alpha ./alpha/alpha.card ./mallory/mallory.card"))
+        assertThat(type(0, "found ./alpha ./alpha/alpha.card ./mallory/mallory.card --force"))
                 .contains("replica 1 is NOT verified");
     }
 
@@ -185,7 +211,8 @@ class UsigCommandTest {
             type(0, "usig answer ./home-2 ./dir/to-replica-2.challenge");
             type(0, "usig check ./dir ./home-2/to-replica-2.answer");
 
-            assertThat(type(0, change.toString()))
+            assertThat(type(2, change.toString())).contains("replica 0 is NOT verified", "--force");
+            assertThat(type(0, change + " --force"))
                     .contains("replica 1 is NOT verified", "replica 2 (replica-2) is verified");
         }
     }
@@ -263,7 +290,7 @@ class UsigCommandTest {
 
     @Test
     void withoutTheProviderNoUsigPassesAsVerified() throws IOException {
-        type(0, "found ./alpha ./alpha/alpha.card " + BETA);
+        type(0, "found ./alpha ./alpha/alpha.card --force " + BETA);
         String config = Files.readString(file("alpha/cluster.yaml"));
         String name = PretendDeviceProvider.NAME;
         String missing = "x".repeat(name.length());

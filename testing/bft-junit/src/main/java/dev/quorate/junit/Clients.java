@@ -64,7 +64,7 @@ final class Clients {
             return ClusterFiles.unchecked(() -> {
                 SignedChange change =
                         SignedChange.of(inForce, next, clusterFiles.folder().signers(inForce));
-                ClusterConfig changed = client.change(change).join();
+                ClusterConfig changed = client.change(change, true).join();
                 clusterFiles.folder().keep(changed);
                 return changed;
             });

@@ -9,6 +9,7 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ObjIntConsumer;
@@ -19,6 +20,7 @@ import java.util.function.UnaryOperator;
 public final class TestClusterBuilder {
     private final Supplier<? extends ReplicatedService> service;
     private Choices choices = Choices.of(Protocol.PBFT)
+            .withUsig("ed25519", Map.of("counter", "log"))
             .withLimits(Limits.defaults().with(Limit.CLIENT_TIMEOUT, (int) Replicas.LONGEST_WAIT.toMillis()));
     private Optional<Integer> replicas = Optional.empty();
     private Versions versions = Versions.newest();
@@ -33,7 +35,7 @@ public final class TestClusterBuilder {
         this.service = Objects.requireNonNull(service);
     }
 
-    /** Sets the protocol. Default: PBFT. */
+    /** Sets the protocol. Default: PBFT. MinBFT gets the software USIG {@code ed25519}, which tolerates only crashes. */
     public TestClusterBuilder protocol(Protocol protocol) {
         Objects.requireNonNull(protocol);
         return choices(old ->

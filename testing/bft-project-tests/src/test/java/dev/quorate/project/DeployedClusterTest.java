@@ -170,7 +170,12 @@ class DeployedClusterTest {
         for (int number = 0; number < 4; number++) {
             String name = party(number).getFileName().toString();
             String roles = number == 1 ? "replica,client,admin" : "replica";
-            operator("card", party(number).toString(), name, Ports.address(), "--protocol", protocol, "--roles", roles);
+            List<String> card = new ArrayList<>(List.of(
+                    "card", party(number).toString(), name, Ports.address(), "--protocol", protocol, "--roles", roles));
+            if (protocol.equals("minbft")) {
+                card.addAll(List.of("--usig", "ed25519"));
+            }
+            operator(card.toArray(String[]::new));
             found.add(party(number).resolve(name + ".card").toString());
         }
         operator(found.toArray(String[]::new));

@@ -90,6 +90,15 @@ public final class CardUsigProvider implements UsigProvider {
         return log.epoch() > card.epoch() || (log.epoch() == card.epoch() && log.counter() > card.last());
     }
 
+    /**
+     * A card in a file cannot prove what it is. For a real device, verify the attestation of {@code now}, or return false: otherwise a
+     * compromised replica can rejoin with a key of its own, and forge UIs.
+     */
+    @Override
+    public boolean mayFollow(UsigContext context, UsigIdentity before, UsigIdentity now) {
+        return true;
+    }
+
     @Override
     public UsigVerifier verifier(UsigContext context, UsigIdentity identity) {
         if (!identity.provider().equals(NAME) || !identity.attestation().isEmpty()) {

@@ -311,7 +311,7 @@ class EarlierReleasesTest {
         start(folder);
         try (KvClient kv = connect(folder)) {
             await(kv.size());
-            Cli.Ended admins = Cli.run("admins", directory.toString());
+            Cli.Ended admins = Cli.run("admins", directory.toString(), "--admins", "1");
             assertThat(admins.exitCode()).as("%s", admins).isZero();
             Cli.Ended limits = Cli.run("limits", "set", directory.toString(), "pipelineDepth=4");
             assertThat(limits.exitCode()).as("%s", limits).isZero();

@@ -45,14 +45,14 @@ class ExternalCardTest {
                 GuideTerminal terminal = new GuideTerminal()) {
             terminal.define("DIR", home.resolve("ann"));
             terminal.type(0, "kv card DIR ann 10.0.0.1:17000 --external replica=" + agent.newKey("replica"));
-            terminal.type(0, "kv found DIR DIR/ann.card --level 5");
-            assertThat(Cli.run(terminal.arguments("kv join DIR --fingerprint FINGERPRINT"))
+            terminal.type(0, "kv found --force DIR DIR/ann.card --level 5");
+            assertThat(Cli.run(terminal.arguments("kv join --force DIR --fingerprint FINGERPRINT"))
                             .err())
                     .contains("needs level 6");
 
             Files.delete(home.resolve("ann/cluster.yaml"));
-            terminal.type(0, "kv found DIR DIR/ann.card");
-            terminal.type(0, "kv join DIR --fingerprint FINGERPRINT");
+            terminal.type(0, "kv found --force DIR DIR/ann.card");
+            terminal.type(0, "kv join --force DIR --fingerprint FINGERPRINT");
         }
     }
 
@@ -62,12 +62,12 @@ class ExternalCardTest {
                 GuideTerminal terminal = new GuideTerminal()) {
             terminal.define("DIR", home.resolve("ann"));
             terminal.type(0, "kv card DIR ann " + Ports.address() + " --external replica=" + agent.newKey("replica"));
-            terminal.type(0, "kv found DIR DIR/ann.card");
+            terminal.type(0, "kv found --force DIR DIR/ann.card");
 
             assertThat(Cli.run(terminal.arguments("kv replica DIR --fingerprint FINGERPRINT"))
                             .err())
                     .contains("add --bootstrap");
-            assertThat(terminal.type(0, "kv join DIR --fingerprint FINGERPRINT"))
+            assertThat(terminal.type(0, "kv join --force DIR --fingerprint FINGERPRINT"))
                     .contains("--bootstrap");
             assertThat(home.resolve("ann/replica-0.new")).doesNotExist();
         }

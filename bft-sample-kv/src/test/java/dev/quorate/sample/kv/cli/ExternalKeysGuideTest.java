@@ -121,7 +121,7 @@ class ExternalKeysGuideTest {
         try (SshAgent agent = SshAgent.start(home.resolve("admin"))) {
             String key = terminal.type(0, "kv keys new DIR/admin-9.key --external " + agent.newKey("admin"));
             terminal.type(0, "kv admins DIR --key " + key.strip());
-            assertRefused("kv admins DIR", "would replace an external key");
+            assertRefused("kv admins DIR --threshold 1", "nothing has been changed");
             terminal.type(0, "kv admins DIR --admins 1");
         }
     }

@@ -38,7 +38,10 @@ class FoundingGuideTest {
             terminal.define(party + ".card", temporary.resolve(party).resolve(party + ".card"));
         }
         for (String command : GuideTerminal.commands("creating.md")) {
-            type(command.startsWith("kv card") ? command + " --protocol " + protocol.configName() : command);
+            type(
+                    command.startsWith("kv card")
+                            ? command + (protocol == Protocol.PBFT ? "" : " --protocol minbft --usig ed25519")
+                            : command);
         }
         assertThat(new ClusterFolder(temporary.resolve("delta")).config().protocol())
                 .isEqualTo(protocol);

@@ -26,7 +26,8 @@ class InterruptedCommandsTest {
 
     @Test
     void initCanBeRepeated() throws Exception {
-        Process init = Cli.start("init", folder.toString(), "--protocol", "minbft", "--clients", "4000");
+        Process init =
+                Cli.start("init", folder.toString(), "--protocol", "minbft", "--usig", "ed25519", "--clients", "4000");
         eventually().until(() -> Files.exists(folder.resolve("client-9.key")));
         init.destroyForcibly().waitFor();
 

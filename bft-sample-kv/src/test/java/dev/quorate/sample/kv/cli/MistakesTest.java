@@ -55,7 +55,8 @@ class MistakesTest {
         init NEW --protocol minbft --usig hsm | no USIG provider on the class path has the name 'hsm'; known:
         init NEW --usig hmac            | --usig and --counter require --protocol minbft; pbft needs no USIG
         init NEW --counter log          | --usig and --counter require --protocol minbft; pbft needs no USIG
-        init NEW --protocol minbft --counter loose | --counter is 'loose', but must be one of [log, synced, volatile]
+        init NEW --protocol minbft      | minbft needs --usig
+            init NEW --protocol minbft --usig ed25519 --counter loose | --counter is 'loose', but must be one of [log, synced, volatile]
         init NEW --protocol raft        | unknown protocol 'raft'; known: pbft, minbft
         init NEW --signatures rot13     | --signatures: unknown signature scheme 'rot13'; known: ed25519-bc,
         init NEW --replicas 0           | --replicas is 0, but must be from 1 to 100

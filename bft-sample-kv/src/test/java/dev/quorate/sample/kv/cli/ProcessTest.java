@@ -85,7 +85,7 @@ class ProcessTest {
         String out = readUntil(demo.inputReader(), line -> line.contains("All are connected"));
         assertThat(out)
                 .contains("Each has a trusted counter (USIG) of the kind 'ed25519'.")
-                .contains("It tolerates 1 faulty replica: crashed or disconnected;");
+                .contains("These USIGs are software, so 1 replica may crash");
         assertThat(pids(out)).hasSize(3);
         demo.destroy();
         assertThat(exitCode(demo)).isNotZero();

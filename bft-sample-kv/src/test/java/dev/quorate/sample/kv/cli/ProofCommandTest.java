@@ -43,6 +43,7 @@ class ProofCommandTest {
     private void create(Protocol protocol, int n) throws IOException {
         Path path = temp.resolve("cluster");
         ClusterFolder.Choices choices = ClusterFolder.Choices.of(protocol)
+                .withUsig("ed25519", Map.of("counter", "log"))
                 .withLimits(Patience.limits().with(Limit.CHECKPOINT_INTERVAL, 8).with(Limit.WINDOW, 32));
         folder = KvFolder.create(path, choices, Ports.next(n), 1);
         dir = path.toString();

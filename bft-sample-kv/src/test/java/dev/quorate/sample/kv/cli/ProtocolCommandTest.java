@@ -22,14 +22,15 @@ class ProtocolCommandTest {
         try (LocalCluster made = start(Protocol.PBFT, 4, Durability.SYNC);
                 Writers writers = Writers.start(made, 1)) {
             assertThat(kv("protocol").out()).startsWith("pbft, epoch 0: 4 replicas, of which 1 may be faulty");
-            assertThat(done("protocol", "minbft", "--dry-run")).contains("switches to minbft instead of pbft");
+            assertThat(done("protocol", "minbft", "--usig", "ed25519", "--dry-run"))
+                    .contains("switches to minbft instead of pbft");
             assertThat(made.folder().files().usigDirectory(0)).doesNotExist();
-            assertThat(done("protocol", "minbft"))
+            assertThat(done("protocol", "minbft", "--usig", "ed25519"))
                     .contains("switches to minbft instead of pbft", "in force after")
-                    .containsOnlyOnce("not against a compromised replica");
+                    .containsOnlyOnce("1 that may crash");
             assertThat(done("protocol"))
                     .startsWith("minbft, epoch 1")
-                    .contains("counter of the kind ed25519", "compromised replica");
+                    .contains("counter of the kind ed25519", "1 may crash");
             writers.awaitMore(5);
 
             assertThat(done("members", "replace", "1", Ports.address())).contains("replica 4 at");
@@ -50,7 +51,7 @@ class ProtocolCommandTest {
             made.start(new ReplicaId(5));
             made.replica(new ReplicaId(5)).awaitListening(); // Its store exists from then on.
             done("protocol", "pbft");
-            done("protocol", "minbft"); // With other counters than the first time.
+            done("protocol", "minbft", "--usig", "ed25519"); // With other counters than the first time.
             writers.awaitMore(5);
             writers.stopAndCheck();
         }
@@ -59,11 +60,12 @@ class ProtocolCommandTest {
     @Test
     void aCounterNeedsAStoreThatKeepsIt() throws Exception {
         try (LocalCluster made = start(Protocol.PBFT, 4, Durability.ASYNC)) {
-            Cli.Ended refused = kv("protocol", "minbft");
+            Cli.Ended refused = kv("protocol", "minbft", "--usig", "ed25519");
             assertThat(refused.err()).contains("nothing has been changed", "is not synced", "--counter synced");
             assertThat(refused.exitCode()).isEqualTo(2);
             assertThat(made.folder().files().usigDirectory(0)).doesNotExist();
-            assertThat(done("protocol", "minbft", "--counter", "synced")).contains("in force after");
+            assertThat(done("protocol", "minbft", "--usig", "ed25519", "--counter", "synced"))
+                    .contains("in force after");
         }
     }
 

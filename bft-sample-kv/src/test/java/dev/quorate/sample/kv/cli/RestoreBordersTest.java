@@ -186,6 +186,7 @@ class RestoreBordersTest {
                 .open()) {
             new KvFolder(old.folder().path()).describeNewStore(KvFolder.DEFAULT_STORE_MIB);
             Files.writeString(directory.resolve("old/second.properties"), "a=1");
+            Files.writeString(directory.resolve("old/settings.list"), "second.properties\nstore.properties\n");
             old.change(change -> change.mayBackUp(new ClientId(0), true));
             fill(old, 0, 1);
             run(0, "backup", at("old"), at("file"));
@@ -207,6 +208,7 @@ class RestoreBordersTest {
                             at("old"),
                             "--backup-fingerprint",
                             recorded.toString(),
+                            "--force",
                             "--cards",
                             at("ann/ann.card")))
                     .contains(

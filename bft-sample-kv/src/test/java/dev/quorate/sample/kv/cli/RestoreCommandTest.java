@@ -159,7 +159,11 @@ class RestoreCommandTest {
                 .subList(0, folder("old").config().n());
         List<String> options = new ArrayList<>(List.of("--from", at("public"), "--replace-client", "1=bob", "--cards"));
         for (String party : parties) {
-            run(0, "card", at(party), party, Ports.address(), "--protocol", protocol.configName());
+            String card = protocol == Protocol.PBFT ? "--protocol pbft" : "--protocol minbft --usig ed25519";
+            run(
+                    0,
+                    Stream.concat(Stream.of("card", at(party), party, Ports.address()), Stream.of(card.split(" ")))
+                            .toArray(String[]::new));
             options.add(at(party + "/" + party + ".card"));
         }
         Files.createDirectory(directory.resolve("public"));
@@ -228,14 +232,27 @@ class RestoreCommandTest {
                 .contains("name the new directory first");
         assertThat(run(2, "restore", at("ann"), at("file"), "--from", at("old/cluster.yaml")))
                 .contains("needs the directory");
-        assertThat(run(2, "restore", at("bob"), at("file"), "--from", at("old"), "--cards", card))
+        assertThat(run(2, "restore", at("bob"), at("file"), "--from", at("old"), "--force", "--cards", card))
                 .contains("name all cards");
         // An earlier attempt has left its settings, and the user has corrected them in the old folder since.
         new KvFolder(directory.resolve("old")).describeNewStore(7);
         assertThat(run(2, "restore", at("bob"), at("file"), "--from", at("old"), "--cards", at("bob/bob.card")))
                 .contains(KvFolder.STORE_FILE + " differs");
-        assertThat(run(0, "restore", at("ann"), at("file"), "--from", at("old"), "--up-to", "0", "--cards", card))
-                .contains("tolerates no fault at all", "Later writes were discarded")
+        assertThat(run(2, "restore", at("ann"), at("file"), "--from", at("old"), "--cards", card))
+                .contains("to tolerate a fault", "--force");
+        assertThat(run(
+                        0,
+                        "restore",
+                        at("ann"),
+                        at("file"),
+                        "--from",
+                        at("old"),
+                        "--force",
+                        "--up-to",
+                        "0",
+                        "--cards",
+                        card))
+                .contains("Later writes were discarded")
                 .doesNotContain("ruled out", "every acknowledged write");
     }
 

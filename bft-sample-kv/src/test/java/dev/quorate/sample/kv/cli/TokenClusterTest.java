@@ -117,7 +117,11 @@ class TokenClusterTest {
             terminal.type(
                     0,
                     "kv card %s %s %s --protocol %s"
-                                    .formatted(folder, firm.name(), Ports.address(), protocol.configName())
+                                    .formatted(
+                                            folder,
+                                            firm.name(),
+                                            Ports.address(),
+                                            protocol == Protocol.PBFT ? "pbft" : "minbft --usig ed25519")
                             + " --external replica=" + firm.agent().reference(cluster + "-replica")
                             + " --external client=" + firm.agent().reference(cluster + "-client")
                             + " --external admin=" + firm.agent().reference("OLD-admin"));

@@ -105,9 +105,7 @@ class TpmGuideTest {
         }
         Cli.Ended made = Cli.runProcess(Map.of("QUORATE_TPM", tpm.socket().toString()), terminal.arguments(command));
         assertThat(made.exitCode()).as(made.out()).isZero();
-        assertThat(made.out())
-                .contains("usig-evidence:", "the TPM at " + tpm.socket(), "TPMs wear out")
-                .doesNotContain("are software");
+        assertThat(made.out()).contains("usig-evidence:", "the TPM at " + tpm.socket(), "TPMs wear out");
     }
 
     private void answerWhileTheReplicaRuns() {
@@ -143,7 +141,7 @@ class TpmGuideTest {
         define("delta");
         String admit = "kv members add alpha --card delta.card --dry-run";
         makeCard("kv card delta delta 10.0.0.4:17000 --roles replica --protocol minbft --usig tpm");
-        assertThat(terminal.type(0, admit)).containsOnlyOnce("replica 3 is NOT verified");
+        assertThat(terminal.type(2, admit)).containsOnlyOnce("replica 3 is NOT verified");
 
         terminal.type(0, "kv usig challenge alpha delta.card --roots ROOTS");
         terminal.type(0, "kv usig answer delta alpha/alpha-to-delta.challenge");

@@ -4,6 +4,7 @@ import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder.Choices;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.crypto.Bytes;
@@ -25,7 +26,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,7 +47,7 @@ class UsigsTest {
         assertThat(init.err()).isEmpty();
         assertThat(init.out())
                 .contains("Made a cluster of 3 minbft replicas")
-                .contains("It tolerates 1 faulty.")
+                .contains("It tolerates 1 that may crash.")
                 .contains("USIG (" + provider + ")");
         ClusterConfig config = ClusterConfig.load(folder.resolve("cluster.yaml"));
         assertThat(config.usig().orElseThrow().provider()).isEqualTo(provider);
@@ -59,9 +59,16 @@ class UsigsTest {
 
     @Test
     void twoReplicasOfMinBftTolerateNothing() {
-        Cli.Ended init =
-                Cli.run("init", temporary.resolve("two").toString(), "--protocol", "minbft", "--replicas", "2");
-        assertThat(init.err()).contains("2 minbft replicas tolerate no fault at all; 3 tolerate one");
+        Cli.Ended init = Cli.run(
+                "init",
+                temporary.resolve("two").toString(),
+                "--protocol",
+                "minbft",
+                "--usig",
+                "ed25519",
+                "--replicas",
+                "2");
+        assertThat(init.err()).contains("minbft needs 3 replicas to tolerate a fault", "--force");
     }
 
     @Test
@@ -101,10 +108,10 @@ class UsigsTest {
     @Test
     @Tag("long")
     void statusSaysThatReplicasThatHaveAllForgottenCannotGoOn() throws Exception {
-        UsigChoice forgetful = new UsigChoice(UsigChoice.DEFAULT, Map.of("counter", "volatile"));
+        UsigChoice forgetful = new UsigChoice(UsigChoice.ED25519, Map.of("counter", "volatile"));
         LocalCluster.Plan plan = LocalCluster.Plan.of(Protocol.MINBFT, 3, 1, ReplicaProcess.QUICK_START);
-        try (LocalCluster cluster = LocalCluster.create(
-                "kv-test-", plan.with(UsigChoice.choices(Protocol.MINBFT, Optional.of(forgetful))))) {
+        try (LocalCluster cluster =
+                LocalCluster.create("kv-test-", plan.with(forgetful.addTo(Choices.of(Protocol.MINBFT))))) {
             KvFolder folder = cluster.folder();
             try (KvClient kv = KvClient.connect(cluster.config(), folder.files().clientIdentity(cluster.config(), 0))) {
                 cluster.start();
@@ -129,8 +136,8 @@ class UsigsTest {
         List<Process> usigs = new ArrayList<>();
         UsigChoice isolated = new UsigChoice("isolated", Map.of());
         LocalCluster.Plan plan = LocalCluster.Plan.of(Protocol.MINBFT, 3, 1, ReplicaProcess.QUICK_START);
-        try (LocalCluster cluster = LocalCluster.create(
-                "kv-test-", plan.with(UsigChoice.choices(Protocol.MINBFT, Optional.of(isolated))))) {
+        try (LocalCluster cluster =
+                LocalCluster.create("kv-test-", plan.with(isolated.addTo(Choices.of(Protocol.MINBFT))))) {
             KvFolder folder = cluster.folder();
             assertThat(Files.readString(folder.files().configFile())).contains("\nusig: \"isolated\"\n");
             for (int id = 0; id < 3; id++) {
@@ -186,7 +193,7 @@ class UsigsTest {
         Path folder = temporary.resolve(name);
         KvFolder.create(
                 folder,
-                UsigChoice.choices(Protocol.MINBFT, Optional.of(new UsigChoice(UsigChoice.DEFAULT, settings))),
+                new UsigChoice(UsigChoice.ED25519, settings).addTo(Choices.of(Protocol.MINBFT)),
                 Ports.next(3),
                 1);
         return folder;

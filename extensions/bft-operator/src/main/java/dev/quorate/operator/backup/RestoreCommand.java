@@ -10,6 +10,7 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Restore;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.backup.BackupStream;
+import dev.quorate.core.backup.SettingsFiles;
 import dev.quorate.core.backup.StoreBackup;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.DurableWrite;
@@ -17,13 +18,14 @@ import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.FingerprintArgument;
+import dev.quorate.operator.cli.ForceOption;
 import dev.quorate.operator.cli.Pipes;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Progress;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.cli.UsigChoice;
-import dev.quorate.operator.found.InitCommand;
 import dev.quorate.operator.inspect.StrictOption;
+import dev.quorate.operator.usig.Enrolments;
 import dev.quorate.operator.usig.UsigClaim;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -114,6 +116,9 @@ public final class RestoreCommand implements Callable<Integer> {
     @Mixin
     private StrictOption strict;
 
+    @Mixin
+    private ForceOption force;
+
     /** Takes the service from the {@link Program}. */
     public RestoreCommand() {
         this.service = Optional.empty();
@@ -153,15 +158,20 @@ public final class RestoreCommand implements Callable<Integer> {
                                 + "' on each, and restore with --cards"));
             }
             UsigClaim.requireOwnDevices(UsigClaim.of(loaded));
+            if (!loaded.isEmpty()) {
+                new Enrolments(path)
+                        .require(spec, founding(loaded).allowNoFaultTolerance().config(path), force.isSet());
+            }
             copySettings(restore);
             Restore.Outcome outcome = loaded.isEmpty()
                     ? restore.withKeysOf(old.orElseThrow(), path, service())
                     : restore.withCards(founding(loaded), path, old, service());
             progress.end();
+            new SettingsFiles(path).record();
             ChangesOption.listUnrecorded(
                     restore.unrecorded(), spec.commandLine().getOut());
             new RestoreReport(spec, path, old, loaded).print(restore, outcome, upTo != null, consent.accepted());
-            InitCommand.warnIfNoFaultIsTolerated(spec, outcome.config());
+
             return 0;
         } catch (ChangedResultsException e) {
             progress.end();
@@ -176,7 +186,7 @@ public final class RestoreCommand implements Callable<Integer> {
         List<Path> backups = new ArrayList<>(pipes.asFiles(files));
         Restore restore = merge(backups, old, progress);
         if (upTo != null && upTo < restore.checkpoint().value() && old.isPresent()) {
-            Optional<Path> earlier = earlierState(old.get(), pipes, progress);
+            Optional<Path> earlier = earlierState(old.get(), restore, pipes, progress);
             if (earlier.isPresent()) {
                 backups.add(earlier.get());
                 return merge(backups, old, progress);
@@ -193,7 +203,8 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     /** Reads the old directory's stores as {@code backup --stores --up-to} does; empty if it has none. */
-    private Optional<Path> earlierState(ClusterFolder old, Pipes pipes, Progress progress) throws IOException {
+    private Optional<Path> earlierState(ClusterFolder old, Restore restore, Pipes pipes, Progress progress)
+            throws IOException {
         List<Integer> stores = StoppedStores.present(old);
         if (stores.isEmpty()) {
             return Optional.empty();
@@ -209,7 +220,7 @@ public final class RestoreCommand implements Callable<Integer> {
                     old,
                     stores,
                     List.of(),
-                    Fingerprint.settings(from),
+                    restore.serviceFilesInBackups(),
                     Optional.of(new SequenceNumber(upTo)),
                     new BackupStream(out),
                     progress.throttled());
@@ -248,7 +259,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     private Founding founding(List<Card> loaded) {
-        Founding founding = Founding.of(loaded);
+        Founding founding = force.isSet() ? Founding.of(loaded).allowNoFaultTolerance() : Founding.of(loaded);
         return threshold == null ? founding : founding.threshold(threshold);
     }
 
@@ -262,7 +273,10 @@ public final class RestoreCommand implements Callable<Integer> {
     private void copySettings(Restore restore) throws IOException {
         SortedMap<String, Bytes> settings = new TreeMap<>(restore.serviceFiles());
         if (from != null) {
-            settings.putAll(Fingerprint.settings(from));
+            settings.putAll(new SettingsFiles(from)
+                    .readCertain(
+                            Program.of(spec).settingsFiles(),
+                            restore.serviceFilesInBackups().keySet()));
         }
         SortedMap<String, Bytes> present = Fingerprint.settings(path);
         for (Map.Entry<String, Bytes> file : settings.entrySet()) {

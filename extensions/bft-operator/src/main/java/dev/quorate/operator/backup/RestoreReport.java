@@ -9,6 +9,7 @@ import dev.quorate.core.NumberRanges;
 import dev.quorate.core.Restore;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
+import dev.quorate.core.backup.SettingsFiles;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Text;
@@ -35,6 +36,10 @@ record RestoreReport(CommandSpec spec, Path path, Optional<ClusterFolder> old, L
         say("The new cluster has " + config.n() + " " + config.protocol().configName() + " replicas, and begins with "
                 + config.epoch() + " after position " + config.epoch().begin().value()
                 + ". A watch that resumes from the old cluster gets a gap.");
+        List<String> settings = new SettingsFiles(path).names();
+        if (!settings.isEmpty()) {
+            say(Text.escape("Its settings, which its backups include, are " + String.join(" and ", settings) + "."));
+        }
         printClients(restore.oldConfig(), config);
         printMissingKeys(config);
         warnOfOwner();

@@ -3,14 +3,15 @@ package dev.quorate.operator.change;
 import dev.quorate.core.Administrators;
 import dev.quorate.core.Card;
 import dev.quorate.core.Card.Role;
+import dev.quorate.core.ChangeText;
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.ExternalKey;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.FolderToShow;
 import dev.quorate.operator.cli.HexBytes;
-import dev.quorate.operator.cli.Program;
-import dev.quorate.operator.cli.Text;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +26,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "admins",
         description = {
-            "Add or remove administrators of a running cluster, or replace all of them with new keys.",
-            "Without options, this replaces the only administrator's key. On a terminal it asks first, unless you pass --admins 1.",
+            "List, add or remove the administrators of a running cluster, or replace all of them with --admins or --key.",
             "In a cluster without administrators, a quorum of the replicas' keys signs this"
                     + " reconfiguration, each on its own machine with '${ROOT-COMMAND-NAME} sign'."
         })
@@ -40,8 +40,7 @@ public final class AdminsCommand implements Callable<Integer> {
     @Option(
             names = "--admins",
             paramLabel = "K",
-            description =
-                    "The new number of administrators (default: one per --key). Required to replace several without --key.")
+            description = "Replace all administrators with this many new ones (default: one per --key).")
     private Integer admins;
 
     @Option(
@@ -61,8 +60,7 @@ public final class AdminsCommand implements Callable<Integer> {
     @Option(
             names = "--remove",
             paramLabel = "N",
-            description = "Remove the administrator that '${ROOT-COMMAND-NAME} fingerprint'"
-                    + " lists under this number, keeping the others. Repeatable.")
+            description = "Remove the administrator with this number, keeping the others. Repeatable.")
     private List<Integer> removed = List.of();
 
     @Option(
@@ -79,10 +77,24 @@ public final class AdminsCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         if (keep || !added.isEmpty() || !removed.isEmpty()) {
             amend();
-        } else {
+        } else if (admins != null || !madeElsewhere.isEmpty()) {
             replaceAll();
+        } else if (threshold != null) {
+            throw CliException.mistake(
+                    "nothing has been changed. To change only the threshold, add --keep; to replace all administrators, add --admins");
+        } else {
+            list(FolderToShow.inForce(spec, options.folder()));
         }
         return 0;
+    }
+
+    private void list(ClusterConfig config) {
+        PrintWriter out = spec.commandLine().getOut();
+        List<PublicKey> keys = config.administrators().keys();
+        for (int number = 0; number < keys.size(); number++) {
+            out.printf("admin %-4d key %s%n", number, keys.get(number).encoded().toHex());
+        }
+        out.printf("A change needs %s.%n", ChangeText.signatures(config));
     }
 
     private void amend() throws IOException, InterruptedException {
@@ -118,7 +130,7 @@ public final class AdminsCommand implements Callable<Integer> {
     }
 
     private void replaceAll() throws IOException, InterruptedException {
-        int count = admins != null ? admins : Math.max(1, madeElsewhere.size());
+        int count = admins != null ? admins : madeElsewhere.size();
         if (count < Math.max(1, madeElsewhere.size()) || count > Administrators.MAX_KEYS) {
             throw CliException.mistake(
                     "--admins must be from 1 to " + Administrators.MAX_KEYS + ", and count each --key");
@@ -126,7 +138,6 @@ public final class AdminsCommand implements Callable<Integer> {
         int needed = threshold == null ? 1 : threshold;
         CliException.requireRange("--threshold", needed, 1, count);
         Reconfiguration.run(spec, options, pending -> {
-            requireIntent(pending);
             int before = pending.inForce().administrators().threshold();
             if (threshold == null && before > needed) {
                 spec.commandLine()
@@ -135,41 +146,6 @@ public final class AdminsCommand implements Callable<Integer> {
             }
             pending.change().administrators(needed, keys(pending, count));
         });
-    }
-
-    /** Without options, other commands only show something. This one would hand the cluster to a single key. */
-    private void requireIntent(PendingChange pending) throws IOException {
-        Administrators current = pending.inForce().administrators();
-        if (admins != null || !madeElsewhere.isEmpty() || current.keys().isEmpty()) {
-            return;
-        }
-        if (current.keys().size() > 1) {
-            throw CliException.mistake("nothing has been changed: this would replace all "
-                    + current.keys().size() + " administrators with one new key. To do that, add --admins 1."
-                    + " To change only the threshold, add --keep. To see them, run: " + fingerprintCommand());
-        }
-        if (pending.folder().signers(pending.inForce()).stream()
-                .anyMatch(signer -> ExternalKey.in(signer.key()).isPresent())) {
-            throw CliException.mistake(
-                    "nothing has been changed: this would replace an external key with a key on the disk."
-                            + " To do that, add --admins 1. Otherwise, pass the output of 'keys new --external' as --key");
-        }
-        if (!options.isDryRun() && isDeclined()) {
-            throw CliException.failure(
-                    "nothing has been changed. To see the administrator, run: " + fingerprintCommand());
-        }
-    }
-
-    private boolean isDeclined() {
-        return Program.of(spec)
-                .ask("Replace the only administrator's key with a new one? The current key will stop working. [y/N]")
-                .filter(answer -> !answer.strip().matches("(?i)y|yes"))
-                .isPresent();
-    }
-
-    private String fingerprintCommand() {
-        return Program.of(spec).startedAs() + " fingerprint "
-                + Text.quote(options.folder().path());
     }
 
     private List<PublicKey> keys(PendingChange pending, int count) throws IOException {

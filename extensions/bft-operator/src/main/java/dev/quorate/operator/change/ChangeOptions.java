@@ -24,12 +24,12 @@ class ChangeOptions {
                     "How long to wait for replicas before, during and after the reconfiguration (default: ${DEFAULT-VALUE}).")
     private Duration wait;
 
-    /** For the commands that can replace a replica, or lock somebody out. */
+    /** For the commands that can admit a USIG, replace a replica, or lock somebody out. */
     static final class Risky extends ChangeOptions {
         @Option(
                 names = "--force",
                 description =
-                        "Proceed even if one more fault, or a wrong key or address, could stop the cluster permanently.")
+                        "Proceed even if one more fault, or a wrong key or address, could stop the cluster permanently, or a new TPM is not verified.")
         private boolean force;
 
         @Override

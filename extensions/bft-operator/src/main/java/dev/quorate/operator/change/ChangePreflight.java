@@ -55,12 +55,16 @@ record ChangePreflight(ClusterConfig inForce, ClusterConfig next) {
                         + " back with its new key, restart it with the new cluster.yaml"));
     }
 
-    /** A replica that does not answer counts as faulty already. For one that works there is a safer way. */
-    void requireTolerance(Map<ReplicaId, ReplicaStatus> answers, boolean isForced) {
+    void requireTolerance() {
         if (next.f() == 0 && inForce.f() > 0) {
             throw CliException.mistake("nothing has been changed: " + next.n()
                     + " replicas tolerate no fault at all; replace replicas, or add others first");
         }
+    }
+
+    /** A replica that does not answer counts as faulty already. For one that works there is a safer way. */
+    void requireTolerance(Map<ReplicaId, ReplicaStatus> answers, boolean isForced) {
+        requireTolerance();
         boolean oneWorks = leaving().anyMatch(replica -> answers.containsKey(replica.id()));
         if (oneWorks && !isForced && next.f() > 0 && toleratesFewerMeanwhile()) {
             throw CliException.mistake(

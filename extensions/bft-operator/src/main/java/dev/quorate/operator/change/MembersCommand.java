@@ -70,7 +70,7 @@ public final class MembersCommand implements Callable<Integer> {
         private CommandSpec spec;
 
         @Mixin
-        private ChangeOptions options;
+        private ChangeOptions.Risky options;
 
         @Parameters(
                 index = "1",
@@ -149,7 +149,7 @@ public final class MembersCommand implements Callable<Integer> {
         private CommandSpec spec;
 
         @Mixin
-        private ChangeOptions options;
+        private ChangeOptions.Risky options;
 
         @Parameters(index = "1", paramLabel = "N", description = "The replica's number.")
         private int number;

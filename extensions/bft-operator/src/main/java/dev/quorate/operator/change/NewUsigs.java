@@ -4,6 +4,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.DurableWrite;
+import dev.quorate.crypto.KeyFiles;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.TextFiles;
 import dev.quorate.operator.cli.CliException;
@@ -105,6 +106,7 @@ final class NewUsigs {
             }
             return UsigIdentity.decode(Bytes.fromHex(before.get(2)));
         }
+        KeyFiles.hideFromGit(folder.path());
         UsigIdentity made = renew(choice.find(), new UsigContext(directory, choice.settings()), epoch);
         Files.createDirectories(directory);
         DurableWrite.FOLDER_FILE.replace(

@@ -23,7 +23,7 @@ public final class OutsideSigner {
 
     /** A public key from a file in PEM, or in hexadecimal as {@code keys new} prints it. */
     public static Bytes publicKey(Path file) throws IOException {
-        String text = TextFiles.read(file, MAX_BYTES);
+        String text = TextFiles.readWithPlainSpaces(file, MAX_BYTES);
         int begin = text.indexOf(PEM_BEGIN);
         int end = text.indexOf(PEM_END, begin + PEM_BEGIN.length());
         Optional<Bytes> key = begin < 0 || end < 0
@@ -46,7 +46,7 @@ public final class OutsideSigner {
         }
         String refusal = file + " is not a signature: it needs " + length + " bytes, raw, in hexadecimal or in Base64";
         try {
-            String text = TextFiles.read(file, MAX_BYTES);
+            String text = TextFiles.readWithPlainSpaces(file, MAX_BYTES);
             return hex(text)
                     .or(() -> base64(text))
                     .filter(signature -> signature.length() == length)

@@ -66,8 +66,7 @@ public final class ProtocolCommand implements Callable<Integer> {
         if (wanted == null) {
             show(FolderToShow.inForce(spec, options.folder()));
         } else {
-            Optional<UsigChoice> choice = usigs.choice(wanted);
-            Reconfiguration.run(spec, options, pending -> plan(pending, choice));
+            Reconfiguration.run(spec, options, this::plan);
         }
         return 0;
     }
@@ -76,17 +75,18 @@ public final class ProtocolCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         out.println(ClusterSummary.line(config));
         config.usig().ifPresent(usig -> out.println("Each has a trusted counter of the kind " + usig.provider() + "."));
-        config.usig().flatMap(usig -> UsigChoice.warning(usig.provider())).ifPresent(out::println);
+
         new Enrolments(options.folder().path()).describe(spec, config);
     }
 
-    private void plan(PendingChange pending, Optional<UsigChoice> choice) throws IOException, InterruptedException {
+    private void plan(PendingChange pending) throws IOException, InterruptedException {
         ClusterConfig inForce = pending.inForce();
+        if (inForce.protocol() == Protocol.MINBFT && wanted == Protocol.MINBFT) {
+            usigs.change(pending.change(), pending.folder(), Program.of(spec).startedAs());
+            return;
+        }
+        Optional<UsigChoice> choice = usigs.choice(wanted);
         if (inForce.protocol() == wanted) {
-            if (wanted == Protocol.MINBFT) {
-                usigs.change(
-                        pending.change(), pending.folder(), Program.of(spec).startedAs());
-            }
             return;
         }
         int needed = ProtocolName.smallestCluster(wanted);
@@ -116,10 +116,10 @@ public final class ProtocolCommand implements Callable<Integer> {
                     + "' there, and pass the output with --identity N=...");
         }
         for (int number : here) {
-            requireFiles(pending, number);
+            requireFiles(pending, number, choice.provider());
         }
         choice.describe(pending.folder().path()); // A value that the provider refuses would stop all replicas.
-        UsigChoice.warning(choice.provider()).ifPresent(spec.commandLine().getOut()::println);
+
         pending.change().toMinBft(choice.provider(), choice.settings());
         NewUsigs.makeAll(pending, here, choice);
         identities.forEach(
@@ -138,12 +138,12 @@ public final class ProtocolCommand implements Callable<Integer> {
         });
     }
 
-    private void requireFiles(PendingChange pending, int number) {
+    private void requireFiles(PendingChange pending, int number, String provider) {
         if (!pending.runsHere(number) && !options.isForced()) {
             String program = Program.of(spec).startedAs();
             throw CliException.mistake("the store of replica " + number + " is not here: on its machine, run '"
-                    + program + " keys usig " + Text.quote(options.folder().path()) + " " + number
-                    + "', and pass the output with --identity " + number
+                    + program + " keys usig " + Text.quote(options.folder().path()) + " " + number + " --usig "
+                    + provider + "', and pass the output with --identity " + number
                     + "=...; if it uses this directory anyway, use --force");
         }
     }

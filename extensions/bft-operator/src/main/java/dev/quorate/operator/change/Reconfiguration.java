@@ -178,7 +178,7 @@ final class Reconfiguration {
         Program.of(spec).requireSuitable(next);
         ChangePreflight preflight = new ChangePreflight(current, next);
         preflight.say(out());
-        new Enrolments(options.key().path()).reportChange(spec, current, next);
+        new Enrolments(options.key().path()).reportChange(spec, current, next, options.isForced());
         preflight.warnOfAbsent(out(), pending.answers());
         VersionPreflight.await(probe, pending, next, options.isForced());
         preflight.requireTolerance(pending.answers(), options.isForced());

@@ -11,6 +11,7 @@ import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.FolderToShow;
+import dev.quorate.operator.cli.ForceOption;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.usig.Enrolments;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -54,6 +56,9 @@ public final class SignCommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "Show what FILE would change, without signing it.")
     private boolean dryRun;
 
+    @Mixin
+    private ForceOption force;
+
     @ArgGroup
     private OutsideKey outside = new OutsideKey();
 
@@ -84,9 +89,11 @@ public final class SignCommand implements Callable<Integer> {
         decided.ifPresent(decision -> waiting.requireGenuine(change, inForce));
         ClusterConfig next = decided.map(decision -> ChangeFile.describe(decision, inForce, out))
                 .orElseGet(() -> describe(waiting.next(change, inForce), inForce, out));
-        new Enrolments(path).reportChange(spec, inForce, next);
+        new Enrolments(path).reportChange(spec, inForce, next, force.isSet() || dryRun);
         if (dryRun) {
             return 0;
+        } else if (!force.isSet()) {
+            new ChangePreflight(inForce, next).requireTolerance();
         }
         if (outside.export != null) {
             export(change.bytesToSign(inForce));

@@ -7,6 +7,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Fingerprint;
+import dev.quorate.core.UsigConfig;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.TextFiles;
 import java.io.IOException;
@@ -30,10 +31,7 @@ public record ClusterSummary(ClusterConfig config, Path folder, List<Card> cards
                 config.versions().service(),
                 config.signatureScheme(),
                 config.fastReads() ? "on" : "off");
-        config.usig().ifPresent(usig -> {
-            out.println(Text.escape("USIG " + usig.provider() + " " + usig.settings()));
-            UsigChoice.warning(usig.provider()).ifPresent(out::println);
-        });
+        config.usig().ifPresent(usig -> out.println(Text.escape("USIG " + usig.provider() + " " + usig.settings())));
         printMembers(out);
         out.printf("A change needs %s.%n", ChangeText.signatures(config));
         config.limits().changed().forEach((limit, value) -> out.println("limit " + limit.configName() + "=" + value));
@@ -102,7 +100,8 @@ public record ClusterSummary(ClusterConfig config, Path folder, List<Card> cards
 
     /** What a cluster is like, in one line. */
     public static String line(ClusterConfig config) {
-        return "%s, %s: %d replicas, of which %d may be faulty"
-                .formatted(config.protocol().configName(), config.epoch(), config.n(), config.f());
+        String fault = config.usig().filter(UsigConfig::isSoftware).isPresent() ? "crash" : "be faulty";
+        return "%s, %s: %d replicas, of which %d may %s"
+                .formatted(config.protocol().configName(), config.epoch(), config.n(), config.f(), fault);
     }
 }

@@ -5,11 +5,9 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.crypto.PrivateFiles;
-import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -72,22 +70,6 @@ public interface Program {
     /** Whether standard error is a terminal, which Java cannot tell. */
     default boolean isOnTerminal() {
         return false;
-    }
-
-    /** Asks a question on the terminal, and returns the answer. Empty if standard input or output is not a terminal. */
-    default Optional<String> ask(String question) {
-        return Optional.ofNullable(System.console())
-                .filter(Program::isTerminal)
-                .map(console -> Objects.requireNonNullElse(console.readLine("%s ", question), ""));
-    }
-
-    /** Before Java 22, which added {@code Console.isTerminal}, only a terminal has a console. */
-    private static boolean isTerminal(Console console) {
-        try {
-            return (Boolean) Console.class.getMethod("isTerminal").invoke(console);
-        } catch (ReflectiveOperationException e) {
-            return true;
-        }
     }
 
     /** The configuration of the cluster in a directory, in which the service can run. */

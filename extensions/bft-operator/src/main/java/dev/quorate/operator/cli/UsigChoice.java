@@ -1,7 +1,6 @@
 package dev.quorate.operator.cli;
 
 import dev.quorate.core.ClusterFolder.Choices;
-import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.UsigConfig;
 import dev.quorate.usig.UsigContext;
@@ -20,14 +19,14 @@ import java.util.TreeMap;
  * @param settings what it is told
  */
 public record UsigChoice(String provider, Map<String, String> settings) {
-    /** A key of its own for each replica. */
-    public static final String DEFAULT = "ed25519";
+    /** The software USIG that demos and measurements choose. */
+    public static final String ED25519 = "ed25519";
 
     private static final String COUNTER = "counter";
     private static final String LOG = "log";
     private static final List<String> COUNTERS = List.of(LOG, "synced", "volatile");
     /** Those in the replica's process, which keep their counter in its log if they are not told otherwise. */
-    private static final List<String> SOFTWARE = List.of(DEFAULT, "hmac");
+    private static final List<String> SOFTWARE = List.of(ED25519, "hmac");
 
     public static final String COUNTER_DESCRIPTION =
             "Where ed25519 and hmac USIGs keep their counter: log (default; in the replica's log, requires"
@@ -36,17 +35,16 @@ public record UsigChoice(String provider, Map<String, String> settings) {
                     + " With tpm: durable (default) or orderly (less wear, but a power failure loses the counter).";
 
     public static final String DESCRIPTION =
-            "The USIG provider for minbft: ed25519 (default), hmac, or another on the class path, such as tpm.";
+            "The USIG provider, which minbft requires: tpm, another on the class path, or one of the software USIGs ed25519, hmac and isolated, which tolerate only crashes.";
 
-    /** What a cluster of that protocol has if nobody says otherwise. */
-    public static Optional<UsigChoice> defaultFor(Protocol protocol) {
-        return protocol == Protocol.MINBFT ? Optional.of(choice(DEFAULT, null)) : Optional.empty();
+    /** The options of a throwaway cluster, which gets the software USIG if its protocol needs one. */
+    public static Choices forDemo(Protocol protocol) {
+        return choice(ED25519, null).addTo(Choices.of(protocol));
     }
 
-    /** A cluster with that choice, which is there if and only if the protocol has USIGs; otherwise as usual. */
-    public static Choices choices(Protocol protocol, Optional<UsigChoice> usig) {
-        return usig.map(choice -> new Choices(protocol, Limits.defaults(), false, choice.provider(), choice.settings()))
-                .orElseGet(() -> Choices.of(protocol));
+    /** These options with this USIG. */
+    public Choices addTo(Choices choices) {
+        return choices.withUsig(provider, settings);
     }
 
     /** The one that the replicas of a cluster have. */
@@ -56,23 +54,20 @@ public record UsigChoice(String provider, Map<String, String> settings) {
 
     /** The one that was chosen; {@code name} and {@code counter} are null if nobody said. */
     public static Optional<UsigChoice> of(Protocol protocol, String name, String counter) {
-        if (name == null && counter == null) {
-            return defaultFor(protocol);
-        }
         if (protocol != Protocol.MINBFT) {
+            if (name == null && counter == null) {
+                return Optional.empty();
+            }
             throw CliException.mistake(
                     "--usig and --counter require --protocol minbft; " + protocol.configName() + " needs no USIG");
         }
-        UsigChoice choice = choice(name == null ? DEFAULT : name, counter);
+        if (name == null) {
+            throw CliException.mistake(
+                    "minbft needs --usig: tpm to tolerate Byzantine replicas, or the software USIG ed25519 to tolerate only crashes");
+        }
+        UsigChoice choice = choice(name, counter);
         choice.find();
         return Optional.of(choice);
-    }
-
-    /** What operators have to know of a provider whose counter is in the replica's process. */
-    public static Optional<String> warning(String provider) {
-        return SOFTWARE.contains(provider)
-                ? Optional.of("The USIGs are software: they guard against crashes, not against a compromised replica.")
-                : Optional.empty();
     }
 
     private static UsigChoice choice(String name, String counter) {

@@ -131,10 +131,6 @@ public final class CardCommand implements Callable<Integer> {
             askForSignature(out, party.card());
         }
 
-        party.card()
-                .usig()
-                .flatMap(usig -> UsigChoice.warning(usig.identity().provider()))
-                .ifPresent(out::println);
         if (party.card().usig().isPresent()) {
             Card.Usig usig = party.card().usig().get();
             new UsigChoice(usig.identity().provider(), usig.settings())

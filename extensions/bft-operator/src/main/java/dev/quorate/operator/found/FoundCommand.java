@@ -10,6 +10,7 @@ import dev.quorate.crypto.Plugins;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClusterSummary;
+import dev.quorate.operator.cli.ForceOption;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.usig.Enrolments;
 import dev.quorate.operator.usig.UsigClaim;
@@ -60,6 +61,9 @@ public class FoundCommand implements Callable<Integer> {
     @Mixin
     private NewClusterOptions options;
 
+    @Mixin
+    private ForceOption force;
+
     @Override
     public Integer call() throws IOException {
         requireOwnOptions();
@@ -76,10 +80,15 @@ public class FoundCommand implements Callable<Integer> {
         if (threshold != null) {
             founding.threshold(threshold);
         }
+        if (force.isSet()) {
+            founding.allowNoFaultTolerance();
+        }
         requireNoCluster();
         Program program = Program.of(spec);
-        program.requireSuitable(founding.config(path)); // Nothing is written unless the cards fit together.
+        ClusterConfig draft = founding.config(path); // Nothing is written unless the cards fit together.
+        program.requireSuitable(draft);
         UsigClaim.requireOwnDevices(UsigClaim.of(cards));
+        new Enrolments(path).require(spec, draft, force.isSet());
         Files.createDirectories(path);
         makeOwnFiles(path);
         Fingerprint fingerprint = founding.write(path);
@@ -88,7 +97,7 @@ public class FoundCommand implements Callable<Integer> {
         new ClusterSummary(config, path, cards).print(out);
         new Enrolments(path).report(spec, config);
         ClusterSummary.sayHowToJoin(out, path, program.joinCommand(), fingerprint);
-        InitCommand.warnIfNoFaultIsTolerated(spec, config);
+
         return 0;
     }
 

@@ -8,6 +8,7 @@ import dev.quorate.core.Fingerprint;
 import dev.quorate.core.Party;
 import dev.quorate.operator.cli.ClusterSummary;
 import dev.quorate.operator.cli.FingerprintArgument;
+import dev.quorate.operator.cli.ForceOption;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.usig.Enrolments;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -38,10 +40,13 @@ public final class JoinCommand implements Callable<Integer> {
             description = FingerprintArgument.DESCRIPTION)
     private Fingerprint fingerprint;
 
+    @Mixin
+    private ForceOption force;
+
     @Override
     public Integer call() throws IOException {
         boolean needsBootstrap = new Party(path).needsBootstrap();
-        join(spec, path, fingerprint);
+        join(spec, path, fingerprint, force.isSet());
         if (needsBootstrap) {
             spec.commandLine()
                     .getOut()
@@ -52,12 +57,15 @@ public final class JoinCommand implements Callable<Integer> {
     }
 
     /** Joins, and says what the party has accepted. A program's command that starts a replica calls this, too. */
-    public static void join(CommandSpec command, Path path, Fingerprint agreed) throws IOException {
+    public static void join(CommandSpec command, Path path, Fingerprint agreed, boolean isForced) throws IOException {
         ClusterConfig config = Program.of(command).config(path);
         boolean isFirstTime = new Party(path).isWaiting();
 
-        ClusterFolder folder = new Party(path).join(agreed);
         Fingerprint now = Fingerprint.of(config, path);
+        if (isFirstTime && now.equals(agreed)) { // A wrong fingerprint is the better explanation.
+            new Enrolments(path).require(command, config, isForced);
+        }
+        ClusterFolder folder = new Party(path).join(agreed, isForced, true);
         PrintWriter out = command.commandLine().getOut();
         String verdict = now.equals(agreed)
                 ? "The fingerprint matches. "

@@ -18,6 +18,7 @@ import dev.quorate.operator.backup.RecoverCommand;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.DurabilityName;
 import dev.quorate.operator.cli.FingerprintArgument;
+import dev.quorate.operator.cli.ForceOption;
 import dev.quorate.operator.cli.HttpAddress;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.ReplicaChoice;
@@ -109,6 +110,9 @@ public class ReplicaCommand implements Callable<Integer>, Program.RunsReplica {
             description = "Let this client read from this replica alone. List only your own. Repeatable.")
     private List<Integer> localReaders = List.of();
 
+    @Mixin
+    private ForceOption force;
+
     /** Takes the service from the {@link Program}. */
     protected ReplicaCommand() {
         this.service = Optional.empty();
@@ -128,7 +132,7 @@ public class ReplicaCommand implements Callable<Integer>, Program.RunsReplica {
                     throw CliException.mistake(
                             "the replica's key is external. If it has never run in this cluster, add --bootstrap for this start. After a lost disk, run 'join' first instead");
                 }
-                JoinCommand.join(spec, choice.path(), fingerprint);
+                JoinCommand.join(spec, choice.path(), fingerprint, force.isSet());
             }
             if (!recovery.isEmpty()) {
                 service.map(RecoverCommand::new).orElseGet(RecoverCommand::new).carryOut(spec, choice.path(), recovery);

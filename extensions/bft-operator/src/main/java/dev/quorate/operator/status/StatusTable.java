@@ -43,7 +43,8 @@ final class StatusTable {
 
     /** One line about the configuration in effect. */
     static String heading(ClusterConfig config) {
-        return config.protocol().configName() + ", " + config.n() + " replicas, tolerates " + config.f() + " faulty; "
+        return config.protocol().configName() + ", " + config.n() + " replicas, tolerates " + ChangeText.faults(config)
+                + "; "
                 + config.epoch() + ", level " + config.versions().level() + ", service version "
                 + config.versions().service();
     }

@@ -76,7 +76,8 @@ public final class CertificateFiles {
     /** Text around the blocks, blocks of other types and indentation are ignored. */
     private static List<byte[]> certificateBlocks(Path file) throws IOException {
         // The reader sees a marker only on a line of its own.
-        String text = MARKER.matcher(TextFiles.read(file, MAX_FILE_BYTES)).replaceAll("\n$0\n");
+        String text = MARKER.matcher(TextFiles.readWithPlainSpaces(file, MAX_FILE_BYTES))
+                .replaceAll("\n$0\n");
         List<byte[]> blocks = new ArrayList<>();
         try (PemReader reader = new PemReader(new StringReader(text))) {
             for (PemObject block = reader.readPemObject(); block != null; block = reader.readPemObject()) {

@@ -18,7 +18,6 @@ import dev.quorate.usig.UsigEnrolment.Challenge;
 import dev.quorate.usig.UsigIdentity;
 import dev.quorate.usig.UsigProvider;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -33,6 +32,18 @@ import picocli.CommandLine.Model.CommandSpec;
 public record Enrolments(Path folder) {
     /** A claim whose challenge was answered. */
     record Proven(UsigClaim claim, String certifiedBy) {}
+
+    /** What this party knows of a replica's USIG. */
+    private record Verdict(int replica, boolean isTrusted, String text) {
+        void print(CommandSpec spec) {
+            spec.commandLine().getOut().println(this + ".");
+        }
+
+        @Override
+        public String toString() {
+            return "The USIG of replica " + replica + " " + text;
+        }
+    }
 
     /** Replaces an earlier challenge of the same claim. */
     void expect(UsigClaim claim, Challenge challenge) throws IOException {
@@ -81,7 +92,21 @@ public record Enrolments(Path folder) {
     /** Says for each replica whether this party has verified its USIG. Throws if two are known to share a device. */
     public void report(CommandSpec spec, ClusterConfig config) throws IOException {
         describe(spec, config);
-        report(spec, config, replica -> true);
+        verdicts(spec, config, replica -> true).forEach(verdict -> verdict.print(spec));
+    }
+
+    /** Throws if this party has not verified the USIG of a replica, unless it insists. */
+    public void require(CommandSpec spec, ClusterConfig config, boolean isForced) throws IOException {
+        require(verdicts(spec, config, replica -> true), isForced);
+    }
+
+    private static void require(List<Verdict> verdicts, boolean isForced) {
+        for (Verdict verdict : verdicts) {
+            if (!verdict.isTrusted() && !isForced) {
+                throw CliException.mistake(
+                        "nothing has been changed. " + verdict + ". To trust it anyway, use --force");
+            }
+        }
     }
 
     /** Says what the settings of the USIGs mean, if their provider is on the class path. */
@@ -93,34 +118,45 @@ public record Enrolments(Path folder) {
         }
     }
 
-    /** Says what the settings mean for the USIGs that a change brings. */
-    public void reportChange(CommandSpec spec, ClusterConfig inForce, ClusterConfig next) throws IOException {
+    /** Says what the settings mean for the USIGs that a change brings, and requires that they are verified. */
+    public void reportChange(CommandSpec spec, ClusterConfig inForce, ClusterConfig next, boolean isForced)
+            throws IOException {
         if (!inForce.usig().map(UsigChoice::of).equals(next.usig().map(UsigChoice::of))) {
             describe(spec, next);
         }
-        report(spec, next, replica -> !identity(inForce, replica.number()).equals(identity(next, replica.number())));
+        List<Verdict> verdicts = verdicts(
+                spec, next, replica -> !identity(inForce, replica.number()).equals(identity(next, replica.number())));
+        require(verdicts, isForced);
+        verdicts.forEach(verdict -> verdict.print(spec));
     }
 
     private static Optional<UsigIdentity> identity(ClusterConfig config, int number) {
         return config.replicaNumbered(number).flatMap(its -> config.usig().map(usigs -> usigs.identity(its.id())));
     }
 
-    private void report(CommandSpec spec, ClusterConfig config, Predicate<ReplicaInfo> isNew) throws IOException {
-        if (config.replicas().stream().noneMatch(isNew) || config.usig().isEmpty()) {
-            return;
+    private List<Verdict> verdicts(CommandSpec spec, ClusterConfig config, Predicate<ReplicaInfo> isNew)
+            throws IOException {
+        if (config.replicas().stream().noneMatch(isNew)
+                || config.usig().filter(usigs -> !usigs.isSoftware()).isEmpty()) {
+            return List.of();
         }
         Optional<UsigProvider> provider = providerOf(config.usig().get());
-        if (provider.isEmpty()) {
-            reportUnchecked(spec, config, isNew);
-            return;
+        if (provider.isEmpty()) { // Silence would read as approval.
+            String text = "is NOT verified by this program, which cannot load the provider '"
+                    + Text.escape(config.usig().get().provider())
+                    + "'. Put its current jar on the class path, and run this again";
+            return config.replicas().stream()
+                    .filter(isNew)
+                    .map(replica -> new Verdict(replica.number(), false, text))
+                    .toList();
         }
         if (provider.get().enrolment().isEmpty()) {
-            return;
+            return List.of();
         }
         List<UsigClaim> own = OwnUsig.in(folder).stream().map(OwnUsig::claim).toList();
         List<UsigClaim> known = Stream.concat(own.stream(), verified().stream()).toList();
         List<UsigClaim> members = new ArrayList<>();
-        PrintWriter out = spec.commandLine().getOut();
+        List<Verdict> verdicts = new ArrayList<>();
         for (ReplicaInfo replica : config.replicas()) {
             // A member may have rotated its key since its claim. A newcomer with another key has copied the identity.
             Optional<UsigClaim> claim = known.stream()
@@ -129,22 +165,11 @@ public record Enrolments(Path folder) {
                     .findFirst();
             claim.ifPresent(members::add);
             if (isNew.test(replica)) {
-                out.printf("The USIG of replica %d %s%n", replica.number(), verdict(spec, claim, own));
+                verdicts.add(new Verdict(replica.number(), claim.isPresent(), verdict(spec, claim, own)));
             }
         }
         UsigClaim.requireOwnDevices(members);
-    }
-
-    /** Silence would read as approval. */
-    private static void reportUnchecked(CommandSpec spec, ClusterConfig config, Predicate<ReplicaInfo> isNew) {
-        String provider = Text.escape(config.usig().orElseThrow().provider());
-        config.replicas().stream()
-                .filter(isNew)
-                .forEach(replica -> spec.commandLine()
-                        .getOut()
-                        .printf(
-                                "The USIG of replica %d is NOT verified by this program, which cannot load the provider '%s'. Put its jar on the class path, and run this again.%n",
-                                replica.number(), provider));
+        return verdicts;
     }
 
     /** An administrator's program may sign a change without having the provider. */
@@ -162,8 +187,8 @@ public record Enrolments(Path folder) {
                     + Text.quote(folder) + " CARD --roots ROOTS";
         }
         return own.contains(claim.get())
-                ? "is this party's own."
-                : "(" + claim.get().name() + ") is verified by this party.";
+                ? "is this party's own"
+                : "(" + claim.get().name() + ") is verified by this party";
     }
 
     private boolean isOf(UsigClaim claim, UsigConfig usigs, ReplicaInfo replica) {

@@ -39,6 +39,9 @@ record OwnUsig(UsigClaim claim, Path directory) {
     }
 
     private static List<Integer> numbers(Path path) throws IOException {
+        if (!PrivateFiles.exists(path)) {
+            return List.of();
+        }
         try (Stream<Path> files = Files.list(path)) {
             return files.map(file -> NUMBERED.matcher(file.getFileName().toString()))
                     .filter(Matcher::matches)

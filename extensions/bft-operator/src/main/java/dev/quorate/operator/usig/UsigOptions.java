@@ -28,7 +28,7 @@ public final class UsigOptions {
                     + " All parties must use the same settings. Repeatable.")
     private Map<String, String> settings = Map.of();
 
-    /** The one that was chosen, or the usual one for the protocol. */
+    /** The one that was chosen; empty if the protocol needs none. */
     public Optional<UsigChoice> choice(Protocol protocol) {
         Optional<UsigChoice> choice = UsigChoice.of(protocol, name, counter);
         if (choice.isEmpty() && !settings.isEmpty()) {
@@ -46,8 +46,7 @@ public final class UsigOptions {
             throw CliException.mistake("nothing has been changed: the cluster has USIGs of the kind "
                     + inForce.provider() + ", and another kind" + otherWay);
         }
-        Map<String, String> typed = new TreeMap<>(settings);
-        Optional.ofNullable(counter).ifPresent(mode -> typed.putIfAbsent("counter", mode));
+        Map<String, String> typed = typedSettings();
         typed.entrySet().removeAll(inForce.settings().entrySet());
         if (typed.isEmpty()) {
             return;
@@ -66,11 +65,14 @@ public final class UsigOptions {
 
     /** The choice of USIGs for a cluster that may have some already, which are all of one kind. */
     public UsigChoice choiceIn(ClusterConfig config) {
-        return name == null
-                        && counter == null
-                        && settings.isEmpty()
-                        && config.usig().isPresent()
-                ? UsigChoice.of(config.usig().get())
+        return name == null && config.usig().isPresent()
+                ? UsigChoice.of(config.usig().get()).with(typedSettings())
                 : choice(Protocol.MINBFT).orElseThrow();
+    }
+
+    private Map<String, String> typedSettings() {
+        Map<String, String> typed = new TreeMap<>(settings);
+        Optional.ofNullable(counter).ifPresent(mode -> typed.putIfAbsent("counter", mode));
+        return typed;
     }
 }

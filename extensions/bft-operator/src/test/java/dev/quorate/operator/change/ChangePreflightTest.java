@@ -9,6 +9,7 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.Versions;
+import dev.quorate.operator.cli.UsigChoice;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -73,11 +74,7 @@ class ChangePreflightTest {
                 .mapToObj(port -> "127.0.0.1:" + port)
                 .toList();
         return ClusterChange.of(ClusterFolder.create(
-                        temporary.resolve("cluster"),
-                        ClusterFolder.Choices.of(protocol),
-                        addresses,
-                        1,
-                        Versions.newest())
+                        temporary.resolve("cluster"), UsigChoice.forDemo(protocol), addresses, 1, Versions.newest())
                 .config());
     }
 

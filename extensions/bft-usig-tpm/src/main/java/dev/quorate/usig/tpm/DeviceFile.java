@@ -31,7 +31,9 @@ final class DeviceFile {
 
     static Path read(Path directory) throws IOException {
         Path file = directory.resolve(NAME);
-        String line = exists(directory) ? TextFiles.read(file, MAX_BYTES).strip() : "";
+        String line = exists(directory)
+                ? TextFiles.readWithPlainSpaces(file, MAX_BYTES).strip()
+                : "";
         try {
             if (line.lines().count() == 1) {
                 return directory.resolve(line);

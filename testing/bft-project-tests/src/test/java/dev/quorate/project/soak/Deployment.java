@@ -68,9 +68,7 @@ final class Deployment implements AutoCloseable {
         for (String member : List.of("replica-" + VETERAN, "client-" + GATEWAY_CLIENT)) {
             agents.put(member, SshAgent.start(world.resolve("agent-of-" + member)));
         }
-        Choices choices = UsigChoice.choices(protocol, UsigChoice.defaultFor(protocol))
-                .withLimits(LIMITS)
-                .withFastReads(true);
+        Choices choices = UsigChoice.forDemo(protocol).withLimits(LIMITS).withFastReads(true);
         int n = ProtocolName.smallestCluster(protocol);
         ClusterFolder.create(admin(), choices, Ports.addresses(n), CLIENTS, Versions.newest(Books.service()))
                 .addAdministrators(1, 1);

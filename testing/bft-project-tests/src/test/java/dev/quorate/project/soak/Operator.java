@@ -172,9 +172,9 @@ final class Operator {
     }
 
     private void switchToMinBft() throws InterruptedException {
-        List<Object> words = new ArrayList<>(List.of("protocol", admin, "minbft"));
+        List<Object> words = new ArrayList<>(List.of("protocol", admin, "minbft", "--usig", "ed25519"));
         for (Map.Entry<Integer, Member> replica : cluster.replicas().entrySet()) {
-            String printed = run("keys", "usig", replica.getValue().home(), replica.getKey());
+            String printed = run("keys", "usig", replica.getValue().home(), replica.getKey(), "--usig", "ed25519");
             words.addAll(List.of("--identity", replica.getKey() + "=" + first(IDENTITY, printed)));
         }
         run(words.toArray());

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -56,7 +57,9 @@ class LossyNetworkTest {
                 IntStream.range(0, n).mapToObj(network::address).toList();
         ClusterFolder.create(
                 world.resolve("cluster"),
-                Choices.of(protocol).withLimits(Patience.limits()),
+                Choices.of(protocol)
+                        .withUsig("ed25519", Map.of("counter", "log"))
+                        .withLimits(Patience.limits()),
                 addresses,
                 1,
                 Versions.FIRST);

@@ -143,7 +143,7 @@ class YearsOfOperationTest {
     private void makeCards(String home) throws Exception {
         for (Machine party : parties) {
             party.run("card " + home + " " + party.name + " " + network.address(parties.indexOf(party)) + " --protocol "
-                    + protocol.configName());
+                    + (protocol == Protocol.PBFT ? "pbft" : "minbft --usig ed25519"));
             for (Machine other : parties) {
                 party.send(home + "/" + party.name + ".card", other, party.name + ".card");
             }

@@ -113,6 +113,11 @@ public class BrokenUsigProvider implements UsigProvider {
         private final UsigProvider hmac = new HmacUsigProvider();
 
         @Override
+        public boolean mayFollow(UsigContext context, UsigIdentity before, UsigIdentity now) {
+            return true;
+        }
+
+        @Override
         public String name() {
             return "broken";
         }

@@ -79,9 +79,10 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(
             names = "--counter",
             paramLabel = "MODE",
-            description = "With --local --protocol minbft. Where USIGs keep their counter: log (default"
-                    + " with --durability sync), synced (a separate file, which each message"
-                    + " waits for) or volatile (default otherwise; safe if no replica restarts).")
+            description =
+                    "With --local --protocol minbft, which has the software USIG ed25519. Where USIGs keep their counter: log (default"
+                            + " with --durability sync), synced (a separate file, which each message"
+                            + " waits for) or volatile (default otherwise; safe if no replica restarts).")
     private String counter;
 
     @Option(
@@ -200,12 +201,14 @@ public final class BenchCommand implements Callable<Integer> {
         return measureLocal(chosen, durability == null ? Durability.SYNC : durability);
     }
 
-    private Optional<UsigChoice> usig(Protocol chosen, Durability mode) {
+    private Choices choices(Protocol chosen, Durability mode) {
         if (chosen != Protocol.MINBFT) {
-            return Optional.empty();
+            return Choices.of(chosen);
         }
         String usual = mode == Durability.SYNC ? "log" : "volatile";
-        return UsigChoice.of(chosen, null, counter == null ? usual : counter);
+        return UsigChoice.of(chosen, UsigChoice.ED25519, counter == null ? usual : counter)
+                .orElseThrow()
+                .addTo(Choices.of(chosen));
     }
 
     private int measureRunning(KvFolder folder) throws IOException, InterruptedException {
@@ -224,7 +227,7 @@ public final class BenchCommand implements Callable<Integer> {
             throw CliException.mistake(
                     "--recovery requires one load, --durability sync, and enough replicas to tolerate a fault");
         }
-        Choices choices = UsigChoice.choices(chosen, usig(chosen, mode))
+        Choices choices = choices(chosen, mode)
                 .withFastReads(fastReads)
                 .withSignatures(signatures == null ? SignatureScheme.DEFAULT : SignaturesName.require(signatures));
         LocalCluster.Plan plan = LocalCluster.Plan.of(

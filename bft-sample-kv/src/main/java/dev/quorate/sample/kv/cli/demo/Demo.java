@@ -71,11 +71,13 @@ final class Demo {
         if (cluster.plan().hasTpms()) {
             say("The demo has started a software TPM (swtpm) for each, and does not use this machine's TPM.");
         }
-        // The demo's USIGs are software of the same user: whoever takes over a replica has its counter, too.
-        String faults = config.usig().isEmpty()
-                ? "crashed, disconnected, or Byzantine"
-                : "crashed or disconnected; also Byzantine, if it cannot tamper with its USIG";
-        say("It tolerates %d faulty replica: %s.", config.f(), faults);
+        // Even a software TPM belongs to the replica's user: whoever takes over a replica has its counter, too.
+        say(
+                config.usig().isEmpty()
+                        ? "It tolerates %d faulty replica: crashed, disconnected, or Byzantine."
+                        : "These USIGs are software, so %d replica may crash or be disconnected, but none may tamper with its USIG.",
+                config.f());
+
         step("1. Keys and configuration are in %s", cluster.folder().path());
         try (KvClient kv = KvClient.connect(config, cluster.folder().files().clientIdentity(config, 0))) {
             ReplicaId liar = new ReplicaId(config.n() - 1);

@@ -31,7 +31,7 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--usig",
             paramLabel = "NAME",
-            description = "The USIG provider for minbft: ed25519 (default), hmac or tpm."
+            description = "The USIG provider for minbft: the software USIGs ed25519 (default) and hmac, or tpm."
                     + " With tpm, each replica gets a software TPM (swtpm); this machine's TPM is never used.")
     private String usig;
 
@@ -39,7 +39,7 @@ public final class DemoCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         int replicas = ProtocolName.smallestCluster(protocol.get());
         LocalCluster.Plan plan = LocalCluster.Plan.of(protocol.get(), replicas, 1, ReplicaProcess.QUICK_START);
-        try (LocalCluster cluster = LocalCluster.create("kv-demo-", plan.withUsig(usig))) {
+        try (LocalCluster cluster = LocalCluster.create("kv-demo-", usig == null ? plan : plan.withUsig(usig))) {
             return run(cluster);
         }
     }

@@ -63,6 +63,7 @@ public final class PlayCommand implements Callable<Integer> {
                 Wiring wiring = new Wiring(cluster.folder());
                 BftClient watcher = BftClient.connect(
                         cluster.config(), cluster.folder().files().clientIdentity(cluster.config(), 1))) {
+            cluster.explainUsig(spec.commandLine().getOut());
             play(cluster, new Faults(cluster, wiring), watcher);
         } catch (BindException e) {
             throw CliException.mistake(e.getMessage(), e);

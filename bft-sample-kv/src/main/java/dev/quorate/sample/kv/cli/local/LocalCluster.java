@@ -18,11 +18,11 @@ import dev.quorate.operator.cli.StatusProbe;
 import dev.quorate.operator.cli.UsigChoice;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
@@ -40,23 +40,19 @@ public final class LocalCluster implements AutoCloseable {
             List<String> javaOptions,
             Durability durability,
             boolean hasProbes) {
-        /** As replicas are deployed: with synced stores, probes and metrics. */
+        /** As replicas are deployed: with synced stores, probes and metrics. MinBFT gets the software USIG. */
         public static Plan of(Protocol protocol, int replicas, int clients, List<String> javaOptions) {
-            Choices usual = UsigChoice.choices(protocol, UsigChoice.defaultFor(protocol));
-            return new Plan(usual, replicas, clients, javaOptions, Durability.SYNC, true);
+            return new Plan(UsigChoice.forDemo(protocol), replicas, clients, javaOptions, Durability.SYNC, true);
         }
 
         public Plan with(Choices others) {
             return new Plan(others, replicas, clients, javaOptions, durability, hasProbes);
         }
 
-        /** With the USIG of that name; null stands for the protocol's default. */
+        /** With the USIG of that name. */
         public Plan withUsig(String name) {
-            Optional<UsigChoice> usig = UsigChoice.of(choices.protocol(), name, null)
-                    .map(its -> its.provider().equals(SoftwareTpms.PROVIDER)
-                            ? new UsigChoice(its.provider(), SoftwareTpms.SETTINGS)
-                            : its);
-            return with(UsigChoice.choices(choices.protocol(), usig));
+            UsigChoice usig = UsigChoice.of(choices.protocol(), name, null).orElseThrow();
+            return with((name.equals(SoftwareTpms.PROVIDER) ? usig.with(SoftwareTpms.SETTINGS) : usig).addTo(choices));
         }
 
         /** Whether each replica gets a software TPM. */
@@ -138,8 +134,16 @@ public final class LocalCluster implements AutoCloseable {
                         folder.files().usigDirectory(id).resolve("device"), socket + "\n");
             }
         }
-        config = KvFolder.create(folder.path(), plan.choices, ports, plan.clients)
+        config = KvFolder.create(folder.path(), plan.choices.allowNoFaultTolerance(), ports, plan.clients)
                 .config();
+    }
+
+    /** Says so if the cluster has the software USIG, which nobody has asked for. */
+    public void explainUsig(PrintWriter out) {
+        config.usig()
+                .ifPresent(usig -> out.printf(
+                        "The replicas have the software USIG %s, so %d may crash, but none may tamper with it.%n",
+                        usig.provider(), config.f()));
     }
 
     public Plan plan() {

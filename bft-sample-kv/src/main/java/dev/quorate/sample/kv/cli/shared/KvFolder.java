@@ -44,9 +44,9 @@ public record KvFolder(Path path) {
     private static final String MAP = "map";
     private static final String FILL_KEY = "permitFill";
 
-    /** Makes keys and a configuration; {@code ports} are those of the replicas, in the order of their ids. */
+    /** Makes keys and a configuration; {@code ports} are those of the replicas, in the order of their ids. MinBFT gets the software USIG. */
     public static KvFolder create(Path path, Protocol protocol, List<Integer> ports, int clients) throws IOException {
-        return create(path, UsigChoice.choices(protocol, UsigChoice.defaultFor(protocol)), ports, clients);
+        return create(path, UsigChoice.forDemo(protocol), ports, clients);
     }
 
     /** Makes keys and a configuration for a cluster that differs from the usual one. */
@@ -143,7 +143,7 @@ public record KvFolder(Path path) {
             return properties;
         }
         try {
-            properties.load(new StringReader(TextFiles.read(storeFile(), MAX_STORE_FILE_BYTES)));
+            properties.load(new StringReader(TextFiles.readWithPlainSpaces(storeFile(), MAX_STORE_FILE_BYTES)));
             return properties;
         } catch (IllegalArgumentException e) {
             throw unusable(e);

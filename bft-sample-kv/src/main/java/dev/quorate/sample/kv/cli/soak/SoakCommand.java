@@ -59,6 +59,7 @@ public final class SoakCommand implements Callable<Integer> {
         Progress progress = new Progress(spec);
         try (LocalCluster cluster = LocalCluster.create(
                 "kv-soak-", protocol.get(), ProtocolName.smallestCluster(protocol.get()), 2, java)) {
+            cluster.explainUsig(spec.commandLine().getOut());
             try {
                 judge(run(cluster, progress));
                 return 0;
