@@ -117,12 +117,12 @@ final class ClusterView {
                 .with("protocol", cluster.protocol().configName())
                 .with("n", cluster.n())
                 .with("f", cluster.f())
-                .with(
-                        "crashesOnly",
-                        cluster.usig().filter(UsigConfig::isSoftware).isPresent())
                 .with("actions", actions.stream().map(Action::name).toList())
                 .with("replicas", replicas)
                 .with("epoch", epoch())
+                .with(
+                        "crashesOnly",
+                        cluster.usig().filter(UsigConfig::isSoftware).isPresent())
                 .with("level", cluster.versions().level())
                 .with("serviceVersion", cluster.versions().service())
                 .with("checkpointInterval", cluster.limits().get(Limit.CHECKPOINT_INTERVAL))
