@@ -34,7 +34,8 @@ class InterruptedCommandsTest {
         Cli.Ended again = Cli.runProcess("init", folder.toString());
 
         assertThat(again.exitCode()).as(again.out()).isZero();
-        assertThat(folder.toFile().list()).noneMatch(name -> name.matches("\\..*|attempt.*|usig.*|client-9.key"));
+        assertThat(folder.toFile().list())
+                .noneMatch(name -> name.matches("\\.(?!gitignore$).*|attempt.*|usig.*|client-9.key"));
     }
 
     @Test

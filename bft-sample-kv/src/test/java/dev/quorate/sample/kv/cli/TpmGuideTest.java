@@ -141,7 +141,7 @@ class TpmGuideTest {
         define("delta");
         String admit = "kv members add alpha --card delta.card --dry-run";
         makeCard("kv card delta delta 10.0.0.4:17000 --roles replica --protocol minbft --usig tpm");
-        assertThat(terminal.type(2, admit)).containsOnlyOnce("replica 3 is NOT verified");
+        assertThat(Cli.run(terminal.arguments(admit)).err()).contains("replica 3 is NOT verified", "--force");
 
         terminal.type(0, "kv usig challenge alpha delta.card --roots ROOTS");
         terminal.type(0, "kv usig answer delta alpha/alpha-to-delta.challenge");
