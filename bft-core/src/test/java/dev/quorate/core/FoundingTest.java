@@ -189,6 +189,26 @@ class FoundingTest {
                 .hasMessageContaining("threshold");
     }
 
+    @Test
+    void onePartyBecomesTheSoleAdministratorOnlyOnRequest() throws IOException {
+        List<Card> mostlyPlain = new ArrayList<>(List.of(beta.card()));
+        for (int port : List.of(4, 5)) {
+            mostlyPlain.add(NewCard.named("plain" + port)
+                    .replica(new Address("host", port))
+                    .usig("ed25519", SETTINGS)
+                    .create(Files.createTempDirectory(temporary, "plain"))
+                    .card());
+        }
+
+        assertThatThrownBy(() -> Founding.of(mostlyPlain).config(temporary)).hasMessageContaining("--threshold");
+        assertThat(Founding.of(mostlyPlain)
+                        .threshold(1)
+                        .config(temporary)
+                        .administrators()
+                        .threshold())
+                .isEqualTo(1);
+    }
+
     private static Card withUsig(Card card, Card.Usig usig) {
         return new Card(card.name(), card.keys(), card.address(), Optional.ofNullable(usig));
     }

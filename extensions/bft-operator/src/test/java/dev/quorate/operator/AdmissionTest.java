@@ -58,6 +58,22 @@ class AdmissionTest {
     }
 
     @Test
+    void aCardCannotClaimTheNameOfARevokedClient() throws IOException {
+        try (TestCluster cluster =
+                TestCluster.of(Nothing::new).replicas(1).clients(1).open()) {
+            String dir = cluster.folder().path().toString();
+            String other = temporary.resolve("other").toString();
+            terminal.expect(0, "clients", "name", dir, "0", "alpha");
+            terminal.expect(0, "clients", "add", dir, "--name", "beta");
+            terminal.expect(0, "clients", "revoke", dir, "1");
+            terminal.expect(0, "card", other, "beta", "--roles", "client");
+
+            assertThat(terminal.expect(0, "clients", "add", dir, "--card", other + "/beta.card"))
+                    .contains("client 2 has no name");
+        }
+    }
+
+    @Test
     void clientsAndAdministratorsJoinAndLeave() throws IOException {
         try (TestCluster cluster = TestCluster.of(Nothing::new)
                 .replicas(1)

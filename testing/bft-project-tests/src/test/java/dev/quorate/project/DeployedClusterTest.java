@@ -166,7 +166,7 @@ class DeployedClusterTest {
     private void found(String protocol) throws Exception {
         compose = new Hosts.Compose(1, party(1), jar);
         Path common = dir.resolve("common");
-        List<String> found = new ArrayList<>(List.of("found", common.toString()));
+        List<String> found = new ArrayList<>(List.of("found", "--threshold=1", common.toString()));
         for (int number = 0; number < 4; number++) {
             String name = party(number).getFileName().toString();
             String roles = number == 1 ? "replica,client,admin" : "replica";
