@@ -217,19 +217,6 @@ class Head:
         self.first, self.end, self.expired_until, self.link = struct.unpack(">qqq32s", stated.read())
 
 
-class StateDecision(receipts.Decision):
-    """A head vouches for all earlier calls, so it falls with any of them. The state at the epoch's end is the recovery's own."""
-
-    def __init__(self, path, is_named):
-        super().__init__(path, is_named)
-        with open(path, "rb") as file:
-            self.end = int(re.search(rb"\nend (\d+)\nstate ", file.read(1 << 20))[1])
-
-    def withdraws(self, client, at):
-        undone = [self.up_to + 1] + [first for _, first, _ in self.changed] + [last for _, _, last in self.refused]
-        return at >= min(undone) and at != self.end
-
-
 class Export:
     """Follows an export line by line. Times are in milliseconds, and `verify` returns the warnings about a receipt."""
 
@@ -325,12 +312,12 @@ class Export:
 def check(options):
     with open(options.cluster, "rb") as file:
         cluster = receipts.Cluster(file)
-    history, decisions = None, [StateDecision(path, True) for path in options.decision]
+    history, decisions = None, [receipts.Decision(path, True) for path in options.decision]
     if options.history:
         history = receipts.follow(cluster, options.history)
-        decisions += [StateDecision(path, False) for path in receipts.files_in(options.history, "decision").values()]
+        decisions += [receipts.Decision(path, False) for path in receipts.files_in(options.history, "decision").values()]
     require(options.start < options.until, "--until is exclusive, and must be after --from")
-    export = Export(cluster, lambda head: receipts.check(cluster, head, history, decisions=decisions, strict=False).get("warnings", []),
+    export = Export(cluster, lambda head: receipts.check(cluster, head, history, decisions=decisions, strict=False, is_state=True).get("warnings", []),
                     options.start, options.until)
     with open(options.export, encoding="utf-8-sig", newline="\n") as file:
         for count, text in enumerate(iter(lambda: file.readline(MAX_LINE_CHARS), ""), 1):
@@ -342,7 +329,7 @@ def check(options):
                 reason = cause if isinstance(cause, receipts.Refusal) else "it was edited or reformatted, or is not a line of a chained export"
                 raise ValueError(f"line {count}: {reason}") from cause
     code, verdict = export.finish()
-    warnings = [re.sub("Ask for a new receipt.*", "Ask for a new proof or export", each).replace("the receipt", "a head") for each in export.warnings]
+    warnings = [each.replace("the receipt", "a head") for each in export.warnings]
     receipts.require_certain(warnings, options.strict)
     require(options.until < math.inf or not options.strict, "the file may lack its last runs. "
             f"Name the end of the period with --until, at the latest {time_text(export.head.time)}, or pass --no-strict")

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Checks a Quorate receipt with Ed25519 signatures: check_receipt.py cluster.yaml RECEIPT [--no-strict] [--history FOLDER] [--decision FILE]...
+"""Checks a Quorate receipt or proof with Ed25519 signatures: check_receipt.py cluster.yaml FILE [--no-strict] [--history FOLDER] [--decision FILE]...
 
 Needs the packages ecdsa and PyYAML. Use the current cluster.yaml. The exit code is 0 if the call has returned or was answered,
-3 if it threw, failed, was refused or has lost its result, and 1 if the receipt is invalid, or may be forged or undone.
---no-strict only warns of such a doubt, for old receipts that you trust.
+3 if it threw, failed, was refused, has lost its result or shows that a single key is absent, and 1 if the file is invalid,
+or may be forged or undone. --no-strict only warns of such a doubt, for old receipts that you trust.
 """
 import base64, contextlib, copy, datetime, decimal, hashlib, io, json, math, pathlib, re, struct, sys, unicodedata, uuid
 
@@ -11,7 +11,7 @@ import yaml
 from ecdsa import Ed25519, MalformedPointError
 from ecdsa.ellipticcurve import PointEdwards
 
-MAGIC = b"quorate-receipt\0"
+MAGIC, PROOF, TREE_PROOFS = b"quorate-receipt\0", b"QUORATE ENTRIES 2\n", (b"QUORATE ENTRIES 1\n", b"quorate-proof\0")
 KEYED = bytes.fromhex("e7a41c90d35b6f28b1c4097e5ad2f38601")
 OUTCOMES = {1: "answered", 2: "failed", 3: "too-large", 6: "refused"}
 MALFORMED = (ValueError, LookupError, TypeError, AttributeError, ArithmeticError, RecursionError)
@@ -235,6 +235,10 @@ def tokens_of(description):
     return re.findall(r"byte\[\]|[^][<>(){}|, ]+|[][<>(){}]", description)[::-1]
 
 
+def base64_text(data):
+    return base64.b64encode(data).decode()
+
+
 def year_text(year):
     return f"{year:04}" if 0 <= year <= 9999 else f"{year:+05}"
 
@@ -286,7 +290,7 @@ SCALARS = {
     "float": lambda v: struct.unpack("<f", v.take(4))[0],
     "double": lambda v: struct.unpack("<d", v.take(8))[0],
     "String": lambda v: v.string(),
-    "byte[]": lambda v: base64.b64encode(v.block()).decode(),
+    "byte[]": lambda v: base64_text(v.block()),
     "BigInteger": lambda v: str(v.integer()),
     "BigDecimal": lambda v: decimal_text(v.signed(), v.integer()),
     "UUID": lambda v: str(uuid.UUID(bytes=v.take(8)[::-1] + v.take(8)[::-1])),
@@ -335,6 +339,9 @@ class Values(Reader):
 
     def at_end(self):
         return self.tell() == len(self.getvalue())
+
+    def blocks(self):
+        return list(iter(lambda: None if self.at_end() else self.block(), None))
 
     def last(self, value):
         require(self.at_end(), "bytes follow the last value")
@@ -412,6 +419,142 @@ class Call:
         message = values.value(text) if has_message else None
         fields = values.values(self.written.parts)
         self.facts.update(exception={self.written.name: fields}, reason=message if values.at_end() else values.value(text))
+
+
+DAYS, SECOND = range(-365243219162, 365241780472), range(10**9)
+KEYS = {
+    "boolean": lambda k: bool(k.ordered(range(2))),
+    "byte": lambda k: k.ordered(range(-2**7, 2**7)),
+    "short": lambda k: k.ordered(range(-2**15, 2**15)),
+    "int": lambda k: k.ordered(range(-2**31, 2**31)),
+    "long": lambda k: str(k.ordered()),
+    "char": lambda k: chr(k.ordered(range(2**16))),
+    "String": lambda k: k.string(),
+    "byte[]": lambda k: base64_text(k.string().encode("latin-1")),
+    "BigDecimal": lambda k: k.decimal(),
+    "UUID": lambda k: str(uuid.UUID(bytes=struct.pack(">qq", k.ordered(), k.ordered()))),
+    "Instant": lambda k: instant_text(k.ordered(range(-31557014167219200, 31556889864403200)) * 10**9 + k.ordered(SECOND)),
+    "Duration": lambda k: duration_text(k.ordered() * 10**9 + k.ordered(SECOND)),
+    "LocalDate": lambda k: date_text(k.ordered(DAYS)),
+    "LocalTime": lambda k: time_text(k.ordered(range(86400 * 10**9))),
+    "LocalDateTime": lambda k: KEYS["LocalDate"](k) + "T" + KEYS["LocalTime"](k),
+    "time:OffsetDateTime": lambda k: k.offset_date_time(),
+    "time:YearMonth": lambda k: f"{year_text(k.ordered(range(1 - 10**9, 10**9)))}-{k.ordered(range(1, 13)):02}",
+}
+
+
+class Keys(Values):
+    """Reads keys, and no other spelling of them. A client chooses the bounds of a range, and another spelling would sort elsewhere."""
+
+    def ordered(self, allowed=range(-2**63, 2**63)):
+        require((number := self.number(8) - 2**63) in allowed, "not a key")
+        return number
+
+    def string(self):
+        units = bytearray()
+        while first := self.number(1):
+            more, mark, allowed = (0, 0, range(0x80)) if first < 0x80 else (
+                (1, 0x80, range(0x80, 0x4000)) if first < 0xc0 else (2, 0xc0, range(0x4000, 0x10001)))
+            require((unit := (first - mark << 8 * more) + self.number(more)) in allowed, "not a key")
+            units += struct.pack(">H", unit - 1)
+        return units.decode("utf-16-be", "surrogatepass")
+
+    def decimal(self):
+        if (sign := self.number(1) - 1) == 0:
+            return "0"
+        byte = lambda: self.number(1) ^ (0xff if sign < 0 else 0)
+        exponent, digits = (byte() << 8) + byte() - 0x8000, bytes(iter(byte, 0)).decode()
+        require(sign <= 1 and abs(exponent) <= 1000 and re.fullmatch("(?!0)[0-9]*[1-9]", digits), "not a key")
+        return decimal_text(max(0, len(digits) - exponent), "-" * (sign < 0) + digits.ljust(exponent, "0"))
+
+    def offset_date_time(self):
+        seconds, nanos, offset = self.ordered(), self.ordered(SECOND), self.ordered(range(-64800, 64801))
+        day, seconds = divmod(seconds + offset, 86400)
+        require(day in DAYS, "not a key")
+        return f"{date_text(day)}T{time_text(seconds * 10**9 + nanos)}{offset_text(offset)}"
+
+    def key(self, shape):
+        if shape.kind == "(":
+            return {label: self.key(part) for label, part in shape.named.items()}
+        return KEYS[BOXES.get(shape.name, shape.name) if shape.is_scalar else "String"](self)
+
+
+def key_type(shape):
+    """The description without the constants of enums."""
+    return shape.name + (f"({', '.join(f'{label} {key_type(part)}' for label, part in shape.named.items())})" if shape.kind == "(" else "")
+
+
+def end_of(prefix):
+    stem = prefix.rstrip(b"\xff")
+    return stem[:-1] + bytes([stem[-1] + 1])
+
+
+class Declared:
+    """One version of a stored collection."""
+
+    def __init__(self, declaration):
+        self.name, description = declaration.decode().split(" ", 1)
+        self.keys, self.values = Shape(tokens_of(description)).parts
+        self.prefix = b"\2" + sha256(f"{self.name} {key_type(self.keys)}".encode())[:8] + b"\0"
+
+    def entry(self, key, value):
+        with contextlib.suppress(*MALFORMED):
+            return {"key": Keys(key[10:]).key(self.keys), "value": Values(value[12:]).value(self.values)}
+        return None
+
+    def range(self, start, end):
+        if start != self.prefix and end == end_of(start):
+            with contextlib.suppress(*MALFORMED):
+                keys = Keys(start[10:])
+                return {"prefix": keys.last([keys.key(part) for part in self.keys.parts if not keys.at_end()])}
+        shown = {}
+        for bound, at_key, after_key in (start, "from", "after"), (end, "to", "through"):
+            try:
+                if not (keys := Keys(bound[10:])).at_end():
+                    key = keys.key(self.keys)
+                    shown[at_key if keys.at_end() else after_key] = key  # No key begins with another.
+            except MALFORMED:
+                shown[at_key + "Bytes"] = base64_text(bound)
+        return shown
+
+
+class Page:
+    """A read of a stored collection. There are no other entries from `start` up to `end`."""
+
+    def __init__(self, operation, reply):
+        call, result = Values(operation), Values(reply)
+        require(call.take(8) == b"QORTPAGE", "another call")
+        first, end, cursor, _limit = call.block(), call.block(), call.block(), call.last(call.unsigned())
+        self.is_complete, blocks = not result.flag(), result.blocks()
+        self.entries = [(blocks[i], blocks[i + 1]) for i in range(0, len(blocks), 2)]
+        self.start, self.end = cursor + b"\0" if cursor else first, end if self.is_complete else self.entries[-1][0] + b"\0"
+        require(first <= self.start < self.end <= end, "not a range")
+        self.is_absence = not self.entries and end == self.start + b"\0"
+
+    def facts(self, declarations):
+        """Shows bytes if the declarations are None, as for a bare receipt."""
+        versions = {sha256(each)[:12]: each for each in declarations or []}
+        require(declarations is None or versions.keys() == {value[:12] for _, value in self.entries},
+                "the proof's declarations are not those of its values")
+        versions = {version: Declared(each) for version, each in versions.items()}
+        owner = next((each for each in versions.values() if each.prefix <= self.start and self.end <= end_of(each.prefix)), None)
+        shown = {"collection": owner.name, "range": owner.range(self.start, self.end)} if owner else {
+            "range": {"fromBytes": base64_text(self.start), "toBytes": base64_text(self.end)}}
+        entries = [owner and versions[value[:12]].entry(key, value) or {"keyBytes": base64_text(key), "valueBytes": base64_text(value)}
+                   for key, value in self.entries]
+        return {"outcome": "returned", **shown, "entries": entries, "complete": self.is_complete, "is_absence": self.is_absence}
+
+
+def split_proof(data):
+    """The receipt and the declarations of a proof. A bare receipt has None."""
+    require(not data.startswith(TREE_PROOFS), "this is a proof of a release up to 1.0: check it with 'check-proof'")
+    if not data.startswith(PROOF):
+        return data, None
+    blocks = Values(data[len(PROOF):]).blocks()
+    shortest = len(PROOF) + sum(len(each) + (len(each).bit_length() + 6) // 7 for each in blocks)
+    order = [each.decode(errors="replace").encode("utf-16-be") for each in blocks[1:]]
+    require(blocks and len(data) == shortest and order == sorted(set(order)), "the proof is cut or changed: copy it again")
+    return blocks[0], blocks[1:]
 
 
 REFUSED, UNREADABLE = ("refused", "409", "refused"), ("no-result", "502", "executed")
@@ -583,8 +726,8 @@ def members_of(text):
 
 
 def unwrap(file, doubt=lambda text: None):
-    """The bytes of the receipt in a file, and the gateway's answer that holds it, if any."""
-    if file.startswith(MAGIC):
+    """The bytes of the receipt or proof in a file, and the gateway's answer that holds it, if any."""
+    if file.startswith((MAGIC, PROOF, *TREE_PROOFS)):
         return file, {}
     text = file.decode("utf-16" if file[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig", "replace")
     start, end, line_break = max(0, text.find("{")), text.rfind("}") + 1, re.compile(r"[\r\n][\s>|]*", re.ASCII)
@@ -601,10 +744,11 @@ def unwrap(file, doubt=lambda text: None):
             doubt("the text in braces may be forged: it is not a gateway's answer. Check a file with only the receipt")
     text = pasted(text)
     require(not re.search(r'"receipt"\s*:', text), "save the gateway's answer unchanged")
-    blocks = [block.partition("END-QUORATE-RECEIPT") for block in text.split("BEGIN-QUORATE-RECEIPT")[1:]]
-    require(blocks and all(end for _, end, _ in blocks), "this is not a whole receipt")
+    require(not re.search(r'"proof"\s*:', text), "this is a gateway's answer: check the output of 'jq -r .proof', or use 'check-proof'")
+    blocks = [block.partition(f"END-QUORATE-{noun}") for noun in ("RECEIPT", "PROOF") for block in text.split(f"BEGIN-QUORATE-{noun}")[1:]]
+    require(blocks and all(end for _, end, _ in blocks), "this is not a whole receipt or proof")
     bodies = {re.sub(r"[\s>|]", "", body, flags=re.ASCII) for body, _, _ in blocks}
-    require(len(bodies) == 1, "this holds several receipts; save each in a file of its own")
+    require(len(bodies) == 1, "this holds several receipts or proofs; save each in a file of its own")
     body = bodies.pop()
     return base64.b64decode(body + "=" * (-len(body) % 4), validate=True), answer
 
@@ -621,7 +765,7 @@ class Decision:
             text = file.read(1 << 20)
         terms = re.search(rb"quorate-decision [12]\nepoch (\d+)\nup-to (\d+)\nrefuse (.*)\nrevoke .*\nchanges (.*)\n.*\n.*\n\n", text)
         try:
-            self.next = Cluster(text[terms.end():])
+            self.next, self.end = Cluster(text[terms.end():]), int(re.search(rb"\nend (\d+)\nstate ", text)[1])
         except (yaml.YAMLError, *MALFORMED) as cause:
             raise Refusal(f"{path} is not a decision of this cluster, or is damaged") from cause
         self.path, self.is_named, self.epoch, self.up_to = path, is_named, int(terms[1]) % 2**32, int(terms[2])
@@ -636,19 +780,25 @@ class Decision:
         return at > self.up_to or any(first <= at <= last for _, first, last in self.changed) or (
             at > checkpoint and any(whose == client and first <= at <= last for whose, first, last in self.refused))
 
+    def withdraws_state(self, at):
+        """A state vouches for all earlier calls, so it falls with any of them. The state at the epoch's end is the recovery's own."""
+        undone = [self.up_to + 1] + [first for _, first, _ in self.changed] + [last for _, _, last in self.refused]
+        return at >= min(undone) and at != self.end
 
-def judge(trusted, known, decisions, keys, facts):
+
+def judge(trusted, known, decisions, keys, facts, is_state):
     """The rule for old signatures. Refuses a receipt that is certainly false, and yields the doubts about any other."""
     epoch, at, newest = facts["epoch"], facts["position"], known[max(known)]
     has_ended = epoch < newest.epoch
     for decision in decisions:
         require(decision.next.id == trusted.id or not decision.is_named, f"{decision.path} is not a decision of this cluster")
         if (decision.next.id, decision.epoch) == (trusted.id, epoch):
-            require(not decision.withdraws(facts["client"], at), f"a recovery has withdrawn this receipt, as {decision.path} says")
+            is_withdrawn = decision.withdraws_state(at) if is_state else decision.withdraws(facts["client"], at)
+            require(not is_withdrawn, f"a recovery has withdrawn this receipt, as {decision.path} says")
             has_ended = True
     for later in known.values():
         require(later.epoch <= epoch or not 0 < later.begin < at, f"the receipt is forged: epoch {epoch} had ended by position {later.begin}")
-    afresh = "Ask for a new receipt, or confirm a journalled call with 'check-receipt --journal EXPORT'"
+    afresh = "Ask for a new " + ("proof or export" if is_state else "receipt, or confirm a journalled call with 'check-receipt --journal EXPORT'")
     remedy = "Check it with the current cluster.yaml" if max(epoch, newest.epoch) > trusted.epoch else afresh
     if short := [each.epoch for each in (newest, trusted) if len(keys & set(each.by_number.values())) <= each.f]:
         yield f"the receipt may be forged: its signatures would not suffice in epoch {short[0]}. {afresh if short[0] > epoch else remedy}"
@@ -662,7 +812,8 @@ def require_certain(warnings, strict):
     require(not (strict and warnings), "; ".join(warnings) + ". To accept it anyway, pass --no-strict")
 
 
-def check(cluster, data, history=None, answer=(), decisions=(), strict=True, doubts=()):
+def check(cluster, data, history=None, answer=(), decisions=(), strict=True, doubts=(), is_state=False):
+    data, declarations = split_proof(data)
     receipt = content(b"receipt", data)
     require(receipt.take(16) == cluster.id, "the receipt is of another cluster")
     epoch, call, statement = receipt.take(4), receipt.field(), receipt.field()
@@ -677,17 +828,22 @@ def check(cluster, data, history=None, answer=(), decisions=(), strict=True, dou
     facts["client name"] = stated.take(stated.number(1)).decode()
     facts["client"] = stated.number()
     require(stated.take(32) == sha256(call), "the call is not the one that the replicas have signed")
-    decoded = Call(call[49:] if call.startswith(KEYED) and len(call) >= 49 else call, OUTCOMES[stated.number(1)], stated.read())
+    operation, outcome, reply = call[49:] if call.startswith(KEYED) and len(call) >= 49 else call, OUTCOMES[stated.number(1)], stated.read()
+    decoded, page = Call(operation, outcome, reply), None
+    with contextlib.suppress(*MALFORMED):
+        page = outcome == "answered" and Page(operation, reply)
+    require(page or declarations is None, "the proof's receipt is not of a read of entries")
+    shown = page.facts(declarations) if page else decoded.facts
     for member in answer:
         verdict = Comparison(answer, decoded).member(member)
         require(verdict != CONTRADICTED, f"the member {member!r} contradicts the receipt")
         if verdict == UNVERIFIED:
-            decoded.facts["answerVerified"] = False
-    warnings = [*doubts, *judge(cluster, history or {cluster.epoch: cluster}, decisions, keys, facts)]
-    if "answerVerified" in decoded.facts:
+            shown["answerVerified"] = False
+    warnings = [*doubts, *judge(cluster, history or {cluster.epoch: cluster}, decisions, keys, facts, is_state or bool(page))]
+    if "answerVerified" in shown:
         warnings.append("the gateway's answer may be forged. Check the output of 'jq -r .receipt', and rely only on that")
     require_certain(warnings, strict)
-    return {**({"warnings": warnings} if warnings else {}), **facts, **decoded.facts}
+    return {**({"warnings": warnings} if warnings else {}), **facts, **shown}
 
 
 if __name__ == "__main__":
@@ -709,11 +865,11 @@ if __name__ == "__main__":
         sys.exit(f"refused: {cause}")
     for warning in facts.pop("warnings", []):
         print(f"warning: {warning}")
-    has_result = facts["outcome"] in ("returned", "answered")
-    verdict = "valid" if has_result else "valid, but the call has NO RESULT"
+    has_result, is_absence = facts["outcome"] in ("returned", "answered"), facts.pop("is_absence", False)
+    verdict = "valid, and the key is ABSENT" if is_absence else "valid" if has_result else "valid, but the call has NO RESULT"
     print(verdict if facts.get("answerVerified", True) else "UNVERIFIED answer: only the following is signed")
     for name, value in facts.items():
         print(f"{name}: {value!r}", flush=True)
     if answer:
         print("rely on this output only: the other members of the gateway's answer are not signed", file=sys.stderr)
-    sys.exit(0 if has_result else 3)
+    sys.exit(0 if has_result and not is_absence else 3)
