@@ -52,7 +52,9 @@ public record Backup(
 
     /** Verifies a whole file against a history's trusted configuration, and applies the history's rule for old signatures. */
     public static Backup verify(Path file, ClusterHistory history) throws IOException {
-        return BackupReader.verify(file, history.backupTrust());
+        Backup backup = BackupReader.verify(file, history.backupTrust());
+        history.judgeTail(backup);
+        return backup;
     }
 
     /** Verifies a whole file, including its service files, against the cluster fingerprint at the time of the backup. */

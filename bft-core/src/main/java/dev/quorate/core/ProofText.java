@@ -4,6 +4,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.TextFiles;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The text form of a proof or a receipt: its bytes in Base64, between two markers. It survives wrapping and quoting, and other text around it. */
@@ -51,13 +52,14 @@ public final class ProofText {
         if (!text.contains(Blocks.marker("BEGIN", noun))) {
             return given;
         }
-        if (Pattern.compile("\"" + noun + "\"\\s*:").matcher(text).find()) {
+        Matcher member = Pattern.compile("\"(proof|receipt)\"\\s*:").matcher(text);
+        if (member.find()) {
             // Nothing here compares the answer's other members with what is signed.
             throw new InvalidProofException(
                     RejectionReason.MALFORMED,
                     "the " + noun
                             + " is still a JSON string, as in a gateway's answer: take its text out first, for example with 'jq -r ."
-                            + noun + "'");
+                            + member.group(1) + "'");
         }
         String body;
         try {

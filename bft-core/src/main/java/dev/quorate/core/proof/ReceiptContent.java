@@ -24,6 +24,10 @@ public record ReceiptContent(
     /** One replica's signature. {@code replica} is the signer's number, which unlike its id is the same in every configuration */
     public record Signature(int replica, Bytes bytes) {}
 
+    public ReceiptContent withoutChanges() {
+        return new ReceiptContent(clusterId, epoch, call, statement, signatures, List.of());
+    }
+
     public Bytes encode() {
         int length = clusterId.length()
                 + 4 * Integer.BYTES

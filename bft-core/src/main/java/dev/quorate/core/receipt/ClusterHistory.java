@@ -1,5 +1,6 @@
 package dev.quorate.core.receipt;
 
+import dev.quorate.core.Backup;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
@@ -227,6 +228,17 @@ public final class ClusterHistory {
             judge(head, head.checkpoint());
             return isProven;
         };
+    }
+
+    /** Doubts the batches after a verified backup's checkpoint if a recovery may have undone them. For internal use only. */
+    public void judgeTail(Backup backup) throws InvalidBackupException {
+        try {
+            if (backup.position().isAfter(backup.checkpoint())) {
+                report(known.doubts(Kind.BACKUP, backup.config().epoch().number(), backup.position(), List.of()));
+            }
+        } catch (InvalidProofException e) {
+            throw new InvalidBackupException(e.getMessage());
+        }
     }
 
     /** Applies the rule for old signatures to the state that a verified backup gives at a position. For internal use only. */

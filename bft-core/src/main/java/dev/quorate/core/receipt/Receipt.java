@@ -175,6 +175,19 @@ public final class Receipt {
         return new Receipt(needed.encode(), needed);
     }
 
+    /**
+     * Like {@link BftClient#readWithReceipt}, but for a checker with the current configuration. The receipt then holds only the read, its
+     * result and the signatures, and none of the key changes that single replicas offer. The future fails if the read is refused or
+     * has failed. For internal use only.
+     */
+    public static CompletableFuture<Receipt> asProof(BftClient client, byte[] read) {
+        return ClientView.then(client.readWithReceipt(read), receipt -> {
+            byte[] unused = receipt.result();
+            ReceiptContent bare = receipt.content.withoutChanges();
+            return new Receipt(bare.encode(), bare);
+        });
+    }
+
     @Override
     public boolean equals(Object other) {
         return other instanceof Receipt that && encoded.equals(that.encoded);

@@ -23,7 +23,8 @@ public final class KeySupport {
 
     /** Refuses an operation with a key, unless the service supports keys. */
     public static void requireFor(Operation operation, ReplicatedService service) throws OperationRefusedException {
-        if (!CallKey.isKeyed(operation.bytes()) || ServiceWrapper.find(service, MapService.class).isPresent()) {
+        if (!CallKey.isKeyed(operation.bytes())
+                || ServiceWrapper.find(service, MapService.class).isPresent()) {
             return; // MapService.execute refuses the key, unless KeyedCalls has removed it.
         }
         try {

@@ -98,7 +98,7 @@ public final class KvClient implements AutoCloseable {
     }
 
     private CompletableFuture<Receipt> prove(KvOperation operation, Class<? extends KvResult> expected) {
-        return client.readWithReceipt(OperationFormat.encode(operation)).thenApply(receipt -> {
+        return Receipt.asProof(client, OperationFormat.encode(operation)).thenApply(receipt -> {
             read(receipt.result(), expected);
             return receipt;
         });

@@ -184,11 +184,7 @@ record PageRead(KeyRange range, Bytes cursor, int limit) {
 
     /** Gets a receipt for this page. The future fails if the replicas refuse the read. */
     CompletableFuture<Receipt> certify(BftClient client) {
-        return client.readWithReceipt(encode())
-                .thenApply(receipt -> {
-                    byte[] unused = receipt.result();
-                    return receipt;
-                })
+        return Receipt.asProof(client, encode())
                 .exceptionallyCompose(failure -> says(failure, NOT_CERTIFIED)
                         // The watch fails with the reason if the client may not read the keys.
                         ? client.watch(range)
@@ -219,7 +215,8 @@ record PageRead(KeyRange range, Bytes cursor, int limit) {
     static Optional<ProvenEntries> provenBy(ExecutedCall call) {
         try {
             return decode(call.operation())
-                    .filter(read -> call.outcome() == CallKey.Outcome.Kind.RETURNED)
+                    .filter(read ->
+                            call.outcome() == CallKey.Outcome.Kind.RETURNED && Layout.isWithinACollection(read.range))
                     .map(read -> read.proven(call, Reply.decode(call.value().toArray())));
         } catch (UncheckedIOException | IllegalArgumentException | IndexOutOfBoundsException e) {
             return Optional.empty(); // No key is left after the cursor, or another kind of service has replied.

@@ -3,6 +3,8 @@ package dev.quorate.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.Backup;
+import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.InvalidBackupException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
@@ -10,6 +12,7 @@ import dev.quorate.core.Replica;
 import dev.quorate.core.Restore;
 import dev.quorate.core.Trouble;
 import dev.quorate.core.Versions;
+import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.junit.TestClusterBuilder;
 import dev.quorate.testing.FirstCasesInGate;
@@ -94,7 +97,8 @@ class RecoverCommandTest {
             assertThatThrownBy(bad.getKey()::get).hasMessageContaining("The administrators have refused this call");
             assertThat(call(cluster, "f")).isEqualTo("a b c d e f");
             assertThat(cluster.config().recoveries().checkpoints()).containsOnlyKeys(0L);
-            assertThat(Notebook.run(4, "verify-backup", backup, "--cluster", folder()))
+            Notebook.run(2, "verify-backup", backup, "--cluster", folder());
+            assertThat(Notebook.run(4, "verify-backup", backup, "--cluster", folder(), "--no-strict"))
                     .doesNotContain("warning");
             cluster.awaitCaughtUp();
             cluster.killAll();
@@ -127,6 +131,10 @@ class RecoverCommandTest {
             for (String file : List.of("cluster.yaml", "history/epoch-1.decision")) {
                 Files.copy(folder().resolve(file), administrator.resolve(file));
             }
+            assertThat(Notebook.run(2, "verify-backup", backup, "--cluster", administrator))
+                    .contains("may have been undone");
+            assertThatThrownBy(() -> Backup.verify(backup, ClusterHistory.of(new ClusterFolder(administrator))))
+                    .hasMessageContaining("may have been undone");
             List<Object> another = List.of("recover", administrator, backup, "--dry-run");
             assertThat(Notebook.run(2, another)).contains("another decision", "--no-strict");
             assertThat(Notebook.run(0, another, "--no-strict")).contains("warning: ");

@@ -40,9 +40,6 @@ import picocli.CommandLine.Spec;
             "A proof does not show that its values are still current."
         })
 final class KvCheckProofCommand implements Callable<Integer> {
-    /** Begins the binary forms, whose values may look like anything. */
-    private static final String BINARY = "quorate-";
-
     @Spec
     private CommandSpec spec;
 
@@ -56,7 +53,7 @@ final class KvCheckProofCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         byte[] given = evidence.read("proof", ProofText.MAX_BYTES);
         try {
-            String text = textOf(given);
+            String text = ProofFile.isBinary(Bytes.wrap(given)) ? "" : textOf(given);
             Optional<JsonNode> answer = gatewayAnswer(text);
             Bytes proof =
                     Bytes.wrap(answer.map(json -> json.get("proof").asText().getBytes(UTF_8))
@@ -64,7 +61,7 @@ final class KvCheckProofCommand implements Callable<Integer> {
             if (ProofFile.of(proof).isOfObjects()) {
                 return new CheckProofCommand().check(evidence, given);
             }
-            if (answer.isEmpty() && !text.startsWith(BINARY)) {
+            if (answer.isEmpty()) {
                 evidence.doubtOtherJson(text, "proof");
             }
             ProvenRange proven = check(proof, evidence.trust().history());
@@ -120,8 +117,7 @@ final class KvCheckProofCommand implements Callable<Integer> {
         try {
             return Optional.of(Json.read(text)).filter(json -> json.has("proof"));
         } catch (IllegalArgumentException notJson) {
-            // A binary proof may hold an answer as one of its values.
-            if (text.contains("\"BEGIN-QUORATE-") && !text.startsWith(BINARY)) {
+            if (text.contains("\"BEGIN-QUORATE-")) {
                 throw CliException.mistake("save the gateway's answer unchanged. " + notJson.getMessage(), notJson);
             }
             return Optional.empty();

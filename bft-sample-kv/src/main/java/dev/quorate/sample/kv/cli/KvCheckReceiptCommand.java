@@ -32,7 +32,15 @@ final class KvCheckReceiptCommand extends CheckReceiptCommand {
             shown.remove("callBytes");
             return shown;
         } catch (FormatException e) {
-            return super.show(call);
+            Map<String, Object> shown = super.show(call);
+            // The store also refuses operations that it cannot decode.
+            Stream.of(KvResult.Reason.values())
+                    .map(KvResult.Refused::new)
+                    .filter(refusal -> "answered".equals(shown.get("outcome"))
+                            && call.value().equals(Bytes.wrap(ResultFormat.encode(refusal))))
+                    .forEach(refusal -> shown.putAll(Untyped.object(
+                            "outcome", "refused", "reason", refusal.reason().name())));
+            return shown;
         }
     }
 

@@ -3,6 +3,7 @@ package dev.quorate.operator.backup;
 import dev.quorate.core.Backup;
 import dev.quorate.core.Fingerprint;
 import dev.quorate.core.InvalidBackupException;
+import dev.quorate.core.backup.BackupReader;
 import dev.quorate.core.backup.Trust;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.FingerprintArgument;
@@ -62,6 +63,14 @@ final class TrustedBackup {
         } catch (InvalidBackupException e) {
             throw CliException.mistake(name() + ": " + e.getMessage(), e);
         }
+    }
+
+    Backup verify() throws IOException {
+        Backup backup = read(BackupReader::verify);
+        if (fingerprint == null) {
+            past.history().judgeTail(backup);
+        }
+        return backup;
     }
 
     private Trust trust() throws IOException {

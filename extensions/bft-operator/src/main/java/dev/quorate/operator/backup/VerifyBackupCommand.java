@@ -1,7 +1,6 @@
 package dev.quorate.operator.backup;
 
 import dev.quorate.core.Backup;
-import dev.quorate.core.backup.BackupReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
@@ -34,7 +33,7 @@ public final class VerifyBackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Backup backup = file.read(BackupReader::verify);
+        Backup backup = file.verify();
         PrintWriter out = spec.commandLine().getOut();
         file.warnings().forEach(warning -> out.println("warning: " + warning));
         out.println(file.name() + " is whole.");

@@ -94,6 +94,9 @@ public final class Evidence {
         TextFiles.reader(new ByteArrayInputStream(given)).transferTo(content);
         String text = content.toString().strip();
         if (ProofFile.isBinary(Bytes.wrap(given))) {
+            if (noun.equals("receipt") && !new ProofFile(Bytes.wrap(given)).isReceipt()) {
+                throw refused("not a receipt, but a proof: use check-proof", null);
+            }
             return Bytes.wrap(given); // The binary form may hold an answer as one of its values.
         }
         // Headers or a mail may surround the answer.

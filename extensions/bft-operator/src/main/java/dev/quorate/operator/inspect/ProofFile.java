@@ -29,7 +29,7 @@ public record ProofFile(Bytes binary) {
     }
 
     /** Whether evidence is in a binary form. If so, it must not be searched for text, because its values may hold any. */
-    static boolean isBinary(Bytes given) {
+    public static boolean isBinary(Bytes given) {
         return Stream.of(OF_OBJECTS, RECEIPT, STATE_PROOF).anyMatch(magic -> begins(given, magic));
     }
 
@@ -42,11 +42,15 @@ public record ProofFile(Bytes binary) {
         return begins(binary, OF_OBJECTS);
     }
 
+    boolean isReceipt() {
+        return begins(binary, RECEIPT);
+    }
+
     /** The receipt that it is or holds, if any. */
     public Optional<Receipt> receipt() throws InvalidProofException {
         if (isOfObjects()) {
             return EntryProof.decode(binary.unsafeArray()).receipt();
         }
-        return begins(binary, RECEIPT) ? Optional.of(Receipt.decode(binary)) : Optional.empty();
+        return isReceipt() ? Optional.of(Receipt.decode(binary)) : Optional.empty();
     }
 }

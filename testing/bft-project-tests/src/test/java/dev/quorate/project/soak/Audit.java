@@ -1,5 +1,7 @@
 package dev.quorate.project.soak;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.objects.JournalReplay;
@@ -47,7 +49,7 @@ final class Audit {
         }
         ClusterHistory history = ClusterHistory.of(
                         cluster.replicas().get(Deployment.VETERAN).folder())
-                .reportingTo(retiredKeys -> {});
+                .reportingTo(doubt -> assertThat(doubt).contains("may be forged"));
         for (Receipt receipt : observations.receipts()) {
             receipt.check(history);
         }
