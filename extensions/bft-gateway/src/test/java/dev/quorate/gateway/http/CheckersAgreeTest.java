@@ -530,7 +530,10 @@ class CheckersAgreeTest {
             assertThat(List.of(
                             run("check-receipt", folder, file, "--decision", decision, "--no-strict"),
                             script.waitFor()))
-                    .isEqualTo(receipt.equals(undone) ? List.of(2, 1) : List.of(0, 0));
+                    .isEqualTo(
+                            receipt.equals(undone)
+                                    ? List.of(2, 1)
+                                    : receipt.equals(kept) ? List.of(0, 0) : List.of(3, 3)); // The retry is refused.
         }
     }
 
