@@ -108,6 +108,14 @@ class UnsavedStateTest {
         }
     }
 
+    static final class Counting extends ForwardingService {
+        long calls;
+
+        Counting() {
+            super(new Reminders());
+        }
+    }
+
     record Logged(ReplicatedService inner) implements ReplicatedService {
         @Override
         public byte[] execute(Operation operation) throws Exception {
@@ -135,14 +143,6 @@ class UnsavedStateTest {
 
     @Test
     void aForwardingServiceHasNoMutableFields() {
-        class Counting extends ForwardingService {
-            long calls;
-
-            Counting() {
-                super(new Reminders());
-            }
-        }
-
         assertThatThrownBy(() -> UnsavedState.requireNone(new Counting())).hasMessageContaining("Counting.calls");
     }
 
