@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import dev.quorate.core.map.Constants;
 import dev.quorate.core.map.ServiceMap;
 import dev.quorate.core.timer.TimerSource;
 import java.io.IOException;
@@ -17,12 +18,15 @@ import java.util.function.ToDoubleFunction;
 public abstract class MapService implements ReplicatedService {
     @SuppressWarnings("this-escape") // The map calls these methods only later.
     private final ServiceMap map =
-            new ServiceMap(this::freezeFields, this::restoreFields, this::isMapInUse, this::mayWatch);
+            new ServiceMap(this::freezeFields, this::restoreFields, this::isMapInUse, this::askWatchRule);
 
     private Optional<TimerSource> timers = Optional.empty();
 
     /** Null unless the service understands keys. */
     private KeyedCalls keyed;
+
+    /** Null until a client watches. */
+    private Boolean ruleReadsFields;
 
     protected MapService() {}
 
@@ -49,13 +53,35 @@ public abstract class MapService implements ReplicatedService {
      * and values without {@link #execute}, and so bypasses all access rules there. Throw an {@link OperationRefusedException} to
      * tell the client why not.
      *
-     * <p>This runs on the service's thread, between batches, before each answer to a watch. It must be quick and free of side
-     * effects.
+     * <p>This runs on the service's thread, between batches, before each answer to a watch and after batches that
+     * change its range. It must be quick and free of side effects. A watcher gets a gap instead of changes that this method may not
+     * have allowed when they were made.
      *
      * @param state the current map, read-only
      */
     protected boolean mayWatch(ClientId client, KeyRange range, StateMap state) throws OperationRefusedException {
         return false;
+    }
+
+    /**
+     * Returns whether the answers of {@link #mayWatch} may change with this service's fields. The library cannot see when fields
+     * change, so a watch then gets a gap for all changes before its first call. By default, this is true unless the fields are
+     * final and hold plain constants. It is asked once.
+     *
+     * @since 2.0
+     */
+    protected boolean mayWatchReadsFields() {
+        return !Constants.isConstant(this, MapService.class);
+    }
+
+    private boolean askWatchRule(ClientId client, KeyRange range, StateMap state) throws OperationRefusedException {
+        if (ruleReadsFields == null) {
+            ruleReadsFields = mayWatchReadsFields();
+        }
+        if (ruleReadsFields) {
+            map.onRuleReadsFields(new SequenceNumber(Long.MAX_VALUE));
+        }
+        return mayWatch(client, range, state);
     }
 
     /**

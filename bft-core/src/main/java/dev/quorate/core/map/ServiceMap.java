@@ -81,6 +81,7 @@ public final class ServiceMap {
 
     private final WatchPolicy watchPolicy;
     private final ChangeHistory history = new ChangeHistory();
+    private final WatchPermissions permissions = new WatchPermissions(this::requireMayWatch, history);
     private final BudgetWarnings warnings = new BudgetWarnings();
     private final QuotaGauges quotas = new QuotaGauges();
     private final FieldFreezer freezer;
@@ -100,6 +101,9 @@ public final class ServiceMap {
 
     /** That of the migration that is running, whose writes a view shows at once; null if there is none. */
     private Pins.Pin migrating;
+
+    /** Those of the watch rule that is running; null if there is none. */
+    private WatchPermissions.Inputs ruleInputs;
 
     private List<Change> lastWrites = List.of();
 
@@ -290,34 +294,64 @@ public final class ServiceMap {
     public StateMap view() {
         Budget budget = running;
         Optional.ofNullable(migrating).ifPresent(pin -> pin.lend(tree));
-        return Transaction.reading(tree, budget != null && budget.isOfThisThread() ? budget : Budget.unlimited());
+        return Transaction.reading(tree, budget != null && budget.isOfThisThread() ? budget : Budget.unlimited())
+                .noting(ruleInputs);
     }
 
     /**
-     * Answers a watch, between batches. If {@code after} is {@code executed}, this only checks the permission.
+     * Answers a watch, between batches. If {@code after} is {@code executed}, this only checks the permission. Changes that the
+     * client {@linkplain WatchPermissions may not have been allowed to see} are a gap.
      *
+     * @param admitted the client sees no change up to this position, whatever the rule says
      * @param executed the last batch that was executed. A state before {@code after} is too old to judge the permission, and has
      *     nothing to report
      * @throws OperationRefusedException if the service does not allow the watch
      */
-    public MapChanges changes(ClientId client, KeyRange range, SequenceNumber after, SequenceNumber executed)
+    public MapChanges changes(
+            ClientId client, KeyRange range, SequenceNumber admitted, SequenceNumber after, SequenceNumber executed)
             throws OperationRefusedException {
-        if (!after.isAfter(executed) && !mayWatch(client, range)) {
-            throw new OperationRefusedException(
-                    "the service does not allow this client to watch these keys: see MapService.mayWatch");
+        if (after.isAfter(executed)) {
+            return history.changes(range, after, executed);
         }
-        return history.changes(range, after, executed);
+        Predicate<SequenceNumber> maySeeFrom = permissions.require(client, range, executed);
+        MapChanges found = history.changes(range, after, executed);
+        boolean isShown = found.changes().stream()
+                .limit(1)
+                .map(Change::position)
+                .allMatch(first -> first.isAfter(admitted) && maySeeFrom.test(first));
+        return isShown ? found : new MapChanges(List.of(), executed, true);
     }
 
-    private boolean mayWatch(ClientId client, KeyRange range) throws OperationRefusedException {
+    /** Every host that answers watches must call this after each batch. Returns the keys that the batch has changed. */
+    public ChangedKeys afterBatch(SequenceNumber at) {
+        ChangedKeys changed = history.keysAt(at);
+        permissions.afterBatch(at, changed);
+        return changed;
+    }
+
+    /** The watch rule that is running, if any, may read fields that have changed at this position. */
+    public void onRuleReadsFields(SequenceNumber changedAt) {
+        if (ruleInputs != null) {
+            ruleInputs.fieldsChangedAt = changedAt;
+        }
+    }
+
+    private void requireMayWatch(ClientId client, KeyRange range, WatchPermissions.Inputs inputs)
+            throws OperationRefusedException {
+        ruleInputs = inputs;
         try {
-            return watchPolicy.mayWatch(client, range, view());
+            if (!watchPolicy.mayWatch(client, range, view())) {
+                throw new OperationRefusedException(
+                        "the service does not allow this client to watch these keys: see MapService.mayWatch");
+            }
         } catch (UncontainedError e) {
             throw e;
         } catch (RuntimeException | AssertionError e) {
             // The message stays here: the refusals of all replicas must be equal.
             throw new OperationRefusedException(
                     "the service's mayWatch threw " + e.getClass().getName());
+        } finally {
+            ruleInputs = null;
         }
     }
 
@@ -402,6 +436,7 @@ public final class ServiceMap {
     /** Replaces the map by that of a checkpoint, and the fields by all that is left in {@code fields}. */
     public void install(SequenceNumber at, Optional<MapRoot> root, SnapshotReader fields) throws IOException {
         history.startOver(at);
+        permissions.forgetAll();
         onReplaced.run();
         tree = store.install(at, root);
         handedOverBytes = 0;
@@ -458,6 +493,7 @@ public final class ServiceMap {
     /** Reads what {@link #freezeWhole} wrote. The tree gets another shape: see {@link #markUnwrapped}. */
     public void restoreWhole(SnapshotReader in) throws IOException {
         history.startOver(null);
+        permissions.forgetAll();
         onReplaced.run();
         restorer.restore(in);
         tree = Tree.empty(store::load);

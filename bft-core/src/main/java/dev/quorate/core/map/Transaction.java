@@ -44,6 +44,9 @@ final class Transaction implements StateMap {
     /** Gets each tree that a range reads. */
     private final Consumer<Tree> lender;
 
+    /** Null unless a watch rule reads. */
+    private WatchPermissions.Inputs inputs;
+
     private Transaction(
             Tree tree,
             SequenceNumber at,
@@ -71,6 +74,18 @@ final class Transaction implements StateMap {
         return new Transaction(tree, null, budget, false, written -> {}, read -> {});
     }
 
+    /** From now on, notes the keys that are read, unless {@code noted} is null. */
+    Transaction noting(WatchPermissions.Inputs noted) {
+        inputs = noted;
+        return this;
+    }
+
+    private void note(Bytes first, Bytes last) {
+        if (inputs != null) {
+            inputs.onRead(first, Optional.ofNullable(last));
+        }
+    }
+
     /** Returns the tree with all writes. Later reads and writes throw. */
     Tree end() {
         hasEnded = true;
@@ -94,6 +109,7 @@ final class Transaction implements StateMap {
     public Optional<Bytes> get(Bytes key) {
         requireOpen();
         Optional<Bytes> value = tree.get(Objects.requireNonNull(key, "key"));
+        note(key, key);
         budget.onRead(value.isPresent() ? key.length() + value.get().length() : 0);
         return value;
     }
@@ -159,6 +175,7 @@ final class Transaction implements StateMap {
     private Iterable<Entry> walk(Bytes from, Optional<Bytes> to, boolean descends) {
         Objects.requireNonNull(from, "from");
         Objects.requireNonNull(to, "to");
+        note(from, to.orElse(null));
         Tree now = tree;
         lender.accept(now);
         return () -> {
@@ -198,11 +215,13 @@ final class Transaction implements StateMap {
     @Override
     public long size() {
         budget.requireKept();
+        note(Bytes.EMPTY, null);
         return tree.size();
     }
 
     @Override
     public long bytes() {
+        note(Bytes.EMPTY, null);
         return tree.bytes();
     }
 }

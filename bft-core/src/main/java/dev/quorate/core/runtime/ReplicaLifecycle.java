@@ -11,6 +11,7 @@ import dev.quorate.core.SignedChange;
 import dev.quorate.core.SupportedVersions;
 import dev.quorate.core.legacy.EarlierUsigs;
 import dev.quorate.core.map.MapStore;
+import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Results;
 import dev.quorate.core.minbft.MinBftRules;
 import dev.quorate.core.smr.Effect;
@@ -29,6 +30,7 @@ import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreOwner;
 import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.OwnCounter;
+import dev.quorate.core.wire.Verified;
 import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.usig.KnownCounter;
@@ -153,6 +155,11 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
             added.add(current.core().sealer().seal(voiding).frame());
         }
         firstEvent = store.recover(new RecordReader(membership, current.core().validator()), added);
+        for (Verified<? extends Message> record : firstEvent.records()) {
+            if (record.message() instanceof Results results && !results.isVoiding()) {
+                current.core().service().onExecutedEarlier(results.position());
+            }
+        }
         if (usig.get().isPresent()) {
             usig.onRecovered();
         }

@@ -27,7 +27,8 @@ final class ChangeReader {
     private ChangeReader() {}
 
     /** Answers the watches in their order, until the allowance is used up. */
-    static Event.ChangesRead read(Optional<ServiceMap> map, Effect.ReadChanges effect, SequenceNumber executed) {
+    static Event.ChangesRead read(
+            Optional<ServiceMap> map, Effect.ReadChanges effect, SequenceNumber admitted, SequenceNumber executed) {
         List<WatchReply.Content> answers = new ArrayList<>();
         long cost = 0;
         for (Watch watch : effect.watches()) {
@@ -36,7 +37,7 @@ final class ChangeReader {
             }
             long before = steps(map);
             WatchReply.Content answer =
-                    map.map(own -> answer(own, watch, executed)).orElse(NO_MAP);
+                    map.map(own -> answer(own, watch, admitted, executed)).orElse(NO_MAP);
             answers.add(answer);
             cost += ANSWER_COST + STEP_COST * (steps(map) - before);
             cost += answer instanceof WatchReply.Report report ? report.weight() : 0;
@@ -48,10 +49,11 @@ final class ChangeReader {
         return map.map(own -> own.history().steps()).orElse(0L);
     }
 
-    private static WatchReply.Content answer(ServiceMap map, Watch watch, SequenceNumber executed) {
+    private static WatchReply.Content answer(
+            ServiceMap map, Watch watch, SequenceNumber admitted, SequenceNumber executed) {
         SequenceNumber after = watch.kind() == Watch.Kind.POSITION ? executed : watch.after();
         try {
-            MapChanges found = map.changes(watch.client(), watch.range(), after, executed);
+            MapChanges found = map.changes(watch.client(), watch.range(), admitted, after, executed);
             SequenceNumber since = found.hasGap() ? found.position() : after;
             return new WatchReply.Report(since, found.changes(), found.position(), executed);
         } catch (OperationRefusedException e) {

@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What a map remembers for watches. */
@@ -117,6 +118,22 @@ class ChangeHistoryTest {
     }
 
     @Test
+    void aBatchAsksTheRuleAboutAClientsLatestWatchesOnlyAndTheOthersGetAGap() throws Exception {
+        policy = (client, range, state) -> state.size() >= 0;
+        List<KeyRange> ranges = IntStream.rangeClosed(0, WatchPermissions.MAX_ASKED)
+                .mapToObj(i -> new KeyRange(Bytes.EMPTY, Optional.of(text("b" + i))))
+                .toList();
+        for (KeyRange range : ranges) {
+            changes(range, 0, 0);
+        }
+        put(1, "a", Bytes.EMPTY);
+        map.afterBatch(at(1));
+
+        assertThat(changes(ranges.get(0), 0, 1)).isEqualTo(gap(1));
+        assertThat(changes(ranges.get(1), 0, 1)).isEqualTo(told(1, change(1, "a", Bytes.EMPTY)));
+    }
+
+    @Test
     void changedKeysTouchOnlyTheRangesThatHoldOne() {
         assertThat(new ChangedKeys(List.of(text("d"), text("b"), text("d")), true).index())
                 .accepts(ALL, KeyRange.key(text("d")), new KeyRange(text("a"), Optional.of(text("c"))))
@@ -135,7 +152,7 @@ class ChangeHistoryTest {
     }
 
     private MapChanges changes(KeyRange range, long after, long executed) throws OperationRefusedException {
-        return map.changes(new ClientId(0), range, at(after), at(executed));
+        return map.changes(new ClientId(0), range, at(0), at(after), at(executed));
     }
 
     private static MapChanges told(long position, Change... changes) {

@@ -47,6 +47,11 @@ class WatchStepsTest {
             questions++;
             return state.get(bytes("closed")).isEmpty();
         }
+
+        @Override
+        protected boolean mayWatchReadsFields() {
+            return false;
+        }
     }
 
     private final Steps replica = Steps.backup(1);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -45,7 +46,8 @@ final class GapCauses {
         if (observation instanceof Observation.Began began) {
             remembersAfter.putIfAbsent(began.replica(), SequenceNumber.ZERO);
             if (!began.memory().first()) {
-                executed.remove(began.replica());
+                // A restart may bring other rules, so watches get no replayed changes.
+                Optional.ofNullable(executed.remove(began.replica())).ifPresent(last -> forgets(began.replica(), last));
             }
         } else if (observation instanceof Observation.Executed batch) {
             executed.put(batch.replica(), batch.sequenceNumber());

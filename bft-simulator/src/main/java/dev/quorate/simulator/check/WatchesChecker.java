@@ -16,6 +16,7 @@ import dev.quorate.core.message.WatchReply;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.simulator.node.service.ServiceOnMap;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +29,7 @@ import java.util.function.Supplier;
 
 /**
  * What a correct client is told by a watch is the true history of its range, or a gap with a {@linkplain GapCauses cause}. The truth comes from comparing the states of
- * a replay, and not from the library's record of changes. The service must allow every watch.
+ * a replay, and not from the library's record of changes. It is told no change of {@link ServiceOnMap#GUARDED} that it was not allowed to see when it was made. The service must allow every other watch.
  */
 public final class WatchesChecker implements Checker {
     private record Call(ClientId client, long session, long ticket) {}
@@ -92,7 +93,9 @@ public final class WatchesChecker implements Checker {
 
     private Optional<Violation> judge(Observation.ClientHandled step, ClientEffect effect) {
         if (effect instanceof ClientEffect.Complete done
-                && open.containsKey(new Call(step.client(), step.session(), done.ticket()))) {
+                && open.containsKey(new Call(step.client(), step.session(), done.ticket()))
+                && !isGuarded(open.get(new Call(step.client(), step.session(), done.ticket()))
+                        .range())) {
             return Optional.of(Invariant.TRUE_WATCHES.violated(step.client() + " believes that a watch is refused."));
         } else if (effect instanceof ClientEffect.Watched watched) {
             ClientEvent.Watch watch = open.remove(new Call(step.client(), step.session(), watched.ticket()));
@@ -111,12 +114,16 @@ public final class WatchesChecker implements Checker {
                 }
                 Map<ReplicaId, SequenceNumber> heard = new TreeMap<>(executed.getOrDefault(ended, Map.of()));
                 heard.values().removeIf(position::isAfter);
-                if (!causes.lacksWitnesses(step.config(), heard.keySet(), told.after())) {
+                if (!isGuarded(told.range()) && !causes.lacksWitnesses(step.config(), heard.keySet(), told.after())) {
                     gaps.add(new Gap(told, batches.lastKey()));
                 }
             }
         }
         return Optional.empty();
+    }
+
+    private static boolean isGuarded(KeyRange range) {
+        return range.equals(ServiceOnMap.GUARDED);
     }
 
     /** The WATCH that has met a gap. Calls share watches, so its number is that of the step's CANCEL, if there is one. */
@@ -150,6 +157,11 @@ public final class WatchesChecker implements Checker {
                 Optional<String> flaw = flawOf(told, at, differences, now);
                 if (flaw.isPresent()) {
                     return Optional.of(violation(told, flaw.get()));
+                } else if (isGuarded(told.range())
+                        && !ServiceOnMap.isOpen(service.state())
+                        && told.changes().changes().stream()
+                                .anyMatch(change -> change.position().equals(at))) {
+                    return Optional.of(violation(told, "of a change at " + at + ", when it was not allowed to watch"));
                 }
             }
             before = now;

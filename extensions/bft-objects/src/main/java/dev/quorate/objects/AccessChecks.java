@@ -5,6 +5,7 @@ import dev.quorate.core.KeyRange;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.ReadResult;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.map.ServiceMap;
 import dev.quorate.core.map.UncontainedError;
@@ -78,6 +79,16 @@ final class AccessChecks {
         } finally {
             tables.end();
         }
+    }
+
+    /** When the plain fields that the rule of a range may read have changed last; empty if it can read none. */
+    Optional<SequenceNumber> fieldsReadBy(KeyRange range) {
+        return tables.find(range.from(), range.to())
+                .filter(table -> !table.hasConstantRule())
+                .flatMap(table -> objects.stream()
+                        .filter(object -> table.toString().startsWith(object.name() + "."))
+                        .findFirst())
+                .map(HostedObject::fieldsChangedAt);
     }
 
     byte[] answer(PageRead read, Operation operation, StateMap state) throws OperationRefusedException {

@@ -2,6 +2,7 @@ package dev.quorate.objects;
 
 import dev.quorate.core.CallRules;
 import dev.quorate.core.OperationRefusedException;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.StateView;
 import dev.quorate.core.Versions;
@@ -45,6 +46,9 @@ final class HostedObject {
     /** Whether a guard, a watch rule or an ordered read was among them. Then a fast read looks for changes, too, which takes its time. */
     private boolean hasCheckedRights;
 
+    private SequenceNumber lastCalled = SequenceNumber.ZERO;
+    private SequenceNumber fieldsChangedAt = SequenceNumber.ZERO;
+
     /** Null unless a log is being rehearsed. */
     private List<String> earlierCalls;
 
@@ -53,7 +57,10 @@ final class HostedObject {
      * @param fieldChanges see {@link PlainState#settle(int, ObjLongConsumer)}
      */
     HostedObject(Class<?> type, Supplier<?> objects, Tables tables, ObjLongConsumer<String> fieldChanges) {
-        this.fieldChanges = fieldChanges;
+        this.fieldChanges = (field, change) -> {
+            fieldsChangedAt = lastCalled;
+            fieldChanges.accept(field, change);
+        };
         this.type = type;
         this.objects = objects;
         this.signatures = Signature.of(type);
@@ -103,6 +110,20 @@ final class HostedObject {
 
     StateFields fields() {
         return fields;
+    }
+
+    /** A call that may write, or a timer, is about to run at this position. */
+    void onWrite(SequenceNumber at) {
+        lastCalled = at;
+    }
+
+    /** When a plain field has changed last. A cache may change in any call, and hides what a watch rule reads. */
+    SequenceNumber fieldsChangedAt() {
+        return fields.hasCaches() && !isOfToolbox() ? lastCalled : fieldsChangedAt;
+    }
+
+    private boolean isOfToolbox() {
+        return type.getPackageName().startsWith(ObjectService.class.getPackageName() + ".tools");
     }
 
     /** Carries the reply to a call that threw a declared exception out of the map's transaction, which is then rolled back. */
@@ -220,7 +241,9 @@ final class HostedObject {
     }
 
     /** Lets the object convert its state, if it does. {@link #keep()} must follow. */
-    void migrate(int version) throws Exception {
+    void migrate(int version, SequenceNumber at) throws Exception {
+        lastCalled = at;
+        fieldsChangedAt = at; // New fields and types are no reported change.
         if (!existsIn(version)) {
             return;
         }
@@ -308,8 +331,7 @@ final class HostedObject {
     /** @param changed gets the first call that the epochs version executed in another way; null to stop that */
     void reportEarlierCalls(List<String> changed) {
         // The Toolbox of that release is kept as it was.
-        earlierCalls =
-                type.getPackageName().startsWith(ObjectService.class.getPackageName() + ".tools") ? null : changed;
+        earlierCalls = isOfToolbox() ? null : changed;
     }
 
     private void report(Call call, BooleanSupplier hasChanged, String how) {

@@ -217,6 +217,9 @@ final class HostedObjects {
 
     private byte[] run(Call call, Operation operation, StateMap state, CallMode mode) throws Exception {
         HostedObject target = targets.get(call.signature());
+        if (mode == CallMode.WRITE) {
+            target.onWrite(operation.sequenceNumber());
+        }
         Callable<byte[]> invocation = () -> within(operation, state, mode, () -> {
             byte[] reply = target.invoke(call, operation.rules());
             if (mode == CallMode.WRITE) {
@@ -281,6 +284,7 @@ final class HostedObjects {
         HostedObject target = all().filter(object -> object.timers(key).isPresent())
                 .findFirst()
                 .orElseThrow();
+        target.onWrite(timer.sequenceNumber());
         Callable<byte[]> handler = () -> within(timer, state, CallMode.WRITE, () -> {
             target.timers(key).orElseThrow().fire(key, recorder);
             return Call.NO_RESULT.toArray();
@@ -334,7 +338,7 @@ final class HostedObjects {
         tables.begin(state, true);
         try {
             for (HostedObject object : objects.values()) {
-                object.migrate(version);
+                object.migrate(version, at);
             }
             tables.flush();
         } finally {

@@ -329,7 +329,7 @@ public final class LocalClient implements BftClient {
             if (!(ForwardingService.unwrap(host.service) instanceof MapService service)) {
                 throw new OperationRefusedException("the service has no map");
             }
-            return service.serviceMap().changes(self, range, after, host.position);
+            return service.serviceMap().changes(self, range, SequenceNumber.ZERO, after, host.position);
         });
     }
 

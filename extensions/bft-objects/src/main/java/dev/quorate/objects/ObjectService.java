@@ -303,7 +303,14 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
 
     @Override
     protected final boolean mayWatch(ClientId client, KeyRange range, StateMap state) throws OperationRefusedException {
+        objects.access().fieldsReadBy(range).ifPresent(serviceMap()::onRuleReadsFields);
         return objects.access().mayWatch(client, range, state);
+    }
+
+    /** Each object knows when its own fields have changed. */
+    @Override
+    protected final boolean mayWatchReadsFields() {
+        return false;
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.quorate.objects;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.StateMap;
+import dev.quorate.core.map.Constants;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Decoder;
 import dev.quorate.objects.codec.Evolution;
@@ -43,6 +44,7 @@ final class Table<K, V> {
 
     private volatile boolean exists = true;
     private WatchRule<K> rule = WatchRule.nobody();
+    private boolean hasConstantRule = true;
 
     Table(NavigableMap<Integer, Layout<K, V>> layouts, int since, Tables tables) {
         this.since = since;
@@ -243,6 +245,12 @@ final class Table<K, V> {
 
     void watchedBy(WatchRule<K> next) {
         rule = next;
+        hasConstantRule = Constants.isConstant(next, Object.class);
+    }
+
+    /** Whether the rule cannot reach its object. */
+    boolean hasConstantRule() {
+        return hasConstantRule;
     }
 
     boolean mayWatch(ClientId client, Bytes from, Bytes to) {

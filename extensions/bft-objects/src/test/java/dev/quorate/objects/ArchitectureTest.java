@@ -31,8 +31,9 @@ class ArchitectureTest {
                             "org.objectweb.asm",
                             "org.slf4j",
                             "java..")
-                    // For LocalClient, to check restores, and to let a test see a failed assertion.
-                    .or(nameMatching("dev.quorate.core.map.(ServiceMap.*|UncontainedError|FailedAssertionException)"))
+                    // For LocalClient, to check restores and watch rules, and to let a test see a failed assertion.
+                    .or(nameMatching(
+                            "dev.quorate.core.map.(ServiceMap.*|Constants|UncontainedError|FailedAssertionException)"))
                     .or(nameMatching("dev.quorate.core.service.(LogText|UnsavedState|DueTimers|KeySupport)"))
                     // All blocking calls treat interrupts alike, and all views amend a fate alike.
                     .or(nameMatching("dev.quorate.core.runtime.(Blocking|Fates)"))

@@ -163,8 +163,9 @@ public final class TwoReplicas implements BftClient {
     /** Returns whether the watch has ended. */
     private boolean tell(CompletableFuture<MapChanges> told, ClientId watcher, KeyRange range, SequenceNumber after) {
         try {
-            MapChanges found =
-                    ((MapService) steady).serviceMap().changes(watcher, range, after, new SequenceNumber(position));
+            MapChanges found = ((MapService) steady)
+                    .serviceMap()
+                    .changes(watcher, range, SequenceNumber.ZERO, after, new SequenceNumber(position));
             if (found.hasGap() || !found.changes().isEmpty()) {
                 told.complete(found);
             }

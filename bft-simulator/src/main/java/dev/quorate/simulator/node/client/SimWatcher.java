@@ -31,6 +31,7 @@ final class SimWatcher implements SessionRun.Listener {
         private final KeyRange range;
         private final Duration wait;
         private Optional<SequenceNumber> position = Optional.empty();
+        private boolean isRefused;
 
         private Follower(KeyRange range, Duration wait) {
             this.range = range;
@@ -95,17 +96,20 @@ final class SimWatcher implements SessionRun.Listener {
     public void watched(long ticket, MapChanges told) {
         Follower follower = open.remove(ticket);
         follower.position = Optional.of(told.position());
+        follower.isRefused = false;
         watchSoon(follower);
     }
 
     @Override
     public void ended(long ticket, Optional<Result> result) {
+        open.get(ticket).isRefused = result.isPresent();
         watchSoon(open.remove(ticket));
     }
 
-    /** Whether it was told about all of its ranges up to this position. */
+    /** Whether it was told about all of its permitted ranges up to this position. */
     boolean hasReached(SequenceNumber position) {
         return followers.stream()
+                .filter(follower -> !follower.isRefused)
                 .allMatch(follower ->
                         follower.position.filter(at -> !position.isAfter(at)).isPresent());
     }

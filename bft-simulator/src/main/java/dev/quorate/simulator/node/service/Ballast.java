@@ -14,7 +14,7 @@ import java.util.Optional;
  * operation writes depends on what it reads, so a wrong read changes the state's digest.
  */
 final class Ballast {
-    private static final byte PREFIX = 'b';
+    static final byte PREFIX = 'b';
 
     /** Around the length from which a value is a node of its own. */
     private static final List<Integer> VALUE_BYTES = List.of(0, 20, 900, 1_000, 1_024, 1_024, 1_025, 2_000);

@@ -37,6 +37,10 @@ import java.util.function.UnaryOperator;
  */
 public class ServiceOnMap extends MapService {
     private static final Bytes REGISTERS = Bytes.wrap(new byte[] {'r'});
+
+    /** The only range that clients may not always watch: see {@link #isOpen}. */
+    public static final KeyRange GUARDED = KeyRange.withPrefix(Bytes.wrap(new byte[] {Ballast.PREFIX}));
+
     private static final Bytes STRAY = Bytes.wrap(new byte[] {'s'});
     private static final byte[] FAILED = "false".getBytes(StandardCharsets.US_ASCII);
 
@@ -65,10 +69,11 @@ public class ServiceOnMap extends MapService {
         /** A key or a range that a client may want to watch. */
         public KeyRange randomRange(Randomness random) {
             int number = random.below(ballastKeys + 1);
-            return switch (random.below(4)) {
+            return switch (random.below(5)) {
                 case 0 -> KeyRange.key(REGISTERS);
                 case 1 -> KeyRange.key(Ballast.key(number));
                 case 2 -> new KeyRange(Ballast.key(number), Optional.empty());
+                case 3 -> GUARDED;
                 default -> new KeyRange(Ballast.key(number), Optional.of(Ballast.key(number + random.between(1, 20))));
             };
         }
@@ -179,7 +184,17 @@ public class ServiceOnMap extends MapService {
 
     @Override
     protected boolean mayWatch(ClientId client, KeyRange range, StateMap state) {
-        return true;
+        return !range.equals(GUARDED) || isOpen(state);
+    }
+
+    /** Whether clients may watch {@link #GUARDED} in this state, which changes every few batches. */
+    public static boolean isOpen(StateMap state) {
+        return state.bytes() % 3 != 1;
+    }
+
+    @Override
+    protected boolean mayWatchReadsFields() {
+        return false;
     }
 
     /** Records the snapshot, so that the parts of a {@link LargeState} stay parts. */

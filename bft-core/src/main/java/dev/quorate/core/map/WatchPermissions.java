@@ -1,0 +1,126 @@
+package dev.quorate.core.map;
+
+import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyRange;
+import dev.quorate.core.OperationRefusedException;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.crypto.Bytes;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Knows how long a client has had its permission to watch a range. A watcher sees a change only if the rule allowed that when the
+ * change was made. Old states are gone, so one of two facts has to show it:
+ *
+ * <ul>
+ *   <li>Nothing that the rule reads has changed since.
+ *   <li>The watch was known then, and the rule has allowed it after each batch that changed its range.
+ * </ul>
+ *
+ * <p>Bounds: the {@value #MAX_KNOWN} most recently answered watches are known, each for {@value #KNOWN_BATCHES} batches. A batch
+ * asks the rule about {@value #MAX_ASKED} of each client's watches. Forgetting one can only cause a gap. For the service's thread.
+ */
+final class WatchPermissions {
+    static final int MAX_KNOWN = 4096;
+    static final int KNOWN_BATCHES = 1 << 14;
+    static final int MAX_ASKED = 64;
+
+    /** More reads count as one of the whole map, because each takes a pass over the history. */
+    private static final int MAX_READS = 64;
+
+    /** The service's rule. It notes what it reads, and throws if it refuses. */
+    interface Rule {
+        void require(ClientId client, KeyRange range, Inputs inputs) throws OperationRefusedException;
+    }
+
+    /** What a rule has read. */
+    static final class Inputs {
+        /** Both ends are included. */
+        private final List<Map.Entry<Bytes, Optional<Bytes>>> keys = new ArrayList<>();
+
+        /** When the fields that it may have read changed last; null if it can read none. */
+        SequenceNumber fieldsChangedAt;
+
+        void onRead(Bytes first, Optional<Bytes> last) {
+            if (keys.size() < MAX_READS) {
+                keys.add(Map.entry(first, last));
+            } else {
+                keys.set(0, Map.entry(Bytes.EMPTY, Optional.empty()));
+            }
+        }
+    }
+
+    private record Watcher(ClientId client, KeyRange range) {}
+
+    /** The rule has allowed every change after {@code since}. */
+    private record Known(SequenceNumber since, SequenceNumber answered) {}
+
+    private final Rule rule;
+    private final ChangeHistory history;
+
+    /** The most recently answered watch is last. */
+    private final Map<Watcher, Known> known = new LinkedHashMap<>();
+
+    WatchPermissions(Rule rule, ChangeHistory history) {
+        this.rule = rule;
+        this.history = history;
+    }
+
+    /** Throws unless the client may watch now. Returns a test of whether it may see the changes from a position on. */
+    Predicate<SequenceNumber> require(ClientId client, KeyRange range, SequenceNumber executed)
+            throws OperationRefusedException {
+        Inputs inputs = new Inputs();
+        rule.require(client, range, inputs);
+        Watcher watcher = new Watcher(client, range);
+        Known earlier = known.remove(watcher);
+        SequenceNumber since = earlier == null ? executed : earlier.since();
+        if (!inputs.keys.isEmpty() || inputs.fieldsChangedAt != null) {
+            known.put(watcher, new Known(since, executed));
+            if (known.size() > MAX_KNOWN) {
+                known.remove(known.keySet().iterator().next());
+            }
+        }
+        return first -> first.isAfter(since)
+                || ((inputs.fieldsChangedAt == null || first.isAfter(inputs.fieldsChangedAt))
+                        && inputs.keys.stream()
+                                .noneMatch(read -> history.hasChange(read.getKey(), read.getValue(), first)));
+    }
+
+    /** Asks the rule about the known watches whose ranges the last batch has changed. */
+    void afterBatch(SequenceNumber at, ChangedKeys changed) {
+        if (known.isEmpty() || changed.equals(ChangedKeys.NONE)) {
+            return;
+        }
+        known.values().removeIf(watch -> at.value() - watch.answered().value() > KNOWN_BATCHES);
+        Predicate<KeyRange> isChanged = changed.index();
+        List<Watcher> newestFirst = new ArrayList<>(known.keySet());
+        Collections.reverse(newestFirst);
+        Map<ClientId, Integer> asked = new TreeMap<>();
+        for (Watcher watcher : newestFirst) {
+            if (isChanged.test(watcher.range())
+                    && (asked.merge(watcher.client(), 1, Integer::sum) > MAX_ASKED || !allows(watcher))) {
+                known.remove(watcher);
+            }
+        }
+    }
+
+    private boolean allows(Watcher watcher) {
+        try {
+            rule.require(watcher.client(), watcher.range(), new Inputs());
+            return true;
+        } catch (OperationRefusedException e) {
+            return false;
+        }
+    }
+
+    /** The map was replaced, so the rule has missed batches. */
+    void forgetAll() {
+        known.clear();
+    }
+}
