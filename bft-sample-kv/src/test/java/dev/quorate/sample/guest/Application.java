@@ -38,7 +38,7 @@ public final class Application {
     }
 
     private static Replica start(ClusterFolder folder) throws IOException {
-        return folder.start(0, Toolbox.service(ToolboxRules.forNewCluster()));
+        return folder.start(0, Toolbox.service(ToolboxRules.forNewCluster().openToAll()));
     }
 
     /** Signs often enough to load native signatures. */

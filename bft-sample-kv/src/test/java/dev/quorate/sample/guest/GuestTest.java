@@ -22,7 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class GuestTest {
     @AutoClose
-    private final TestCluster cluster = TestCluster.of(() -> Toolbox.service(ToolboxRules.forNewCluster()))
+    private final TestCluster cluster = TestCluster.of(
+                    () -> Toolbox.service(ToolboxRules.forNewCluster().openToAll()))
             .replicas(1)
             .manualStart()
             .open();

@@ -303,7 +303,10 @@ class BadCallsTest {
     @Test
     void aQueueStillPassesOverAnItemThatNoClientCanGet() throws InterruptedException {
         CallRules small = new CallRules(3, CallRules.newest().limits().with(Limit.MAX_RESULT_BYTES, 1000));
-        WorkQueue<String> jobs = Toolbox.of(LocalClient.of(Toolbox.service(ToolboxRules.forNewCluster()), small), "ann")
+        WorkQueue<String> jobs = Toolbox.of(
+                        LocalClient.of(
+                                Toolbox.service(ToolboxRules.forNewCluster().openToAll()), small),
+                        "ann")
                 .queue("jobs", String.class);
         jobs.put("x".repeat(2000));
         jobs.put("small");
@@ -321,7 +324,10 @@ class BadCallsTest {
 
     @Test
     void aValueInTheToolboxCannotKeepItsReadersBusy() {
-        SharedMap<Plan> plans = Toolbox.of(LocalClient.of(Toolbox.service(ToolboxRules.forNewCluster())), "ann")
+        SharedMap<Plan> plans = Toolbox.of(
+                        LocalClient.of(
+                                Toolbox.service(ToolboxRules.forNewCluster().openToAll())),
+                        "ann")
                 .map("plans", Plan.class);
         plans.put("ordinary", plan(i -> new Task(0, i)));
         plans.put("colliding", plan(i -> new Task(0, (long) i << Integer.SIZE | i)));

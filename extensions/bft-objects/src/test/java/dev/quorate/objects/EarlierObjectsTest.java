@@ -18,6 +18,7 @@ import dev.quorate.objects.tools.Lease;
 import dev.quorate.objects.tools.SharedMap;
 import dev.quorate.objects.tools.SharedMap.Versioned;
 import dev.quorate.objects.tools.Toolbox;
+import dev.quorate.objects.tools.ToolboxRules;
 import dev.quorate.objects.tools.WorkItem;
 import dev.quorate.objects.tools.WorkQueue;
 import java.io.IOException;
@@ -43,7 +44,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clusters of objects that earlier releases wrote open whole. Each sample has four PBFT replicas. */
-@SuppressWarnings("deprecation") // Toolbox.service() must keep opening these stores.
 class EarlierObjectsTest {
     private static final int REPLICAS = 4;
     private static final long LAST_FENCING = 6;
@@ -63,7 +63,9 @@ class EarlierObjectsTest {
     @Test
     void allIsThereAndTheClusterServes() throws Exception {
         unpack("58424897-objects");
-        try (TestCluster cluster = TestCluster.of(() -> Toolbox.service().and(Accounts.class, Ledger::new))
+        try (TestCluster cluster = TestCluster.of(
+                        () -> Toolbox.service(ToolboxRules.forExistingCluster().openToAll())
+                                .and(Accounts.class, Ledger::new))
                 .folder(directory)
                 .open()) {
             BftClient client = cluster.client(0);
@@ -84,8 +86,10 @@ class EarlierObjectsTest {
     @Tag("long")
     void aStoreWithANullKeyOpens() throws Exception {
         unpack("58424897-null-key");
-        try (TestCluster cluster =
-                TestCluster.of(Toolbox::service).folder(directory).open()) {
+        try (TestCluster cluster = TestCluster.of(
+                        () -> Toolbox.service(ToolboxRules.forExistingCluster().openToAll()))
+                .folder(directory)
+                .open()) {
             Toolbox tools = Toolbox.of(cluster.client(0), "reader");
             for (int start = 0; start < 2; start++) {
                 assertThat(tools.map("cache", String.class).get("null")).contains(new Versioned<>("x", 2));
@@ -156,7 +160,9 @@ class EarlierObjectsTest {
     @Tag("long")
     void theCallKeysOfLevel3KeepTheirOutcomes() throws Exception {
         unpack("dcca7163-call-keys");
-        try (TestCluster cluster = TestCluster.of(() -> Toolbox.service().and(Tags.class, StoredTags::new))
+        try (TestCluster cluster = TestCluster.of(
+                        () -> Toolbox.service(ToolboxRules.forExistingCluster().openToAll())
+                                .and(Tags.class, StoredTags::new))
                 .folder(directory)
                 .open()) {
             Function<String, Integer> add = key -> ObjectClient.of(Tags.class, new CallKey(key).on(cluster.client(0)))
@@ -208,10 +214,16 @@ class EarlierObjectsTest {
         ClusterFolder folder = new ClusterFolder(directory);
         List<Object> before = contents(folder);
 
-        assertThatThrownBy(() -> folder.start(0, Toolbox.service().and(Accounts.class, Counting::new)))
+        assertThatThrownBy(() -> folder.start(
+                        0,
+                        Toolbox.service(ToolboxRules.forExistingCluster().openToAll())
+                                .and(Accounts.class, Counting::new)))
                 .hasMessageContaining("Accounts.withdraw changed fields and then failed")
                 .hasMessageContaining("take a checkpoint");
-        assertThatThrownBy(() -> folder.start(0, Toolbox.service().and(Accounts.class, Sharing::new)))
+        assertThatThrownBy(() -> folder.start(
+                        0,
+                        Toolbox.service(ToolboxRules.forExistingCluster().openToAll())
+                                .and(Accounts.class, Sharing::new)))
                 .hasMessageContaining("Accounts.deposit put a collection");
         assertThat(contents(folder)).isEqualTo(before);
     }

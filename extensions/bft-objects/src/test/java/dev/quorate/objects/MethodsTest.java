@@ -115,7 +115,8 @@ class MethodsTest {
         assertThat(refusal(Arrays.copyOf(call, call.length - 1))).isEqualTo("these are not the arguments of " + method);
         assertThat(refusal(Arrays.copyOf(call, call.length + 1)))
                 .isEqualTo("the arguments of " + method + " are written in another way");
-        assertThatThrownBy(LocalClient.of(Toolbox.service(ToolboxRules.forExistingCluster()))
+        assertThatThrownBy(LocalClient.of(Toolbox.service(
+                                ToolboxRules.forExistingCluster().openToAll()))
                         .invoke(new byte[9])::join)
                 .hasMessageContaining("They have Counters, Leases, Maps, perhaps");
     }

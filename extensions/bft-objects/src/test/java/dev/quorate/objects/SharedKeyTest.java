@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Short jobs use the key of a server, in a cluster that keeps two sessions for each key. */
 class SharedKeyTest {
     private static TestCluster cluster(Protocol protocol, int level) {
-        return TestCluster.of(() -> Toolbox.service(ToolboxRules.forNewCluster()))
+        return TestCluster.of(() -> Toolbox.service(ToolboxRules.forNewCluster().openToAll()))
                 .protocol(protocol)
                 .versions(new Versions(level, 0))
                 .limit(Limit.SESSIONS_PER_CLIENT, 2)

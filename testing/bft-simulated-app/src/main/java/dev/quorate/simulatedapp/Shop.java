@@ -89,7 +89,7 @@ public final class Shop implements Application {
     }
 
     private ObjectService withoutLedger() {
-        return Toolbox.service(ToolboxRules.forNewCluster())
+        return Toolbox.service(ToolboxRules.forNewCluster().openToAll())
                 .withJournal(JournalRules.since(0).keptFor(keptFor).readableBy(client -> client.value() < MOST_KEYS));
     }
 

@@ -33,7 +33,7 @@ class ToolboxReplayTest {
     private static final Duration LEASE = Duration.ofMinutes(10);
 
     private static ObjectService service() {
-        return Toolbox.service(ToolboxRules.forNewCluster().reserve("own/", new ClientId(0)))
+        return Toolbox.service(ToolboxRules.forNewCluster().openToAll().reserve("own/", new ClientId(0)))
                 .and(Bank.class, agreed -> new Bank.Books(agreed, false))
                 .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).readableBy(client -> true));
     }

@@ -21,9 +21,12 @@ import java.util.stream.Collectors;
  * <pre>{@code
  * Toolbox.service(ToolboxRules.forNewCluster()
  *         .administrators(new ClientId(0))
+ *         .reserve("", new ClientId(0))
  *         .reserve("billing/", new ClientId(1), new ClientId(2))
  *         .quota(new Quota(100_000, 64 << 20, 1000)));
  * }</pre>
+ *
+ * <p>The rules must either {@linkplain #reserve reserve} the empty prefix, or be {@link #openToAll}.
  *
  * <p>The rules are part of the service, so all replicas must run with the same ones. To change them, stop all replicas first.
  * The limit {@code toolboxQuotaPercent} scales the quotas of a running cluster.
@@ -32,6 +35,7 @@ public final class ToolboxRules {
     private static final int MAX_PREFIX_LENGTH = 100;
 
     private final boolean isUpgrade;
+    private final boolean isOpen;
     private final Set<Integer> administrators;
     private final Map<String, Set<Integer>> teams;
     private final Quota quota;
@@ -39,11 +43,13 @@ public final class ToolboxRules {
 
     private ToolboxRules(
             boolean isUpgrade,
+            boolean isOpen,
             Set<Integer> administrators,
             Map<String, Set<Integer>> teams,
             Quota quota,
             Map<Integer, Quota> quotas) {
         this.isUpgrade = isUpgrade;
+        this.isOpen = isOpen;
         this.administrators = administrators;
         this.teams = teams;
         this.quota = Objects.requireNonNull(quota, "quota");
@@ -56,7 +62,7 @@ public final class ToolboxRules {
      * refused.
      */
     public static ToolboxRules forNewCluster() {
-        return new ToolboxRules(false, Set.of(), Map.of(), Quota.DEFAULT, Map.of());
+        return new ToolboxRules(false, false, Set.of(), Map.of(), Quota.DEFAULT, Map.of());
     }
 
     /**
@@ -64,7 +70,7 @@ public final class ToolboxRules {
      * current {@link Toolbox}, the replicas also execute that release's calls, to which no rules apply.
      */
     public static ToolboxRules forExistingCluster() {
-        return new ToolboxRules(true, Set.of(), Map.of(), Quota.DEFAULT, Map.of());
+        return new ToolboxRules(true, false, Set.of(), Map.of(), Quota.DEFAULT, Map.of());
     }
 
     /**
@@ -72,7 +78,7 @@ public final class ToolboxRules {
      * reconfigurations.
      */
     public ToolboxRules administrators(ClientId... clients) {
-        return new ToolboxRules(isUpgrade, numbers(clients), teams, quota, quotas);
+        return new ToolboxRules(isUpgrade, isOpen, numbers(clients), teams, quota, quotas);
     }
 
     /**
@@ -86,17 +92,27 @@ public final class ToolboxRules {
             throw new IllegalArgumentException(
                     "a prefix has at most " + MAX_PREFIX_LENGTH + " characters, not " + prefix.length());
         }
-        return new ToolboxRules(isUpgrade, administrators, with(teams, prefix, numbers(team)), quota, quotas);
+        return new ToolboxRules(isUpgrade, isOpen, administrators, with(teams, prefix, numbers(team)), quota, quotas);
+    }
+
+    /**
+     * Lets every client use, clear and delete the objects whose names are not reserved. Any client can then hold such a lock for
+     * ever, or empty such a map. Replicas with and without this call may run together.
+     *
+     * @since 2.0
+     */
+    public ToolboxRules openToAll() {
+        return new ToolboxRules(isUpgrade, true, administrators, teams, quota, quotas);
     }
 
     /** Sets the quota of each client that has none of its own. */
     public ToolboxRules quota(Quota each) {
-        return new ToolboxRules(isUpgrade, administrators, teams, each, quotas);
+        return new ToolboxRules(isUpgrade, isOpen, administrators, teams, each, quotas);
     }
 
     /** Sets the quota of one client. */
     public ToolboxRules quota(ClientId client, Quota own) {
-        return new ToolboxRules(isUpgrade, administrators, teams, quota, with(quotas, client.value(), own));
+        return new ToolboxRules(isUpgrade, isOpen, administrators, teams, quota, with(quotas, client.value(), own));
     }
 
     private static Set<Integer> numbers(ClientId... clients) {
@@ -109,7 +125,18 @@ public final class ToolboxRules {
         return Map.copyOf(more);
     }
 
-    /** Equal for equal rules, in every process. */
+    /** Throws unless the rules say who may use every name. */
+    ToolboxRules requireComplete() {
+        if (!isOpen && !teams.containsKey("")) {
+            throw new IllegalArgumentException(
+                    "these ToolboxRules would let any client take or empty every object whose"
+                            + " name is not reserved. Add reserve(\"\", team) for a new cluster, or openToAll() to allow that."
+                            + " A running cluster that adds openToAll() keeps its rules");
+        }
+        return this;
+    }
+
+    /** Equal for equal rules, in every process. It omits {@link #openToAll}, which changes no result. */
     String inWords() {
         Map<String, Set<Integer>> sorted = new TreeMap<>();
         teams.forEach((prefix, team) -> sorted.put(prefix, new TreeSet<>(team)));

@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Objects come back from the stores, and still belong to the same clients. */
 class RestoredToolboxTest {
-    private static final ToolboxRules RULES = ToolboxRules.forNewCluster().reserve("billing/", new ClientId(1));
+    private static final ToolboxRules RULES =
+            ToolboxRules.forNewCluster().openToAll().reserve("billing/", new ClientId(1));
 
     @TempDir
     private Path directory;

@@ -31,6 +31,7 @@ class ToolboxGuideTest {
     static ObjectService service() {
         return Toolbox.service(ToolboxRules.forNewCluster()
                 .administrators(new ClientId(0))
+                .reserve("", new ClientId(0))
                 .reserve("billing/", new ClientId(1), new ClientId(2))
                 .quota(new Quota(100_000, 64 << 20, 1000)));
     }

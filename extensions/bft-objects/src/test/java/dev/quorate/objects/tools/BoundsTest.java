@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
 class BoundsTest {
     private static final Quota SMALL = new Quota(3, 2000, 2);
 
-    private final Scene scene = Scene.quick(ToolboxRules.forNewCluster().quota(new ClientId(0), SMALL));
+    private final Scene scene =
+            Scene.quick(ToolboxRules.forNewCluster().openToAll().quota(new ClientId(0), SMALL));
     private final Toolbox ann = scene.tools(0, "ann");
     private final Toolbox bob = scene.tools(1, "bob");
 

@@ -27,7 +27,8 @@ class ClosingClientTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
     @RegisterExtension
-    final TestCluster cluster = TestCluster.of(() -> Toolbox.service(ToolboxRules.forExistingCluster()))
+    final TestCluster cluster = TestCluster.of(
+                    () -> Toolbox.service(ToolboxRules.forExistingCluster().openToAll()))
             .replicas(1)
             .clients(2)
             .build();

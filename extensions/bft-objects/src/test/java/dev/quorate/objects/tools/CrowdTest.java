@@ -26,7 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CrowdTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
-    private final LocalClient cluster = LocalClient.of(Toolbox.service(ToolboxRules.forNewCluster()));
+    private final LocalClient cluster =
+            LocalClient.of(Toolbox.service(ToolboxRules.forNewCluster().openToAll()));
     private final Toolbox host = Toolbox.of(cluster.as(1), "host");
     private final AtomicInteger calls = new AtomicInteger();
     private final List<Future<?>> watches = new CopyOnWriteArrayList<>();

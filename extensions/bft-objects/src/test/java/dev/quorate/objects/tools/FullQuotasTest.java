@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A client that has filled its quotas is noticed, blocks nobody, and can be given more room. */
 class FullQuotasTest {
     private static ObjectService service() {
-        return Toolbox.service(ToolboxRules.forNewCluster().quota(new Quota(1, 1 << 20, 1)))
+        return Toolbox.service(ToolboxRules.forNewCluster().openToAll().quota(new Quota(1, 1 << 20, 1)))
                 .withJournal(JournalRules.since(0)
                         .keptFor(Duration.ofDays(30))
                         .bytesPerClient(3000)

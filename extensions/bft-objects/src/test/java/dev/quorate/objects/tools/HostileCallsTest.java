@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 /** Random calls, some of which no Toolbox would make. */
 class HostileCallsTest {
     private static final ToolboxRules RULES = ToolboxRules.forNewCluster()
+            .openToAll()
             .administrators(new ClientId(0))
             .reserve("b", new ClientId(1), new ClientId(2))
             .quota(new Quota(6, 3000, 6));
@@ -113,7 +114,8 @@ class HostileCallsTest {
     /** The first calls of the simulator's own choice are those of the earlier release, and then the move. */
     @Test
     void replicasAgreeOnAnyCalls() {
-        ObjectSimulation.of(() -> Toolbox.service(ToolboxRules.forExistingCluster()))
+        ObjectSimulation.of(
+                        () -> Toolbox.service(ToolboxRules.forExistingCluster().openToAll()))
                 .inOneJvm()
                 .requireHolds(2);
     }
@@ -128,7 +130,8 @@ class HostileCallsTest {
     @Test
     @Tag("long")
     void replicasAgreeInMinBft() {
-        ObjectSimulation.of(() -> Toolbox.service(ToolboxRules.forExistingCluster()))
+        ObjectSimulation.of(
+                        () -> Toolbox.service(ToolboxRules.forExistingCluster().openToAll()))
                 .protocol(Protocol.MINBFT)
                 .requireHolds(4);
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Blocking calls that cannot throw {@link InterruptedException}, and the exceptions that they throw. */
 class InterruptedCallsTest {
-    private final Scene scene = Scene.quick(ToolboxRules.forNewCluster());
+    private final Scene scene = Scene.quick(ToolboxRules.forNewCluster().openToAll());
     private final List<CompletableFuture<byte[]>> held = new ArrayList<>();
     private boolean isHolding;
     private Runnable duringGrace = () -> {};

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** The replicas execute Ann's calls, but the answers are late or lost. */
 class LateAnswersTest {
-    private final Scene scene = Scene.quick(ToolboxRules.forNewCluster());
+    private final Scene scene = Scene.quick(ToolboxRules.forNewCluster().openToAll());
     private final Deque<UnaryOperator<CompletableFuture<?>>> calls = new ArrayDeque<>();
     private final Deque<UnaryOperator<CompletableFuture<?>>> watches = new ArrayDeque<>();
     private final Toolbox ann = new Toolbox(unlucky(scene.client(0)), "ann", scene);

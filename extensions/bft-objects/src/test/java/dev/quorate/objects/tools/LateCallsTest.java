@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** A call that has timed out may have been executed, and a faulty primary may have it executed much later. */
 class LateCallsTest {
-    private final Scene scene = Scene.quick(ToolboxRules.forNewCluster());
+    private final Scene scene = Scene.quick(ToolboxRules.forNewCluster().openToAll());
     private final Toolbox bob = scene.tools(1, "bob");
     private byte[] withheld;
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class LostCallsTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
-    private final Scene scene = Scene.quick(ToolboxRules.forNewCluster());
+    private final Scene scene = Scene.quick(ToolboxRules.forNewCluster().openToAll());
     private final Toolbox bob = scene.tools(1, "bob");
     private final Toolbox ann = new Toolbox(unlucky(scene.client(0)), "ann", scene);
     private Reason reason;

@@ -37,7 +37,7 @@ class MoveTest {
 
     @Test
     void heldLeasesFencingNumbersAndVersionsSurvive() throws Exception {
-        Scene scene = Scene.restoring(ToolboxRules.forExistingCluster());
+        Scene scene = Scene.restoring(ToolboxRules.forExistingCluster().openToAll());
         Leases leases = ObjectClient.of(Leases.class, scene.client(1));
         Maps maps = ObjectClient.of(Maps.class, scene.client(1));
         Counters counters = ObjectClient.of(Counters.class, scene.client(1));
@@ -70,7 +70,7 @@ class MoveTest {
     @Test
     @Tag("long")
     void muchDataMovesInStepsThatAnyClientCanFinish() throws Exception {
-        Scene scene = Scene.quick(ToolboxRules.forExistingCluster().quota(new Quota(1, 1000, 1)));
+        Scene scene = Scene.quick(ToolboxRules.forExistingCluster().openToAll().quota(new Quota(1, 1000, 1)));
         Maps maps = ObjectClient.of(Maps.class, scene.client(1));
         byte[] large = new byte[9_000_000];
         new Random(1).nextBytes(large);
@@ -103,7 +103,7 @@ class MoveTest {
     /** These calls failed halfway, and later results depend on what they had changed by then. */
     @Test
     void callsThatFailedReplayAsTheyRan() throws Exception {
-        Scene scene = Scene.restoring(ToolboxRules.forExistingCluster());
+        Scene scene = Scene.restoring(ToolboxRules.forExistingCluster().openToAll());
         Maps maps = ObjectClient.of(Maps.class, scene.client(1));
         assertThatThrownBy(() -> maps.put("cache", null, RED)).isInstanceOf(InvocationException.class);
         assertThat(maps.put("settings", "colour", RED)).isEqualTo(2);
@@ -122,7 +122,7 @@ class MoveTest {
 
     @Test
     void oneTicketUnderBothFormsOfALongNameBreaksNoLock() throws Exception {
-        Scene scene = Scene.quick(ToolboxRules.forExistingCluster());
+        Scene scene = Scene.quick(ToolboxRules.forExistingCluster().openToAll());
         String name = "x".repeat(1000);
         askEarlier(scene, 1, "permits:" + name, Leases.Rule.PERMITS, 1);
         askEarlier(scene, 1, "permits:" + ObjectId.of(Kind.SEMAPHORE, name).name(), Leases.Rule.PERMITS, 1);
@@ -137,7 +137,7 @@ class MoveTest {
     void untilTheMoveTheStateHasOnlyTheEarlierObjects() throws Exception {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (SnapshotWriter out = new SnapshotWriter(bytes)) {
-            Toolbox.service(ToolboxRules.forExistingCluster()).snapshot(out);
+            Toolbox.service(ToolboxRules.forExistingCluster().openToAll()).snapshot(out);
         }
 
         assertThat(HexFormat.of().formatHex(Digest.sha256(bytes.toByteArray()).toArray()))

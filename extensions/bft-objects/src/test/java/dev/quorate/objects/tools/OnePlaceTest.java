@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
 class OnePlaceTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
-    private final LocalClient cluster = LocalClient.of(Toolbox.service(ToolboxRules.forNewCluster()));
+    private final LocalClient cluster =
+            LocalClient.of(Toolbox.service(ToolboxRules.forNewCluster().openToAll()));
     private final Toolbox host = Toolbox.of(cluster.as(1), "host");
     private final Toolbox tools = Toolbox.of(cluster, "ann");
     private final List<Thread> threads = new ArrayList<>();

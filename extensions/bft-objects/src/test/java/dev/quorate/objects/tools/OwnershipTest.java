@@ -38,6 +38,7 @@ class OwnershipTest {
     private static final ClientId EVE = new ClientId(3);
 
     private final Scene scene = Scene.restoring(ToolboxRules.forNewCluster()
+            .openToAll()
             .administrators(new ClientId(0))
             .reserve("team/", ANN, BOB)
             .reserve("team/eve/", EVE));

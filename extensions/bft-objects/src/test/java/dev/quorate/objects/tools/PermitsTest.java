@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class PermitsTest {
     private static final Use LOCK = use(Kind.SEMAPHORE, "bill", 1);
 
-    private final Scene scene = Scene.quick(ToolboxRules.forExistingCluster());
+    private final Scene scene = Scene.quick(ToolboxRules.forExistingCluster().openToAll());
     private final Toolbox ann = scene.tools(0, "ann");
     private final Toolbox bob = scene.tools(1, "bob");
 

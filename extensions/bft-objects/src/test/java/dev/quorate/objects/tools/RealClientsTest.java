@@ -28,7 +28,8 @@ class RealClientsTest {
     private static final int CLIENTS = 20;
 
     @RegisterExtension
-    final TestCluster cluster = TestCluster.of(() -> Toolbox.service(ToolboxRules.forExistingCluster()))
+    final TestCluster cluster = TestCluster.of(
+                    () -> Toolbox.service(ToolboxRules.forExistingCluster().openToAll()))
             .clients(CLIENTS + 1)
             .build();
 
@@ -121,7 +122,8 @@ class RealClientsTest {
 
     @Test
     void aLeaseOutlastsItsHolderByTheMarginOfItsCluster() throws Exception {
-        try (TestCluster minBft = TestCluster.of(() -> Toolbox.service(ToolboxRules.forExistingCluster()))
+        try (TestCluster minBft = TestCluster.of(
+                        () -> Toolbox.service(ToolboxRules.forExistingCluster().openToAll()))
                 .protocol(Protocol.MINBFT)
                 .limit(Limit.MAX_CLOCK_SKEW, 2000)
                 .limit(Limit.MAX_RESULT_BYTES, 50_000)

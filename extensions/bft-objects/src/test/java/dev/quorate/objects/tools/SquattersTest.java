@@ -4,16 +4,19 @@ import static dev.quorate.objects.tools.Scene.MINUTE;
 import static dev.quorate.objects.tools.Scene.ask;
 import static dev.quorate.objects.tools.Scene.use;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.objects.tools.ObjectId.Kind;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What a client has left in an object does not outlast its permission. */
 class SquattersTest {
-    private final Scene scene = Scene.quick(ToolboxRules.forNewCluster().administrators(new ClientId(0)));
+    private final Scene scene =
+            Scene.quick(ToolboxRules.forNewCluster().openToAll().administrators(new ClientId(0)));
     private final Toolbox administrator = scene.tools(0, "administrator");
     private final ToolboxCalls eve = scene.raw(3);
 
@@ -38,5 +41,16 @@ class SquattersTest {
         administrator.barrierOwnership("start", 3).restrict(Access.ownerOnly());
 
         assertThat(administrator.meet("start", 3, MINUTE)).isFalse();
+    }
+
+    @Test
+    void namesAreOpenToAllOnlyIfTheRulesSaySoWhichChangesNoDeclaration() {
+        for (ToolboxRules rules : List.of(ToolboxRules.forNewCluster(), ToolboxRules.forExistingCluster())) {
+            ToolboxRules partial = rules.administrators(new ClientId(0)).reserve("own/", new ClientId(1));
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> Toolbox.service(partial))
+                    .withMessageContaining("openToAll()");
+            assertThat(partial.openToAll().inWords()).isEqualTo(partial.inWords());
+        }
     }
 }

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 class StoredToolboxTest {
     @Test
     void allIsThere() throws Exception {
-        ObjectService service =
-                Toolbox.service(ToolboxRules.forNewCluster().reserve("team/", new ClientId(0), new ClientId(1)));
+        ObjectService service = Toolbox.service(
+                ToolboxRules.forNewCluster().openToAll().reserve("team/", new ClientId(0), new ClientId(1)));
         try (SnapshotReader in =
                 new SnapshotReader(new GZIPInputStream(getClass().getResourceAsStream("/states/toolbox-2.gz")))) {
             service.restore(in);

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 
 /** Queues, maps and counters, step by step. */
 class ValuesTest {
-    private final Scene scene = Scene.restoring(ToolboxRules.forExistingCluster());
+    private final Scene scene =
+            Scene.restoring(ToolboxRules.forExistingCluster().openToAll());
     private final Toolbox ann = scene.tools(0, "ann");
     private final Toolbox bob = scene.tools(1, "bob");
 
@@ -181,7 +182,7 @@ class ValuesTest {
 
     @Test
     void longNamesKeysAndValuesWork() {
-        Toolbox tools = Scene.quick(ToolboxRules.forNewCluster()).tools(0, "ann");
+        Toolbox tools = Scene.quick(ToolboxRules.forNewCluster().openToAll()).tools(0, "ann");
         SharedMap<byte[]> map = tools.map("\u4e00".repeat(5000), byte[].class);
         String key = "\ud83d\ude00".repeat(5000);
         byte[] large = new byte[2_000_000];
