@@ -230,11 +230,13 @@ class GatewayGuideTest {
     void aWatchAndALargeCallPassTheGuidesNginx() throws Exception {
         Programs.assumeInstalled("curl");
         Programs.assumeInstalled("nginx");
+        Programs.assumeInstalled("openssl");
         startStarter();
         int proxy = Ports.next();
         String server = GUIDE.replaceFirst("(?s).*?```nginx\n(.*?)```.*", "$1")
                 .replace("8080", "" + port)
-                .replace("listen 80", "listen 127.0.0.1:" + proxy);
+                .replace("listen 443", "listen 127.0.0.1:" + proxy);
+        run("openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -keyout key.pem -out chain.pem");
         Files.writeString(dir.resolve("nginx.conf"), """
             daemon off; master_process off; pid nginx.pid; events {}
             http {
@@ -244,7 +246,9 @@ class GatewayGuideTest {
             }
             """.formatted(server));
         running.add(shell("exec nginx -e nginx.log -p . -c nginx.conf").start());
-        String curl = "curl -fsN -H \"Authorization: Bearer $(cat data/gateway.token)\" 127.0.0.1:" + proxy;
+        String curl =
+                "curl -fsN --cacert chain.pem -H \"Authorization: Bearer $(cat data/gateway.token)\" https://localhost:"
+                        + proxy;
         Patience.eventually().until(() -> shell(curl + "/ready").start().waitFor() == 0);
         Process watch = shell(curl + "/Seats/names/watch --max-time " + Patience.LIMIT.toSeconds())
                 .start();

@@ -33,7 +33,7 @@ record OutcomeRoute(BftClient client, Map<String, CallRoute> calls) {
         OpenApi.parameter(operation, "header", CallRoute.KEY, "The call's idempotency key")
                 .put("required", true)
                 .set("schema", Json.schema("string"));
-        return new Route(Route.Kind.QUERY, PATH, operation, this::answer);
+        return new Route(Route.Kind.OUTCOME, PATH, operation, this::answer);
     }
 
     private CompletableFuture<Route.Reply> answer(Route.Request request) {

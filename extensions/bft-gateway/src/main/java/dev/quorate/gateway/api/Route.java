@@ -29,6 +29,8 @@ public record Route(
         WRITE,
         READ,
         QUERY,
+        /** Tells a write's result, so it takes the same token. */
+        OUTCOME,
         WATCH
     }
 

@@ -60,6 +60,10 @@ public final class Routes {
         }
     }
 
+    public boolean has(String path) {
+        return byPath.containsKey(path);
+    }
+
     /** Throws a {@link Problem} if there is none. */
     public Route find(String path) {
         Route route = byPath.get(path);

@@ -92,13 +92,20 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
             shared.health().fail("its network thread threw " + cause);
             close();
         } else if (cause instanceof SSLException) {
-            // Netty's message would show the plain request, with its token.
-            drop("tls", cause instanceof NotSslRecordException ? "the caller has to use https" : cause.getMessage());
+            drop("tls", cause instanceof NotSslRecordException ? "the caller has to use https" : alertIn(cause));
         } else if (cause instanceof IOException) {
             close(); // The caller has left.
         } else {
-            drop("failed", cause + RequestLog.where(cause.getStackTrace()));
+            drop("failed", RequestLog.describe(cause));
         }
+    }
+
+    /** Other messages may quote what the caller has sent, even its token. */
+    private static String alertIn(Throwable failure) {
+        String message = String.valueOf(failure.getMessage());
+        return message.matches("[(\\w) ]*Received fatal alert: \\w+")
+                ? message
+                : failure.getClass().getName();
     }
 
     /** Runs a step on the event loop, if the connection is still open then. On any thread. */

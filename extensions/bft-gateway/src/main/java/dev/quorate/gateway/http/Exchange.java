@@ -29,6 +29,7 @@ final class Exchange {
     private static final String READY = "/ready";
     private static final String READABLE = "/readable";
     private static final String METRICS = "/metrics";
+    private static final List<String> OPEN_PATHS = List.of(LIVE, READY, READABLE, METRICS);
     private static final String TEXT = "text/plain; charset=utf-8";
 
     private final Connection connection;
@@ -108,7 +109,7 @@ final class Exchange {
             throw new Problem(ProblemKind.WRONG_METHOD, "Use " + methods().get(0) + " for this path");
         }
         shared.capacity().requireFit(HttpUtil.getContentLength(head, 0L));
-        if (is(Route.Kind.WRITE)) {
+        if (is(Route.Kind.WRITE) || is(Route.Kind.OUTCOME)) {
             shared.guard().requireToken(head.headers(), true);
         } else if (is(Route.Kind.WATCH)) {
             isLast = true;
@@ -330,9 +331,14 @@ final class Exchange {
         }
     }
 
-    /** How the log names the request. The query is left out, because it holds the users' keys. */
+    /** How the log names the request. An unknown path or method may be the caller's data, like the query. */
     @Override
     public String toString() {
-        return id + " " + connection.peer() + (target == null ? "" : " " + head.method() + " " + target.path());
+        String method = head.method().name();
+        boolean isKnown = target != null
+                && (OPEN_PATHS.contains(target.path()) || shared.routes().has(target.path()));
+        return id + " " + connection.peer() + " "
+                + (List.of("GET", "HEAD", "POST").contains(method) ? method : "-") + " "
+                + (isKnown ? target.path() : "-");
     }
 }

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * One line for each request with a token, and lines at a bounded rate for all others. Every line is escaped here, and no exception is passed on, so a caller's text stays text under any
- * logging back end. For the event loop only.
+ * One line for each request with a token, and lines at a bounded rate for all others. A line holds nothing that the caller
+ * has sent but the request's id, so it omits the messages of problems and exceptions. Lines are escaped all the same. For the event loop only.
  */
 final class RequestLog {
     private static final Logger LOG = LoggerFactory.getLogger(RequestLog.class);
@@ -51,8 +51,8 @@ final class RequestLog {
 
     /** A declared exception and a missing outcome are ordinary answers. */
     void problem(boolean hasToken, Supplier<String> request, Problem problem) {
-        Supplier<String> line = () -> request.get() + " " + problem.kind().title() + ": " + problem.getMessage()
-                + (problem.getCause() == null ? "" : where(problem.getCause().getStackTrace()));
+        Supplier<String> line = () -> request.get() + " " + problem.kind().title()
+                + (problem.getCause() == null ? "" : ": " + describe(problem.getCause()));
         if (problem.kind() == ProblemKind.EXCEPTION || problem.kind() == ProblemKind.NO_OUTCOME) {
             info(hasToken, line);
         } else {
@@ -86,6 +86,11 @@ final class RequestLog {
         strangers
                 .computeIfAbsent(topic, any -> new LogThrottle())
                 .log(left -> LOG.atLevel(level).log("{}{}", LogText.of(line.get()), left));
+    }
+
+    /** An exception without its message, which may quote the request or its result. */
+    static String describe(Throwable thrown) {
+        return thrown.getClass().getName() + where(thrown.getStackTrace());
     }
 
     /** The top of a stack, in one line. It leaves out the JDK's frames, which would hide those of the service. */

@@ -361,6 +361,9 @@ class ConnectionTest {
     @Test
     void aTokenMayBeReadOnlyAndItsWatchesEndWithIt() {
         assertThat(send(connect(), WRITE.replace("secret", "reader"))).contains(" 403 ", "read-only");
+        String outcome = "GET /outcome HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer reader\r\n";
+        assertThat(send(connect(), outcome + "Idempotency-Key: order-1\r\n\r\n"))
+                .contains(" 403 ", "read-only");
         EmbeddedChannel watcher = connect();
         send(watcher, WATCH.replace("secret", "reader"));
         guard.accept(List.of("secret"));

@@ -110,12 +110,12 @@ class UnattendedTest {
     }
 
     @Test
-    void theLogHasOnePlainLineForARefusalAndCannotBeFlooded() throws IOException {
+    void theLogHasOnePlainLineForARefusalWithoutTheCallersDataAndCannotBeFlooded() throws IOException {
         List<ILoggingEvent> lines = new CopyOnWriteArrayList<>();
         AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
             @Override
             protected void append(ILoggingEvent event) {
-                if (event.getFormattedMessage().contains("forged")) {
+                if (event.getFormattedMessage().startsWith("mine ")) {
                     lines.add(event);
                 }
             }
@@ -130,20 +130,33 @@ class UnattendedTest {
             }
             assertThat(lines).as("of strangers").hasSizeBetween(5, 10);
             int ofStrangers = lines.size();
+            String mine = Loopback.TOKEN + "X-Request-Id: mine\r\n";
             for (int i = 0; i <= RequestLog.WARNINGS_PER_MINUTE; i++) {
-                gateway.post("/forged", "");
+                gateway.post("/forged", mine, "");
             }
-            String answer = gateway.post("/Odd/say", "{'word':{'text':'refuse\\n\\u001bforged'}}");
-            String id = answer.replaceFirst("(?s).*x-request-id: (\\w+).*", "$1");
+            assertThat(gateway.post("/Odd/say", mine, "{'word':{'text':'refuse\\n\\u001bforged'}}"))
+                    .contains("x-request-id: mine", "forged");
             assertThat(lines.stream()
                             .skip(ofStrangers)
                             .filter(line -> line.getLevel().equals(Level.WARN)))
                     .hasSize(RequestLog.WARNINGS_PER_MINUTE + 1)
                     .allMatch(line -> line.getThrowableProxy() == null);
-            assertThat(lines.get(0).getFormattedMessage()).startsWith("mine ").contains("GET /\\u000aforged 401");
+            assertThat(lines.get(0).getFormattedMessage()).contains("GET - 401");
             assertThat(lines.get(lines.size() - 1).getFormattedMessage())
-                    .startsWith(id)
-                    .endsWith("refuse\\u000a\\u001bforged");
+                    .contains("POST /Odd/say 400")
+                    .endsWith("invalid-request");
+
+            int before = lines.size();
+            assertThat(Loopback.status(gateway.send("forged /Odd/say", mine, "")))
+                    .isEqualTo(405);
+            assertThat(gateway.post("/Odd/say?forged=1", mine, "")).contains(" 400 ");
+            assertThat(gateway.post("/Odd/say", mine, "{'word':forged}")).contains(" 400 ");
+            assertThat(lines)
+                    .hasSize(before + 3)
+                    .noneMatch(line -> line.getFormattedMessage().contains("forged"));
+            assertThat(RequestLog.describe(new IllegalStateException("forged")))
+                    .contains("IllegalStateException at")
+                    .doesNotContain("forged");
         } finally {
             ((Logger) LoggerFactory.getLogger(RequestLog.class)).detachAppender(appender);
         }
