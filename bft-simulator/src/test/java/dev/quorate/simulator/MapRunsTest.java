@@ -45,11 +45,6 @@ final class MapRunsTest {
                 .inOneJvm();
     }
 
-    /** The first seed of a small and short run that fits. */
-    private static long seed(Simulation simulation, Predicate<RunPlan> fits) {
-        return seeds(simulation, fits).findFirst().orElseThrow();
-    }
-
     private static LongStream seeds(Simulation simulation, Predicate<RunPlan> fits) {
         return LongStream.range(0, 20_000).filter(seed -> {
             RunPlan plan = simulation.plan(seed);

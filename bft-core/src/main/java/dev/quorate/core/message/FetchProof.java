@@ -1,16 +1,26 @@
 package dev.quorate.core.message;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ProofQuery;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.crypto.Bytes;
+import java.util.Optional;
 
 /**
  * FETCH-PROOF: a client asks one replica for the proof of the replicas' keys, which its receipts carry.
  *
- * @param id a {@linkplain RequestId#isQuestion question}. With any other, a client of release 1.0 asks for entries, and is refused
+ * @param id a {@linkplain RequestId#isQuestion question}. With any other, a client of release 1.0 asks for entries, and is refused.
+ *     The other components belong to that request, and replicas ignore them
  */
-public record FetchProof(RequestId id) implements ClientMessage {
+public record FetchProof(RequestId id, ProofQuery query, SequenceNumber notBefore, long sinceEpoch)
+        implements ClientMessage {
     /** Requests the key changes that accompany receipts. */
     public static FetchProof ofKeyChanges(ClientId client, long session) {
-        return new FetchProof(new RequestId(client, session, RequestId.QUESTION));
+        return new FetchProof(
+                new RequestId(client, session, RequestId.QUESTION),
+                new ProofQuery(Bytes.EMPTY, Optional.empty(), 1),
+                SequenceNumber.ZERO,
+                0);
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.MapChanges;
+import dev.quorate.core.ProofQuery;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
@@ -162,7 +163,8 @@ final class WireFixture {
                 new Read(REQUEST_ID, text("operation")),
                 new ReadReply(
                         replica(1), REQUEST_ID, new SequenceNumber(300), Answer.byDigest(Result.ok(text("value")))),
-                new FetchProof(REQUEST_ID),
+                new FetchProof(
+                        REQUEST_ID, new ProofQuery(text("a"), Optional.of(text("b")), 100), new SequenceNumber(256), 2),
                 new FetchBackup(
                         REQUEST_ID,
                         FetchBackup.Kind.STATE,

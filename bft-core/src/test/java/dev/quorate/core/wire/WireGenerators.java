@@ -4,6 +4,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.MapStatistics;
+import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
@@ -163,9 +164,19 @@ final class WireGenerators {
             case READ_REPLY ->
                 Combinators.combine(replicas(), requestIds(), sequenceNumbers(), answers())
                         .as(ReadReply::new);
-            case FETCH_PROOF -> requestIds().map(FetchProof::new);
+            case FETCH_PROOF ->
+                Combinators.combine(
+                                requestIds(),
+                                queries(),
+                                sequenceNumbers(),
+                                Arbitraries.longs().between(0, Integer.MAX_VALUE))
+                        .as(FetchProof::new);
             case WATCH ->
-                Combinators.combine(requestIds(), Arbitraries.of(Watch.Kind.class), ranges(), sequenceNumbers())
+                Combinators.combine(
+                                requestIds(),
+                                Arbitraries.of(Watch.Kind.class),
+                                queries().map(query -> new KeyRange(query.from(), query.to())),
+                                sequenceNumbers())
                         .as(Watch::new);
             case WATCH_REPLY ->
                 Combinators.combine(replicas(), requestIds(), watchAnswers()).as(WatchReply::new);
@@ -227,10 +238,11 @@ final class WireGenerators {
                 .as(Request::new);
     }
 
-    private static Arbitrary<KeyRange> ranges() {
+    private static Arbitrary<ProofQuery> queries() {
         Arbitrary<Bytes> bounds = bytes(KeyRange.MAX_BOUND_BYTES);
-        return Combinators.combine(bounds, bounds)
-                .as((from, to) -> new KeyRange(from, Optional.of(to).filter(end -> end.compareTo(from) > 0)));
+        return Combinators.combine(bounds, bounds, Arbitraries.integers().greaterOrEqual(1))
+                .as((from, to, limit) ->
+                        new ProofQuery(from, Optional.of(to).filter(end -> end.compareTo(from) > 0), limit));
     }
 
     private static Arbitrary<Reply> replies() {

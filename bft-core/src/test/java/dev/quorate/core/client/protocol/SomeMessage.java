@@ -2,6 +2,7 @@ package dev.quorate.core.client.protocol;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
+import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
@@ -117,7 +118,7 @@ final class SomeMessage {
                         List.of(),
                         CrossCheck.Clock.NONE);
             case INSPECT -> new Inspect(CLIENT, 1);
-            case FETCH_PROOF -> new FetchProof(ID);
+            case FETCH_PROOF -> new FetchProof(ID, ProofQuery.key(Bytes.EMPTY), ONE, 0);
             case WATCH -> new Watch(ID, Watch.Kind.HOLD, KeyRange.key(Bytes.EMPTY), ONE);
             case WATCH_REPLY -> new WatchReply(REPLICA, ID, new WatchReply.Overloaded());
             case FETCH_ANSWER -> FetchAnswer.release(new HeldAnswer(MessageType.REPLY, ID, Digest.sha256(), 1));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ProofQuery;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.Unsigned;
 import dev.quorate.core.map.MapRoot;
@@ -59,7 +60,7 @@ class ServingStepsTest extends TestParts {
     }
 
     private Step askForProof(RequestId id) {
-        return ask(new FetchProof(id));
+        return ask(new FetchProof(id, ProofQuery.key(CONTENT), seq(4), 0));
     }
 
     private static List<ReplicaMessage> replies(Step step) {
