@@ -1,7 +1,7 @@
 package dev.quorate.core;
 
-import dev.quorate.core.map.Constants;
 import dev.quorate.core.map.ServiceMap;
+import dev.quorate.core.service.Constants;
 import dev.quorate.core.timer.TimerSource;
 import java.io.IOException;
 import java.util.Optional;

@@ -214,6 +214,7 @@ class ArchitectureTest {
                     "a replica that is started from a folder has its store there"),
             Map.entry("ReplicaStatus -> storage.Durability", "an operator sees what a replica's store promises"),
             Map.entry("MapService -> map.ServiceMap", "it holds the map, also outside a replica"),
+            Map.entry("MapService -> service.Constants", "it tells whether a watch rule can read fields"),
             Map.entry("KeyedCalls -> map.ServiceMap", "outcomes are written beside the call, which may be undone"),
             Map.entry("KeyedCalls -> service.KeySupport$Probe", "it tells the replica that keys are supported"),
             Map.entry("FolderFiles -> runtime.EpochFile", "it writes the files that the checkers of receipts read"),

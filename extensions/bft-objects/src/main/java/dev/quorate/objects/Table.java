@@ -2,7 +2,7 @@ package dev.quorate.objects;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.StateMap;
-import dev.quorate.core.map.Constants;
+import dev.quorate.core.service.Constants;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Decoder;
 import dev.quorate.objects.codec.Evolution;

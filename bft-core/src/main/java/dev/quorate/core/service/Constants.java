@@ -1,4 +1,4 @@
-package dev.quorate.core.map;
+package dev.quorate.core.service;
 
 import dev.quorate.core.KeyedCalls;
 import dev.quorate.core.timer.MapTimers;
