@@ -230,10 +230,10 @@ public final class ClusterHistory {
         };
     }
 
-    /** Doubts the batches after a verified backup's checkpoint if a recovery may have undone them. For internal use only. */
+    /** Doubts the proven batches after a verified backup's checkpoint if a recovery may have undone them. For internal use only. */
     public void judgeTail(Backup backup) throws InvalidBackupException {
         try {
-            if (backup.position().isAfter(backup.checkpoint())) {
+            if (backup.isConfigProven() && backup.position().isAfter(backup.checkpoint())) {
                 report(known.doubts(Kind.BACKUP, backup.config().epoch().number(), backup.position(), List.of()));
             }
         } catch (InvalidProofException e) {

@@ -32,9 +32,8 @@ class ArchitectureTest {
                             "org.slf4j",
                             "java..")
                     // For LocalClient, to check restores and watch rules, and to let a test see a failed assertion.
-                    .or(nameMatching(
-                            "dev.quorate.core.map.(ServiceMap.*|Constants|UncontainedError|FailedAssertionException)"))
-                    .or(nameMatching("dev.quorate.core.service.(LogText|UnsavedState|DueTimers|KeySupport)"))
+                    .or(nameMatching("dev.quorate.core.map.(ServiceMap.*|UncontainedError|FailedAssertionException)"))
+                    .or(nameMatching("dev.quorate.core.service.(Constants|LogText|UnsavedState|DueTimers|KeySupport)"))
                     // All blocking calls treat interrupts alike, and all views amend a fate alike.
                     .or(nameMatching("dev.quorate.core.runtime.(Blocking|Fates)"))
                     // For LocalClient.open, which reuses the core's replay.

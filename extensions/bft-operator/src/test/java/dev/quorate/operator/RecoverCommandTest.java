@@ -97,8 +97,7 @@ class RecoverCommandTest {
             assertThatThrownBy(bad.getKey()::get).hasMessageContaining("The administrators have refused this call");
             assertThat(call(cluster, "f")).isEqualTo("a b c d e f");
             assertThat(cluster.config().recoveries().checkpoints()).containsOnlyKeys(0L);
-            Notebook.run(2, "verify-backup", backup, "--cluster", folder());
-            assertThat(Notebook.run(4, "verify-backup", backup, "--cluster", folder(), "--no-strict"))
+            assertThat(Notebook.run(4, "verify-backup", backup, "--cluster", folder()))
                     .doesNotContain("warning");
             cluster.awaitCaughtUp();
             cluster.killAll();

@@ -65,6 +65,7 @@ class SharedFixtureTest {
                                 // .ci/inputs.sh covers these.
                                 "Auditor",
                                 "CheckersAgreeTest",
+                                "ProofCheckersAgreeTest",
                                 "CostCommandTest",
                                 "Edit",
                                 "GuideTerminal",

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -139,10 +140,10 @@ class HostileEvidenceTest {
     }
 
     private static String receiptOfNote(TestCluster cluster) {
-        StringBuffer text = new StringBuffer();
-        ObjectClient.of(Notes.class, Receipt.collecting(cluster.client(0), receipt -> text.append(receipt.toText())))
+        AtomicReference<Receipt> receipt = new AtomicReference<>();
+        ObjectClient.of(Notes.class, Receipt.collecting(cluster.client(0), receipt::set))
                 .put("paid", "yes");
-        return text.toString();
+        return receipt.get().toText();
     }
 
     @Test

@@ -66,6 +66,7 @@ class ProofCheckersAgreeTest {
 
     record Scalars(boolean a, byte b, Short c, char d, Integer e, long f, UUID g) {}
 
+    @SuppressWarnings("ArrayRecordComponent") // Arrays are among the types of keys.
     record Key(String text, BigDecimal number, byte[] bytes, Place place, Scalars scalars, Times times) {}
 
     interface Depot {
