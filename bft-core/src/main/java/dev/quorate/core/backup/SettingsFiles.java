@@ -77,7 +77,7 @@ public record SettingsFiles(Path folder) {
      * Reads the settings to pass them on, in a backup or to a restored cluster.
      *
      * @param ofService the files that the service is known to read, which count even if they are not listed
-     * @param inBackups the files of the backups that are being restored, which count in a directory without a list
+     * @param inBackups the files that the backups being restored hold with the same text, which count in a directory without a list
      * @throws ConfigException if any other file is listed but missing, or of unknown purpose
      */
     public SortedMap<String, Bytes> readCertain(Collection<String> ofService, Collection<String> inBackups)

@@ -155,6 +155,7 @@ public final class ServiceMap {
             Transaction transaction = Transaction.migrating(tree, at, this::spillWithin, pin);
             commit(transaction, pin, () -> {
                 books.accept(transaction);
+                permissions.onUnwatchedWrites(at, transaction.firstBytes);
                 return null;
             });
         }

@@ -6,6 +6,7 @@ import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
 import java.lang.ref.Reference;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -43,6 +44,9 @@ final class Transaction implements StateMap {
 
     /** Gets each tree that a range reads. */
     private final Consumer<Tree> lender;
+
+    /** Of the keys that were written, but are not among the {@link #changes}. */
+    final BitSet firstBytes = new BitSet(0);
 
     /** Null unless a watch rule reads. */
     private WatchPermissions.Inputs inputs;
@@ -138,6 +142,8 @@ final class Transaction implements StateMap {
     private void onWritten(Bytes key, Optional<Bytes> value) {
         if (!isMigration) {
             changes.add(new Change(at, key.compact(), value.map(Bytes::compact)));
+        } else {
+            firstBytes.set(WatchPermissions.firstByte(key));
         }
         afterWrite.accept(tree);
     }

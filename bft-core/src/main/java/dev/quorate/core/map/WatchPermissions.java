@@ -6,24 +6,26 @@ import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.crypto.Bytes;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Knows how long a client has had its permission to watch a range. A watcher sees a change only if the rule allowed that when the
- * change was made. Old states are gone, so one of two facts has to show it:
+ * Knows how long a client has had its permission to watch a range. A watcher sees a change only if the rule allowed that at the
+ * end of the change's batch. Old states are gone, so one of two facts has to show it:
  *
  * <ul>
  *   <li>Nothing that the rule reads has changed since.
  *   <li>The watch was known then, and the rule has allowed it after each batch that changed its range.
  * </ul>
  *
- * <p>Bounds: the {@value #MAX_KNOWN} most recently answered watches are known, each for {@value #KNOWN_BATCHES} batches. A batch
+ * <p>Bounds: {@value #MAX_KNOWN} recently answered watches are known, each for {@value #KNOWN_BATCHES} batches. A batch
  * asks the rule about {@value #MAX_ASKED} of each client's watches. Forgetting one can only cause a gap. For the service's thread.
  */
 final class WatchPermissions {
@@ -67,6 +69,9 @@ final class WatchPermissions {
     /** The most recently answered watch is last. */
     private final Map<Watcher, Known> known = new LinkedHashMap<>();
 
+    /** When the library last wrote a key with this first byte, which the history does not show. */
+    private final NavigableMap<Integer, SequenceNumber> unwatchedWrites = new TreeMap<>();
+
     WatchPermissions(Rule rule, ChangeHistory history) {
         this.rule = rule;
         this.history = history;
@@ -83,13 +88,40 @@ final class WatchPermissions {
         if (!inputs.keys.isEmpty() || inputs.fieldsChangedAt != null) {
             known.put(watcher, new Known(since, executed));
             if (known.size() > MAX_KNOWN) {
-                known.remove(known.keySet().iterator().next());
+                forgetOneOfTheGreediest();
             }
         }
         return first -> first.isAfter(since)
                 || ((inputs.fieldsChangedAt == null || first.isAfter(inputs.fieldsChangedAt))
-                        && inputs.keys.stream()
-                                .noneMatch(read -> history.hasChange(read.getKey(), read.getValue(), first)));
+                        && inputs.keys.stream().noneMatch(read -> hasChanged(read.getKey(), read.getValue(), first)));
+    }
+
+    private boolean hasChanged(Bytes first, Optional<Bytes> last, SequenceNumber from) {
+        return history.hasChange(first, last, from)
+                || unwatchedWrites.tailMap(firstByte(first), true).entrySet().stream()
+                        .anyMatch(write -> write.getKey()
+                                        <= last.map(WatchPermissions::firstByte).orElse(0xff)
+                                && !from.isAfter(write.getValue()));
+    }
+
+    static int firstByte(Bytes key) {
+        return key.isEmpty() ? 0 : Byte.toUnsignedInt(key.at(0));
+    }
+
+    void onUnwatchedWrites(SequenceNumber at, BitSet firstBytes) {
+        firstBytes.stream().forEach(first -> unwatchedWrites.put(first, at));
+    }
+
+    /** So one client's queries cannot displace another's watches. */
+    private void forgetOneOfTheGreediest() {
+        Map<ClientId, Integer> counts = new TreeMap<>();
+        known.keySet().forEach(watcher -> counts.merge(watcher.client(), 1, Integer::sum));
+        ClientId greediest =
+                Collections.max(counts.entrySet(), Map.Entry.comparingByValue()).getKey();
+        known.keySet().stream()
+                .filter(watcher -> watcher.client().equals(greediest))
+                .findFirst()
+                .ifPresent(known::remove);
     }
 
     /** Asks the rule about the known watches whose ranges the last batch has changed. */

@@ -1,5 +1,7 @@
 package dev.quorate.transport.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.quorate.core.Backup;
 import dev.quorate.core.BackupListener;
 import dev.quorate.core.BftClient;
@@ -354,9 +356,13 @@ public final class ClientRuntime implements BftClient {
         return calls.start(inForce, () -> session.change(change, inForce));
     }
 
+    /** Judges the change's own text, because this client's configuration may be outdated. */
     private static boolean losesTolerance(SignedChange change, ClusterConfig inForce) {
         try {
-            return inForce.f() > 0 && change.next(inForce).f() == 0;
+            return inForce.f() > 0
+                    && ClusterConfig.parse(new String(change.configuration().unsafeArray(), UTF_8))
+                                    .f()
+                            == 0;
         } catch (IllegalArgumentException | ConfigException e) {
             return false; // The future reports why the change is refused.
         }

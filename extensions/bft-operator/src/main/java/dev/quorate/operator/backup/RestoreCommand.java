@@ -273,10 +273,13 @@ public final class RestoreCommand implements Callable<Integer> {
     private void copySettings(Restore restore) throws IOException {
         SortedMap<String, Bytes> settings = new TreeMap<>(restore.serviceFiles());
         if (from != null) {
-            settings.putAll(new SettingsFiles(from)
-                    .readCertain(
-                            Program.of(spec).settingsFiles(),
-                            restore.serviceFilesInBackups().keySet()));
+            SettingsFiles old = new SettingsFiles(from);
+            SortedMap<String, Bytes> current = old.read();
+            Map<String, Bytes> shared = new TreeMap<>(restore.serviceFilesInBackups());
+            shared.entrySet()
+                    .removeIf(file -> !current.getOrDefault(file.getKey(), file.getValue())
+                            .equals(file.getValue()));
+            settings.putAll(old.readCertain(Program.of(spec).settingsFiles(), shared.keySet()));
         }
         SortedMap<String, Bytes> present = Fingerprint.settings(path);
         for (Map.Entry<String, Bytes> file : settings.entrySet()) {
