@@ -4,7 +4,7 @@
 #   program    its name
 #   module     its folder
 #   jar        its jar
-#   modules    the folders of the modules that it runs
+#   modules    the folders of the modules that it runs; the last one makes the jar
 #   libraries  the folders into which Maven copies those modules; none if the jar contains them
 root="$(dirname "$module")"
 target="$module/target"
@@ -53,7 +53,7 @@ is_packaged() {
   for name in "${modules[@]}"; do
     file="${name##*/}-$version.jar"
     packaged="$root/$name/target/$file"
-    [ "$root/$name" != "$module" ] || packaged="$jar"
+    [ "$name" != "${modules[${#modules[@]} - 1]}" ] || packaged="$jar"
     is_current "$packaged" "$name" || return 1
     for folder in "${libraries[@]}"; do
       [ ! -f "$folder/$file" ] || cmp -s "$packaged" "$folder/$file" || return 1

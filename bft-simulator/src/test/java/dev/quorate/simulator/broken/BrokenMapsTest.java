@@ -5,11 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.simulator.Reduction;
 import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.check.Violation;
-import dev.quorate.simulator.explore.Depth;
-import dev.quorate.simulator.explore.Exploration;
-import dev.quorate.simulator.explore.Search;
-import dev.quorate.simulator.explore.SmallWorld;
-import dev.quorate.simulator.explore.SmallWorlds;
 import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.fault.MapPlan;
@@ -28,26 +23,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Runs on a map notice each mistake in how replicas keep it. */
 final class BrokenMapsTest {
     private static final int MAX_RUNS = 60;
-
-    static Stream<Arguments> mistakesOfEveryRun() {
-        return Stream.of(
-                Arguments.of("before its map is durable", BrokenMaps.withoutSync()),
-                Arguments.of("does not match its digest|is missing or wrong", BrokenMaps.believingNodes()));
-    }
-
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("mistakesOfEveryRun")
-    void anUndisturbedTransferShows(String words, CoreFactory cores) {
-        SmallWorld world = SmallWorlds.all().stream()
-                .filter(one -> one.name().equals("minbft/map-transfer/liar-0"))
-                .findFirst()
-                .orElseThrow();
-
-        Exploration result = new Search(world, cores).run(new Depth(0, 0));
-
-        assertThat(result.counterexample().orElseThrow().violation().explanation())
-                .containsPattern(words);
-    }
 
     static Stream<Arguments> rareMistakes() {
         return Stream.of(

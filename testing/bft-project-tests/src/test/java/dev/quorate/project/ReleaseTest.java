@@ -28,9 +28,14 @@ class ReleaseTest {
     private static final String VERSION = "9.9.9";
     private static final String HOME = "https://example.org/quorate";
     private static final String PASSPHRASE = "of the release test";
-    private static final String COMMAND = "mvn -Prelease -DskipTests deploy";
-    private static final Set<String> UNPUBLISHED =
-            Set.of("bft-test-support", "bft-project-tests", "bft-simulated-app", "bft-benchmark", "starter");
+    private static final String COMMAND = "mvn -Prelease -Dmaven.test.skip deploy";
+    private static final Set<String> UNPUBLISHED = Set.of(
+            "bft-test-support",
+            "bft-project-tests",
+            "bft-simulated-app",
+            "bft-simulator-cli",
+            "bft-benchmark",
+            "starter");
     private static final Set<String> WITHOUT_JARS = Set.of("quorate", "bft-bom");
 
     @TempDir
@@ -74,8 +79,7 @@ class ReleaseTest {
                     "sign",
                     "1d");
             run("gpgconf", "--kill", "gpg-agent"); // So that it remembers no passphrase.
-            // The build that runs this test has compiled the tests already.
-            run((COMMAND + " -Dmaven.test.skip").split(" "));
+            run(COMMAND.split(" "));
 
             Path folder = dir.resolve("project/target/release");
             Map<String, List<Path>> artifacts = Programs.filesIn(folder).stream()

@@ -1,4 +1,4 @@
-package dev.quorate.simulator.crypto;
+package dev.quorate.simulator.steady;
 
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;

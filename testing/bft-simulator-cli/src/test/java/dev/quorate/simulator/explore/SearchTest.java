@@ -7,6 +7,7 @@ import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.simulator.broken.BrokenCores;
+import dev.quorate.simulator.broken.BrokenMaps;
 import dev.quorate.simulator.broken.BrokenMinParts;
 import dev.quorate.simulator.broken.BrokenParts;
 import dev.quorate.simulator.node.CoreFactory;
@@ -44,6 +45,26 @@ final class SearchTest {
         Exploration result = new Search(world(world), cores).run(new Depth(2, 1));
 
         assertThat(result.counterexample()).isPresent();
+    }
+
+    static Stream<Arguments> mistakesWithMaps() {
+        return Stream.of(
+                Arguments.of("before its map is durable", BrokenMaps.withoutSync()),
+                Arguments.of("does not match its digest|is missing or wrong", BrokenMaps.believingNodes()));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("mistakesWithMaps")
+    void anUndisturbedTransferShowsAMistakeWithMaps(String words, CoreFactory cores) {
+        SmallWorld world = SmallWorlds.all().stream()
+                .filter(one -> one.name().equals("minbft/map-transfer/liar-0"))
+                .findFirst()
+                .orElseThrow();
+
+        Exploration result = new Search(world, cores).run(new Depth(0, 0));
+
+        assertThat(result.counterexample().orElseThrow().violation().explanation())
+                .containsPattern(words);
     }
 
     @Test

@@ -10,7 +10,6 @@ import dev.quorate.core.smr.Throughput;
 import dev.quorate.simulator.byzantine.Behaviour;
 import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.byzantine.HidePadding;
-import dev.quorate.simulator.byzantine.Observed;
 import dev.quorate.simulator.byzantine.PadWithBatches;
 import dev.quorate.simulator.byzantine.Slowdowns;
 import dev.quorate.simulator.byzantine.Throttles;

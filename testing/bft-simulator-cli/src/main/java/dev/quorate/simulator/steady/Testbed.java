@@ -16,7 +16,6 @@ import dev.quorate.core.wire.Validation;
 import dev.quorate.simulator.byzantine.Adversary;
 import dev.quorate.simulator.byzantine.Behaviour;
 import dev.quorate.simulator.byzantine.ByzantineKind;
-import dev.quorate.simulator.byzantine.Impatient;
 import dev.quorate.simulator.byzantine.Loot;
 import dev.quorate.simulator.byzantine.LyingOutboxes;
 import dev.quorate.simulator.check.Violation;

@@ -1,13 +1,16 @@
-package dev.quorate.simulator.byzantine;
+package dev.quorate.simulator.steady;
 
 import dev.quorate.core.message.Message;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Verified;
+import dev.quorate.simulator.byzantine.Adversary;
+import dev.quorate.simulator.byzantine.Behaviour;
+import dev.quorate.simulator.byzantine.Outgoing;
 import java.util.List;
 import java.util.OptionalLong;
 
 /** Reports each time that a behaviour departs from the protocol. An attack that never does so proves nothing. */
-public record Observed(Behaviour behaviour, Runnable onAct) implements Behaviour {
+record Observed(Behaviour behaviour, Runnable onAct) implements Behaviour {
     @Override
     public List<Outgoing> send(Outgoing original, Adversary adversary) {
         return compare(behaviour.send(original, adversary), List.of(original));

@@ -1,4 +1,4 @@
-package dev.quorate.simulator.byzantine;
+package dev.quorate.simulator.steady;
 
 import dev.quorate.core.Trouble;
 import dev.quorate.core.message.Prepare;
@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A protocol that forgets who has ended the last epochs. As the primary, it therefore orders its own REJOIN at once, again and again. */
-public record Impatient(ReplicaProtocol protocol) implements ReplicaProtocol {
+record Impatient(ReplicaProtocol protocol) implements ReplicaProtocol {
     /** The same replica with this fault. */
     public static ReplicaCore of(ReplicaCore core) {
         return new ReplicaCore(
