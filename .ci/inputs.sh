@@ -41,6 +41,7 @@ inputs_of() {
   case ${1##*/} in
     bft-project-tests) echo . && return ;;
     bft-core | bft-transport | bft-operator | bft-gateway) echo docs/examples ;;
+    bft-sample-kv-cli) echo bft-sample-kv/kv ;;
     bft-simulator-cli) echo bft-simulator/src/test/{java,resources} ;;
   esac
   echo "$1 :!$1/README.md :!$1/src/test/scenarios.md"
@@ -51,7 +52,7 @@ inputs_of() {
 long_inputs_of() {
   inputs_of "$1"
   case ${1##*/} in
-    bft-sample-kv) echo README.md docs/operate/{creating,external-keys,reconfiguration,tpm}.md docs/examples ;;
+    bft-sample-kv-cli) echo README.md docs/operate/{creating,external-keys,reconfiguration,tpm}.md docs/examples ;;
     bft-benchmark) echo bft-sample-kv/kv ;;
     bft-operator) echo docs/build/{journal,receipts}.md ;;
   esac

@@ -48,7 +48,7 @@ class CiScriptsTest {
         "bft-sample-kv/README.md, bft-project-tests",
         "bft-core/src/test/resources/levels/level-5.txt, bft-core bft-project-tests",
         "docs/examples/check_receipt.py, bft-core bft-transport bft-operator bft-gateway bft-project-tests",
-        "extensions/bft-gateway/src/main/New.java, bft-sample-kv bft-benchmark bft-gateway bft-project-tests starter"
+        "extensions/bft-gateway/src/main/New.java, bft-sample-kv-cli bft-benchmark bft-gateway bft-project-tests starter"
     })
     void aChangeSelectsTheModulesThatDependOnIt(String file, String modules) throws Exception {
         write(file, "changed");

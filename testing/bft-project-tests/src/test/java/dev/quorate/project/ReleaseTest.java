@@ -34,6 +34,7 @@ class ReleaseTest {
             "bft-project-tests",
             "bft-simulated-app",
             "bft-simulator-cli",
+            "bft-sample-kv-cli",
             "bft-benchmark",
             "starter");
     private static final Set<String> WITHOUT_JARS = Set.of("quorate", "bft-bom");

@@ -74,6 +74,7 @@ class SharedFixtureTest {
                                 "OldSignaturesTest",
                                 "EditedAnswersTest",
                                 "ReceiptsTest",
+                                "ReplicaProcessTest",
                                 "TwentyChangesTest")),
                 new Rule(
                         "\"java\\.home\"[^;]*[\"/]java\"|current\\(\\)\\s*\\.info\\(\\)\\s*\\.command\\(|Programs\\.JAVA,[^;]*\"-cp\"",

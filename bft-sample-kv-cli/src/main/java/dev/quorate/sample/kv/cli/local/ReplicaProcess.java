@@ -82,7 +82,7 @@ public final class ReplicaProcess {
         return isChosen ? List.of() : SMALL_HEAP;
     }
 
-    /** Reads an argument file of the {@code kv} script. Java cannot do that itself, because the file may be in a jar. */
+    /** Reads an argument file of the {@code kv} script, in bft-sample-kv. Java cannot do that itself, because the file may be in a jar. */
     private static List<String> optionsIn(String file) {
         try (InputStream in = ReplicaProcess.class.getResourceAsStream(file)) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8)

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 final class ReplicaProcessTest {
     @Test
     void theScriptLeavesOutTheSmallHeapForTheSameOptions() throws IOException {
-        assertThat(Files.readString(Path.of("kv"))).contains("chosen='" + ReplicaProcess.CHOSEN_HEAP + "'");
+        assertThat(Files.readString(Path.of("../bft-sample-kv/kv")))
+                .contains("chosen='" + ReplicaProcess.CHOSEN_HEAP + "'");
     }
 
     @Test
