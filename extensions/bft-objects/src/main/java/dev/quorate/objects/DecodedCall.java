@@ -6,6 +6,7 @@ import com.google.protobuf.CodedInputStream;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.call.Signature;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.ExceptionShape;
 import dev.quorate.objects.codec.MethodShape;

@@ -14,6 +14,9 @@ import dev.quorate.objects.codec.Codecs;
 import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.codec.Version;
 import dev.quorate.objects.evolution.KnownAs;
+import dev.quorate.objects.table.Layout;
+import dev.quorate.objects.table.PageRead;
+import dev.quorate.objects.table.Values;
 import java.lang.reflect.Type;
 import java.time.Instant;
 import java.util.List;
@@ -114,12 +117,12 @@ public final class Entries<K, V> {
 
     /** Starts watching the keys with a prefix, without blocking. */
     public CompletableFuture<Watch<K, V>> watchAsync(BftClient client, Prefix<K> prefix) {
-        return client.watch(layout.range(prefix)).thenApply(now -> watch(client, prefix, now.position()));
+        return client.watch(layout.range(prefix.bytes())).thenApply(now -> watch(client, prefix, now.position()));
     }
 
     /** Resumes the watch of a prefix at its {@link Watch#position}. Returns immediately. */
     public Watch<K, V> watch(BftClient client, Prefix<K> prefix, SequenceNumber after) {
-        return new Watch<>(client, new Values<>(layout), layout.range(prefix), after);
+        return new Watch<>(client, new Values<>(layout), layout.range(prefix.bytes()), after);
     }
 
     /**
@@ -142,7 +145,7 @@ public final class Entries<K, V> {
 
     /** {@linkplain #read(BftClient, Span, Bytes, int) Reads one page} of the keys with a prefix. */
     public CompletableFuture<Page<K, V>> read(BftClient client, Prefix<K> prefix, Bytes cursor, int limit) {
-        return read(client, new PageRead(layout.range(prefix), cursor, limit));
+        return read(client, new PageRead(layout.range(prefix.bytes()), cursor, limit));
     }
 
     private CompletableFuture<Page<K, V>> read(BftClient client, PageRead read) {
@@ -177,9 +180,9 @@ public final class Entries<K, V> {
      * @throws IllegalArgumentException for any other span, which no {@link WatchRule} can judge
      */
     public CompletableFuture<EntryProof> prove(BftClient client, Prefix<K> prefix, Span<K> span) {
-        KeyRange all = layout.range(prefix);
-        Bytes end = layout.end(prefix, span);
-        KeyRange wanted = new KeyRange(layout.start(prefix, span), Optional.of(end));
+        KeyRange all = layout.range(prefix.bytes());
+        Bytes end = layout.end(prefix.bytes(), span);
+        KeyRange wanted = new KeyRange(layout.start(prefix.bytes(), span), Optional.of(end));
         if (wanted.equals(all) || layout.span(wanted.from(), end).isPresent()) {
             return prove(client, new PageRead(wanted, Bytes.EMPTY, Integer.MAX_VALUE));
         } else if (span.includesFrom() || !wanted.to().equals(all.to())) {

@@ -14,6 +14,8 @@ import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.ObjectFormat;
+import dev.quorate.objects.table.Layout;
+import dev.quorate.objects.table.PageRead;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

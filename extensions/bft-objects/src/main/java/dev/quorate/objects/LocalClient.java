@@ -25,6 +25,8 @@ import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.core.wrapper.ServiceWrapper;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Schedulers;
+import dev.quorate.objects.local.LocalHost;
+import dev.quorate.objects.local.ProgressLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

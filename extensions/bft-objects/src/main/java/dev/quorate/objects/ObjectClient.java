@@ -7,6 +7,8 @@ import dev.quorate.core.InvocationException.Fate;
 import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.core.runtime.Blocking;
 import dev.quorate.core.runtime.Fates;
+import dev.quorate.objects.call.RecordedCall;
+import dev.quorate.objects.call.Signature;
 import dev.quorate.objects.codec.NotRolledBack;
 import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.journal.JournalEntry;

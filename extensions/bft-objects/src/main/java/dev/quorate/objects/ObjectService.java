@@ -14,8 +14,13 @@ import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
 import dev.quorate.core.timer.TimerSource;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.call.Call;
 import dev.quorate.objects.codec.UnfitException;
+import dev.quorate.objects.hosting.HostedObject;
+import dev.quorate.objects.hosting.HostedObjects;
+import dev.quorate.objects.hosting.ObjectTimers;
 import dev.quorate.objects.journal.JournalRules;
+import dev.quorate.objects.table.Layout;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.Map;
@@ -87,12 +92,12 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
      * @throws dev.quorate.objects.UnfitException if it cannot be replicated; the message names each offending method and field
      */
     public static <T> ObjectService of(Class<T> type, Supplier<? extends T> object) {
-        return new ObjectService(new HostedObjects()).and(type, object);
+        return new ObjectService(new HostedObjects(new RootBridge())).and(type, object);
     }
 
     /** Replicates an object that needs the agreed time, random numbers, or its caller: see {@link Agreed}. */
     public static <T> ObjectService of(Class<T> type, Function<? super Agreed, ? extends T> object) {
-        return new ObjectService(new HostedObjects()).and(type, object);
+        return new ObjectService(new HostedObjects(new RootBridge())).and(type, object);
     }
 
     /**

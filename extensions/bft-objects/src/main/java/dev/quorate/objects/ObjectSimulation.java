@@ -5,7 +5,14 @@ import dev.quorate.core.CallKey;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import dev.quorate.objects.call.Call;
+import dev.quorate.objects.call.Declarations;
+import dev.quorate.objects.call.SampleCalls;
+import dev.quorate.objects.call.Signature;
 import dev.quorate.objects.codec.HostileRandom;
+import dev.quorate.objects.hosting.HostedObject;
+import dev.quorate.objects.hosting.HostedObjects;
+import dev.quorate.objects.hosting.ObjectTimers;
 import dev.quorate.simulator.OperationGenerator;
 import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.check.ServiceWords;
@@ -104,7 +111,7 @@ public final class ObjectSimulation {
     }
 
     private static boolean isRead(HostedObjects objects, Bytes operation) {
-        return objects.call(operation)
+        return SimulatedCalls.callOf(objects, operation)
                 .filter(call -> call.signature().isReadOnly())
                 .isPresent();
     }
@@ -226,7 +233,7 @@ public final class ObjectSimulation {
 
         @Override
         public String operation(Bytes operation) {
-            return objects.call(operation).map(Call::toString).orElseGet(operation::toString);
+            return SimulatedCalls.callOf(objects, operation).map(Call::toString).orElseGet(operation::toString);
         }
 
         @Override
@@ -237,8 +244,10 @@ public final class ObjectSimulation {
         @Override
         public String result(Bytes operation, Bytes result) {
             try {
-                return String.valueOf(
-                        objects.call(operation).orElseThrow().signature().answer(result.toArray()));
+                return String.valueOf(SimulatedCalls.callOf(objects, operation)
+                        .orElseThrow()
+                        .signature()
+                        .answer(result.toArray()));
             } catch (Exception e) {
                 return e.toString(); // As the caller gets it.
             }

@@ -4,6 +4,7 @@ import dev.quorate.core.Operation;
 import dev.quorate.core.PredictingService;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Codecs;
+import dev.quorate.objects.hosting.HostedObjects;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;

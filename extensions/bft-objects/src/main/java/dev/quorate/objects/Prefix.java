@@ -3,6 +3,7 @@ package dev.quorate.objects;
 import dev.quorate.core.KeyRange;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.KeyCodec;
+import dev.quorate.objects.table.Layout;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package dev.quorate.objects;
 
 import dev.quorate.core.ProvenEntries;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.objects.table.Values;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,7 +56,7 @@ public final class ProvenValues<K, V> {
 
     /** Returns whether the proof includes every entry in a span whose key has the given prefix. */
     public boolean covers(Prefix<K> prefix, Span<K> span) {
-        return proven.query().from().compareTo(values.layout().start(prefix, span)) <= 0
-                && proven.completeUpTo().orElseThrow().compareTo(values.layout().end(prefix, span)) >= 0;
+        return proven.query().from().compareTo(values.layout().start(prefix.bytes(), span)) <= 0
+                && proven.completeUpTo().orElseThrow().compareTo(values.layout().end(prefix.bytes(), span)) >= 0;
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.objects;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.InvocationException;
+import dev.quorate.objects.call.Signature;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;

@@ -8,6 +8,8 @@ import dev.quorate.core.StateMap;
 import dev.quorate.core.map.UncontainedError;
 import dev.quorate.core.timer.TimerSource;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.call.Call;
+import dev.quorate.objects.hosting.HostedObject;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,7 +20,6 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** For simulations: repeats each call on a service that was just restored, and compares the two. */
 final class RestoredTwin {
@@ -101,7 +102,7 @@ final class RestoredTwin {
     }
 
     private void compare(Object what, Optional<Call> call, Outcome expected, Outcome actual) throws IOException {
-        Optional<String> field = firstDifference(fields(live), fields(restored));
+        Optional<String> field = HostedObject.firstDifference(fields(live), fields(restored));
         if (field.isPresent()) {
             throw new UncontainedError("After " + what + ", " + field.get()
                     + " differs between an object that was never restored and one that was restored" + ADVICE);
@@ -125,12 +126,5 @@ final class RestoredTwin {
         }
         fields.putAll(stored);
         return fields;
-    }
-
-    /** The first name under which two states differ. */
-    static Optional<String> firstDifference(SortedMap<String, ?> one, SortedMap<String, ?> other) {
-        return Stream.concat(one.keySet().stream(), other.keySet().stream())
-                .filter(name -> !Objects.equals(one.get(name), other.get(name)))
-                .findFirst();
     }
 }

@@ -8,8 +8,12 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.map.UncontainedError;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.call.Call;
+import dev.quorate.objects.hosting.HostedObjects;
+import dev.quorate.objects.table.Layout;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -39,7 +43,12 @@ final class SimulatedCalls {
                 .array();
     }
 
-    static Bytes withoutClient(Bytes call) {
+    /** The call that a drawn operation makes; empty if it is refused. */
+    static Optional<Call> callOf(HostedObjects objects, Bytes operation) {
+        return objects.call(withoutClient(operation));
+    }
+
+    private static Bytes withoutClient(Bytes call) {
         return hasClient(call) ? Bytes.wrap(call.unsafeArray(), 0, call.length() - TRAILER_BYTES) : call;
     }
 

@@ -1,6 +1,7 @@
 package dev.quorate.objects;
 
 import dev.quorate.objects.codec.UnfitException;
+import dev.quorate.objects.table.Table;
 import java.util.Objects;
 
 /** What the stored collections share: each is a view of a {@link Table}, which it gets from the field that holds it. */

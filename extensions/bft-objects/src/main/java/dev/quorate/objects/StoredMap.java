@@ -89,7 +89,7 @@ public final class StoredMap<K, V> extends StoredCollection<K, V> {
 
     /** Returns the entries in a span whose keys have the given prefix, in ascending order. */
     public Stream<Map.Entry<K, V>> entries(Prefix<K> prefix, Span<K> span) {
-        return table().entries(prefix, span, false);
+        return table().entries(prefix.bytes(), span, false);
     }
 
     /** Returns the {@link #entries} in a span, in descending order. For the next page, pass {@code span.before(key)}. */
@@ -99,7 +99,7 @@ public final class StoredMap<K, V> extends StoredCollection<K, V> {
 
     /** Returns the entries in a span whose keys have the given prefix, in descending order. */
     public Stream<Map.Entry<K, V>> descending(Prefix<K> prefix, Span<K> span) {
-        return table().entries(prefix, span, true);
+        return table().entries(prefix.bytes(), span, true);
     }
 
     /** Returns the keys of {@link #entries}. */
@@ -113,7 +113,7 @@ public final class StoredMap<K, V> extends StoredCollection<K, V> {
      * @since 1.0
      */
     public Stream<K> keys(Prefix<K> prefix, Span<K> span) {
-        return table().keys(prefix, span, false);
+        return table().keys(prefix.bytes(), span, false);
     }
 
     /**

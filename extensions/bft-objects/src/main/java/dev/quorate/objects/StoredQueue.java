@@ -1,5 +1,6 @@
 package dev.quorate.objects;
 
+import dev.quorate.crypto.Bytes;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -79,6 +80,6 @@ public final class StoredQueue<E> extends StoredCollection<Long, E> {
 
     /** Returns the elements of a span with their numbers, newest first. */
     public Stream<Map.Entry<Long, E>> descending(Span<Long> span) {
-        return table().entries(Prefix.empty(), span, true);
+        return table().entries(Bytes.EMPTY, span, true);
     }
 }

@@ -43,7 +43,7 @@ public final class StoredSet<E> extends StoredCollection<E, Boolean> {
 
     /** Returns the elements in a span that have the given prefix, in ascending order. */
     public Stream<E> elements(Prefix<E> prefix, Span<E> span) {
-        return table().keys(prefix, span, false);
+        return table().keys(prefix.bytes(), span, false);
     }
 
     /** Returns the elements in a span, in descending order. */
@@ -53,6 +53,6 @@ public final class StoredSet<E> extends StoredCollection<E, Boolean> {
 
     /** Returns the elements in a span that have the given prefix, in descending order. */
     public Stream<E> descending(Prefix<E> prefix, Span<E> span) {
-        return table().keys(prefix, span, true);
+        return table().keys(prefix.bytes(), span, true);
     }
 }

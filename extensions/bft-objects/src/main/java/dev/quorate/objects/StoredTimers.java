@@ -1,8 +1,8 @@
 package dev.quorate.objects;
 
 import dev.quorate.core.ClientId;
-import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.UnfitException;
+import dev.quorate.objects.table.Table;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
@@ -84,9 +84,7 @@ public final class StoredTimers<K> extends StoredCollection<K, Instant> {
         return table().entries(span);
     }
 
-    void fire(Bytes at, JournalRecorder recorder) throws Exception {
-        K key = table().layout().decodeKey(at);
-        recorder.onRead(table().layout(), key);
-        handler.fire(key);
+    Handler<? super K> handler() {
+        return handler;
     }
 }

@@ -6,6 +6,7 @@ import dev.quorate.core.KeyRange;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.runtime.Blocking;
+import dev.quorate.objects.table.Values;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -7,6 +7,7 @@ import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.InvocationException;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.call.Signature;
 import dev.quorate.objects.codec.Codecs;
 import dev.quorate.objects.codec.Version;
 import dev.quorate.objects.evolution.KnownAs;

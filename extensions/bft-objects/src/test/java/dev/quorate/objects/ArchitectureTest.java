@@ -3,6 +3,7 @@ package dev.quorate.objects;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -44,9 +45,14 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule ONLY_UNIT_TESTS_OPEN_BACKUPS = classes()
             .that()
-            .haveNameNotMatching("dev.quorate.objects.Local(Client|Host)")
+            .haveNameNotMatching("dev.quorate.objects.(LocalClient|local.LocalHost)")
             .should()
             .onlyDependOnClassesThat()
             .haveNameNotMatching("dev.quorate.core.backup.OpenedBackup")
             .because("it believes the file's own configuration");
+
+    /** The root package is left out: it assembles the others, and they name its types. */
+    @ArchTest
+    static final ArchRule SUBPACKAGES_HAVE_NO_CYCLES =
+            slices().matching("dev.quorate.objects.(*)..").should().beFreeOfCycles();
 }

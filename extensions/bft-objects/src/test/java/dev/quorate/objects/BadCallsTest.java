@@ -7,6 +7,7 @@ import dev.quorate.core.CallRules;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.Limit;
 import dev.quorate.junit.TestCluster;
+import dev.quorate.objects.call.SampleCalls;
 import dev.quorate.objects.evolution.Defaults;
 import dev.quorate.objects.evolution.KnownAs;
 import dev.quorate.objects.tools.SharedMap;

@@ -3,6 +3,7 @@ package dev.quorate.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.objects.call.Signature;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -10,6 +10,8 @@ import dev.quorate.core.InvocationException;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.TestCluster;
+import dev.quorate.objects.call.Call;
+import dev.quorate.objects.call.Signature;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

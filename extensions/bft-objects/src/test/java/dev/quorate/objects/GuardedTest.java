@@ -9,6 +9,7 @@ import dev.quorate.core.InvocationException;
 import dev.quorate.core.Operation;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.call.Signature;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;

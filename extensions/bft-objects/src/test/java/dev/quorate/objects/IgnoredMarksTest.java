@@ -3,6 +3,7 @@ package dev.quorate.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.objects.call.Signature;
 import dev.quorate.objects.evolution.SinceVersion;
 import java.util.List;
 import org.junit.jupiter.api.Test;

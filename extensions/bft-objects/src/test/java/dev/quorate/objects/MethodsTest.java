@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.core.InvocationException;
+import dev.quorate.objects.call.Signature;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.ObjectFormat;
 import dev.quorate.objects.evolution.KnownAs;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.core.CallRules;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limit;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.evolution.SinceVersion;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -128,7 +129,7 @@ class NewCollectionTest {
                 .named("Deals.set")
                 .orElseThrow()
                 .layout()
-                .range(Prefix.empty());
+                .range(Bytes.EMPTY);
         TwoReplicas cluster = new TwoReplicas(() -> service(Marked::new));
         cluster.proxy(Deals.class).book("ann");
 

@@ -8,6 +8,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.Limits;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import dev.quorate.objects.call.Call;
 import dev.quorate.objects.journal.JournalRules;
 import dev.quorate.objects.journal.store.JournalStore;
 import java.time.Duration;

@@ -14,6 +14,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.call.Signature;
 import dev.quorate.objects.evolution.Migrating;
 import dev.quorate.objects.evolution.SinceVersion;
 import java.io.ByteArrayInputStream;

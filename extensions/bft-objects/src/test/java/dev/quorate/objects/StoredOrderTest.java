@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import dev.quorate.objects.call.Signature;
 import dev.quorate.objects.evolution.KnownAs;
 import dev.quorate.objects.evolution.SinceVersion;
 import java.lang.reflect.Proxy;

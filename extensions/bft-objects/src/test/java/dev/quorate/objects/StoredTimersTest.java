@@ -13,6 +13,7 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.call.Signature;
 import dev.quorate.objects.evolution.KnownAs;
 import dev.quorate.objects.evolution.Migrating;
 import dev.quorate.objects.journal.Journal;

@@ -233,7 +233,7 @@ final class OutcomeFaults {
                     Invariant.TRUE_JOURNAL,
                     "a read needs no right",
                     new Edit(
-                            "objects/JournalRecorder",
+                            "objects/hosting/JournalRecorder",
                             "[[!inForce.orElseThrow().isReadableBy(operation.client())]]",
                             "false"),
                     application()),
@@ -241,7 +241,7 @@ final class OutcomeFaults {
                     Invariant.TRUE_JOURNAL,
                     "a timer runs twice in the new service version",
                     new Edit(
-                            "objects/HostedObjects",
+                            "objects/hosting/HostedObjects",
                             "[[]]return Call.NO_RESULT",
                             "if (timer.serviceVersion() > 0) target.timers(key).orElseThrow().fire(key, recorder);"),
                     application(CHANGES, UPGRADES)),
@@ -257,7 +257,8 @@ final class OutcomeFaults {
             new PlantedFault(
                     Invariant.TRUE_JOURNAL,
                     "calls that return are not recorded",
-                    new Edit("objects/JournalRecorder", "[[append(operation, map, Kind.RETURNED, reply);]]", ""),
+                    new Edit(
+                            "objects/hosting/JournalRecorder", "[[append(operation, map, Kind.RETURNED, reply);]]", ""),
                     application()),
             new PlantedFault(
                     Invariant.CROSS_CHECKS,

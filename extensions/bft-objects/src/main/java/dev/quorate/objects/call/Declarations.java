@@ -1,0 +1,18 @@
+package dev.quorate.objects.call;
+
+import dev.quorate.objects.ReadOnly;
+import dev.quorate.objects.table.Layout;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** What every service of objects answers beside its own methods. */
+public interface Declarations {
+    /** The declaration that a {@link Layout} stored under a version's id; empty if there is none. */
+    @ReadOnly
+    Optional<String> quorateDeclaration(byte[] version);
+
+    /** The asynchronous form of these methods, for clients. */
+    interface Later {
+        CompletableFuture<Optional<String>> quorateDeclaration(byte[] version);
+    }
+}

@@ -1,0 +1,21 @@
+package dev.quorate.objects.table;
+
+import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.Prefix;
+import dev.quorate.objects.StoredTimers;
+
+/** Gives the internal packages those members of stable types that are package-private, so that programs cannot call them. */
+public interface Bridge {
+    /**
+     * Makes a stored collection a view of the table.
+     *
+     * @throws UnfitException if it belongs to another table
+     */
+    void bind(Object collection, Table<?, ?> table);
+
+    <K> Table<K, ?> tableOf(StoredTimers<K> timers);
+
+    <K> StoredTimers.Handler<? super K> handlerOf(StoredTimers<K> timers);
+
+    <K> Prefix<K> prefix(Bytes bytes);
+}
