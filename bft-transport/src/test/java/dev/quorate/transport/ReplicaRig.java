@@ -3,6 +3,7 @@ package dev.quorate.transport;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.RejectionReason;
+import dev.quorate.core.ReplicaFiles;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.pbft.PbftRules;
@@ -21,6 +22,7 @@ import dev.quorate.transport.driver.NettyReplica;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 
 /** One replica's runtime around a protocol of a test's choice. */
 public final class ReplicaRig {
@@ -73,7 +75,10 @@ public final class ReplicaRig {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                false);
+                false,
+                ReplicaFiles.NONE,
+                false,
+                Set.of());
         return NettyReplica.start(setup, platform, config -> limits);
     }
 

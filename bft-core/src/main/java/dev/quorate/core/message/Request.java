@@ -114,11 +114,6 @@ public record Request(RequestId id, Bytes operation, Kind kind, int span, long d
         return kind.isForService();
     }
 
-    /** Whether the primary may have to reach a checkpoint for this request. */
-    public boolean needsCheckpoint() {
-        return kind == Kind.CHANGE || kind == Kind.CHECKPOINT;
-    }
-
     @Override
     public ClientId client() {
         return id.client();

@@ -79,17 +79,10 @@ public final class Handovers {
     }
 
     /**
-     * Returns the reply to a frame from a past epoch, which is that epoch's HANDOVER. A HANDOVER gets no reply, because
+     * Returns the ended epoch of a frame, whose HANDOVER is the reply to it. A HANDOVER gets no reply, because
      * its sender already knows that the epoch has ended, and two replicas must not keep answering each other.
      *
      * @param frame a frame from a member, which need not be valid
-     */
-    public Optional<Bytes> answerTo(Bytes frame) {
-        return endOf(frame).map(Ended::frame);
-    }
-
-    /**
-     * Returns the frame's epoch if it has ended and the sender is unaware of that, by the rules of {@code answerTo}.
      */
     public Optional<Ended> endOf(Bytes frame) {
         return renewals.isEmpty() && changes.isEmpty()

@@ -34,11 +34,6 @@ import java.util.Optional;
 public record ReplicaCore(
         ReplicaId id, MessageValidator validator, ReplicaProtocol protocol, ServiceRunner service, Sealer sealer) {
 
-    /** Creates the components of a replica without a USIG. */
-    public static ReplicaCore create(ClusterConfig config, Identity identity, ReplicatedService service) {
-        return create(config, identity, service, Optional.empty());
-    }
-
     /**
      * Creates the components of the replica that the identity's key belongs to.
      *

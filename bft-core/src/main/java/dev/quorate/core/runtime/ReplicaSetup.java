@@ -40,30 +40,6 @@ public record ReplicaSetup(
         ReplicaFiles files,
         boolean acceptChangedResults,
         Set<ClientId> localReaders) {
-    /** Creates the setup for a replica whose key never changes. */
-    public ReplicaSetup(
-            ClusterConfig cluster,
-            Identity identity,
-            ReplicatedService service,
-            ReplicaObserver observer,
-            Optional<ReplicaListener> listener,
-            Optional<Path> usig,
-            Optional<StoreProvider> storage,
-            boolean bootstrap) {
-        this(
-                cluster,
-                identity,
-                service,
-                observer,
-                listener,
-                usig,
-                storage,
-                bootstrap,
-                ReplicaFiles.NONE,
-                false,
-                Set.of());
-    }
-
     public ReplicaSetup {
         Objects.requireNonNull(cluster);
         Objects.requireNonNull(identity);

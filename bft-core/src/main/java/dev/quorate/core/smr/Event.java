@@ -206,22 +206,13 @@ public sealed interface Event {
                     Writes.NONE);
         }
 
-        public Executed(
-                SequenceNumber sequenceNumber, List<Result> results, ChangedKeys changed, boolean isMigrationUndone) {
-            this(sequenceNumber, results, changed, isMigrationUndone, List.of(), NO_DEADLINE);
-        }
-
-        public Executed(SequenceNumber sequenceNumber, List<Result> results, ChangedKeys changed) {
-            this(sequenceNumber, results, changed, false);
-        }
-
         /** An early portion of a batch's results. */
         public Executed(SequenceNumber sequenceNumber, List<Result> results, Writes writes) {
             this(sequenceNumber, results, ChangedKeys.NONE, false, List.of(), NO_DEADLINE, Spent.NOTHING, writes);
         }
 
         public Executed(SequenceNumber sequenceNumber, List<Result> results) {
-            this(sequenceNumber, results, ChangedKeys.NONE);
+            this(sequenceNumber, results, Writes.NONE);
         }
 
         public Executed {

@@ -12,6 +12,7 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicaFiles;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.SnapshotReader;
@@ -31,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -103,7 +105,10 @@ class CrossChecksTest {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    true)));
+                    true,
+                    ReplicaFiles.NONE,
+                    false,
+                    Set.of())));
         }
         client = cluster.connect(config, keys.client(0), outcomes::add);
         compare();

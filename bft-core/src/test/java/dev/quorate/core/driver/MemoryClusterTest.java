@@ -11,6 +11,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicaFiles;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,7 +65,10 @@ class MemoryClusterTest {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    true)));
+                    true,
+                    ReplicaFiles.NONE,
+                    false,
+                    Set.of())));
         }
         client = cluster.connect(keys.config(), keys.client(0), outcomes::add);
     }

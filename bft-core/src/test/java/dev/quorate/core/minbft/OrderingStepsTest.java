@@ -109,8 +109,8 @@ final class OrderingStepsTest extends Solo {
         Batch starts =
                 Batches.of(seal(new MinStarts(id(0), stableAt(12).message().certificate())));
         List<Verified<? extends Message>> records = List.of(prepare(0, 1, batch(1)), prepare(0, 2, starts));
-        replica =
-                new MinBftReplica(cluster.first, id(2), cluster.keys.sealer(cluster.first, 2, TestUsigs.of(2)), false);
+        replica = new MinBftReplica(
+                cluster.first, id(2), cluster.keys.sealer(cluster.first, 2, TestUsigs.of(2)), false, new MinBftParts());
 
         on(new Event.Recovered(new TreeMap<>(), records, false, false));
 

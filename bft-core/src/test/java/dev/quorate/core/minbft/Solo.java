@@ -56,7 +56,8 @@ abstract class Solo extends History {
     }
 
     final Step begin(Event.Recovered memory) {
-        replica = new MinBftReplica(cluster.first, id(self), cluster.keys.sealer(cluster.first, self, usig), predicts);
+        replica = new MinBftReplica(
+                cluster.first, id(self), cluster.keys.sealer(cluster.first, self, usig), predicts, new MinBftParts());
         return on(memory, new Event.ClockRead(Cluster.START), new Event.Started(Bytes.EMPTY));
     }
 

@@ -23,6 +23,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +33,7 @@ class CoresTest {
 
     @Test
     void aKeyMakesAReplicaOrAClient() {
-        ReplicaCore replica = ReplicaCore.create(CLUSTER.config(), CLUSTER.replica(2), new Echo());
+        ReplicaCore replica = ReplicaCore.create(CLUSTER.config(), CLUSTER.replica(2), new Echo(), Optional.empty());
         ClientCore client = ClientCore.create(CLUSTER.config(), CLUSTER.client(3), 1);
 
         assertThat(replica.id()).isEqualTo(new ReplicaId(2));
@@ -44,7 +45,7 @@ class CoresTest {
     void k2AForeignKeyIsRefused() {
         Identity stranger = ConfigAndKeys.pbft(4).replica(77);
         for (Identity other : new Identity[] {stranger, CLUSTER.client(0)}) {
-            assertThatThrownBy(() -> ReplicaCore.create(CLUSTER.config(), other, new Echo()))
+            assertThatThrownBy(() -> ReplicaCore.create(CLUSTER.config(), other, new Echo(), Optional.empty()))
                     .isInstanceOf(ConfigException.class)
                     .hasMessageContaining("replica");
         }
@@ -55,7 +56,7 @@ class CoresTest {
         }
         Identity foreign =
                 new Identity(new PrivateKey("another", CLUSTER.replica(0).key().encoded()));
-        assertThatThrownBy(() -> ReplicaCore.create(CLUSTER.config(), foreign, new Echo()))
+        assertThatThrownBy(() -> ReplicaCore.create(CLUSTER.config(), foreign, new Echo(), Optional.empty()))
                 .isInstanceOf(ConfigException.class);
     }
 
@@ -92,7 +93,7 @@ class CoresTest {
     @Test
     void minBftNeedsAUsig() {
         ConfigAndKeys minbft = ConfigAndKeys.of(Protocol.MINBFT, 3, 1, Limits.defaults());
-        assertThatThrownBy(() -> ReplicaCore.create(minbft.config(), minbft.replica(0), new Echo()))
+        assertThatThrownBy(() -> ReplicaCore.create(minbft.config(), minbft.replica(0), new Echo(), Optional.empty()))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("USIG");
     }

@@ -32,8 +32,9 @@ class HandoversTest {
         Bytes newest = end(epochs.renew());
 
         assertThat(words)
-                .allSatisfy(word -> assertThat(handovers.answerTo(word)).contains(newest));
-        assertThat(handovers.answerTo(epochs.word()))
+                .allSatisfy(word -> assertThat(handovers.endOf(word).map(Handovers.Ended::frame))
+                        .contains(newest));
+        assertThat(handovers.endOf(epochs.word()).map(Handovers.Ended::frame))
                 .as("of the epoch in force")
                 .isEmpty();
     }
@@ -49,10 +50,10 @@ class HandoversTest {
         Bytes fourth = epochs.word();
         Bytes later = end(epochs.renew());
 
-        assertThat(handovers.answerTo(first)).contains(renewal);
-        assertThat(handovers.answerTo(second)).contains(renewal);
-        assertThat(handovers.answerTo(third)).contains(change);
-        assertThat(handovers.answerTo(fourth)).contains(later);
+        assertThat(handovers.endOf(first).map(Handovers.Ended::frame)).contains(renewal);
+        assertThat(handovers.endOf(second).map(Handovers.Ended::frame)).contains(renewal);
+        assertThat(handovers.endOf(third).map(Handovers.Ended::frame)).contains(change);
+        assertThat(handovers.endOf(fourth).map(Handovers.Ended::frame)).contains(later);
     }
 
     @Test
@@ -66,9 +67,11 @@ class HandoversTest {
         }
 
         assertThat(words.subList(0, 3))
-                .allSatisfy(word -> assertThat(handovers.answerTo(word)).isEmpty());
+                .allSatisfy(word -> assertThat(handovers.endOf(word).map(Handovers.Ended::frame))
+                        .isEmpty());
         assertThat(words.subList(3, words.size()))
-                .allSatisfy(word -> assertThat(handovers.answerTo(word)).isPresent());
+                .allSatisfy(word -> assertThat(handovers.endOf(word).map(Handovers.Ended::frame))
+                        .isPresent());
     }
 
     private List<Bytes> forProofs() {
@@ -97,7 +100,8 @@ class HandoversTest {
     void aHandoverIsNotAnswered() {
         Bytes first = end(epochs.renew());
 
-        assertThat(handovers.answerTo(first)).isEmpty();
-        assertThat(handovers.answerTo(Bytes.wrap(new byte[9]))).isEmpty();
+        assertThat(handovers.endOf(first).map(Handovers.Ended::frame)).isEmpty();
+        assertThat(handovers.endOf(Bytes.wrap(new byte[9])).map(Handovers.Ended::frame))
+                .isEmpty();
     }
 }

@@ -126,8 +126,10 @@ class ReplicaLifecycleTest {
                 loseCounter();
             }
             try (ReplicaLifecycle replica = start(false)) {
-                assertThat(replica.membership().handovers().answerTo(first)).contains(renewal.frame());
-                assertThat(replica.membership().handovers().answerTo(second)).contains(change.frame());
+                assertThat(replica.membership().handovers().endOf(first).map(Handovers.Ended::frame))
+                        .contains(renewal.frame());
+                assertThat(replica.membership().handovers().endOf(second).map(Handovers.Ended::frame))
+                        .contains(change.frame());
             }
         }
     }

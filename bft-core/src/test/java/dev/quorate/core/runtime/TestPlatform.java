@@ -3,6 +3,7 @@ package dev.quorate.core.runtime;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Operation;
+import dev.quorate.core.ReplicaFiles;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
@@ -13,6 +14,7 @@ import dev.quorate.usig.UsigProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
 
@@ -40,7 +42,10 @@ public class TestPlatform implements Platform {
                 Optional.empty(),
                 Optional.of(usig),
                 store,
-                bootstrap);
+                bootstrap,
+                ReplicaFiles.NONE,
+                false,
+                Set.of());
     }
 
     @Override

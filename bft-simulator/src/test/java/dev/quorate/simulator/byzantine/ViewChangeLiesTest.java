@@ -43,7 +43,7 @@ final class ViewChangeLiesTest {
     private final Members members =
             Members.create(new Seed(1), Protocol.PBFT, SimulatedSignatures.NAME, 4, 1, Limits.defaults());
     private final MessageValidator validator = ReplicaCore.create(
-                    members.config(), members.replicas().get(0), new SimService())
+                    members.config(), members.replicas().get(0), new SimService(), Optional.empty())
             .validator();
     private final ReplicaId liar = NEXT.primary(4);
 

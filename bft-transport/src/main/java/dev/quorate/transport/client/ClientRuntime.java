@@ -145,16 +145,12 @@ public final class ClientRuntime implements BftClient {
     }
 
     /**
-     * A new client with a session of its own.
+     * A new client with a session of its own, and the keys that it may be given later: see
+     * {@link BftClient#connect(ClusterConfig, Identity, Function)}.
      *
      * @throws dev.quorate.core.ConfigException if the key is not one of the cluster's clients
      * @throws dev.quorate.crypto.SignerException if the key is external, and cannot sign
      */
-    public static ClientRuntime connect(ClusterConfig config, Identity identity, TransportLimits limits) {
-        return connect(config, identity, inForce -> List.of(), limits);
-    }
-
-    /** A new client with the keys that it may be given later: see {@link BftClient#connect(ClusterConfig, Identity, Function)}. */
     public static ClientRuntime connect(
             ClusterConfig config,
             Identity identity,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
+import dev.quorate.core.ReplicaFiles;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
@@ -36,6 +37,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -292,7 +294,10 @@ class ReplicaLoopTest {
                 Optional.empty(),
                 Optional.empty(),
                 store,
-                true);
+                true,
+                ReplicaFiles.NONE,
+                false,
+                Set.of());
         try {
             lifecycle = ReplicaLifecycle.open(setup, platform);
             driver = new ReplicaDriver(lifecycle, host, new Recorder());

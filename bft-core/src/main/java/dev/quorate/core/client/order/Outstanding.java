@@ -68,15 +68,6 @@ public final class Outstanding {
         return call.size();
     }
 
-    /** When it was last sent, in nanoseconds. */
-    public long sentAt() {
-        return sentAt;
-    }
-
-    public Set<ReplicaId> repliers() {
-        return replies.keySet();
-    }
-
     /** Whether a replica says that the result is large. */
     boolean hasDigest() {
         for (Answer answer : replies.values()) {

@@ -40,7 +40,8 @@ class ExecutionStepsTest extends TestParts {
     private StateImage endEpoch(boolean isMigrationUndone) {
         executeUpTo(3);
         schedule(Batches.nullBatch());
-        Event.Executed last = new Event.Executed(seq(4), List.of(), ChangedKeys.NONE, isMigrationUndone);
+        Event.Executed last = new Event.Executed(
+                seq(4), List.of(), ChangedKeys.NONE, isMigrationUndone, List.of(), Event.NO_DEADLINE);
         return TestImages.of(parts.execution.complete(last, View.ZERO).orElseThrow(), Bytes.EMPTY);
     }
 

@@ -22,6 +22,7 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A fast read that outlasts the client's retry. */
@@ -39,12 +40,16 @@ class SlowReadTest {
     @Test
     void itIsSentAgainButNeitherOrderedNorRunTwice() {
         ClientCore client = ClientCore.create(config, keys.client(0), 1);
-        ReplicaCore replica = ReplicaCore.create(config, keys.replica(1), new MapService() {
-            @Override
-            protected byte[] execute(Operation operation, StateMap state) {
-                return new byte[0];
-            }
-        });
+        ReplicaCore replica = ReplicaCore.create(
+                config,
+                keys.replica(1),
+                new MapService() {
+                    @Override
+                    protected byte[] execute(Operation operation, StateMap state) {
+                        return new byte[0];
+                    }
+                },
+                Optional.empty());
         replica.protocol().handle(new Event.Started(Bytes.wrap(new byte[32])));
         config.replicas().forEach(peer -> client.protocol().handle(new ClientEvent.Connected(peer.id()), 0));
         List<ClientEffect> first = client.protocol().handle(new ClientEvent.Read(1, Bytes.EMPTY), 0);
