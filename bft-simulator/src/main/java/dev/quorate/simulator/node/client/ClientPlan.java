@@ -1,5 +1,7 @@
 package dev.quorate.simulator.node.client;
 
+import java.util.function.Consumer;
+
 /**
  * What a client does in a run.
  *
@@ -27,98 +29,60 @@ public record ClientPlan(
     }
 
     public ClientPlan withOperations(int value) {
-        return new ClientPlan(
-                value,
-                operationsPerSession,
-                concurrentSessions,
-                pipeline,
-                maxThinkNanos,
-                abandonment,
-                callsAtEpochEnds,
-                attentive);
+        return with(draft -> draft.operations = value);
     }
 
     public ClientPlan withOperationsPerSession(int value) {
-        return new ClientPlan(
-                operations,
-                value,
-                concurrentSessions,
-                pipeline,
-                maxThinkNanos,
-                abandonment,
-                callsAtEpochEnds,
-                attentive);
+        return with(draft -> draft.operationsPerSession = value);
     }
 
     public ClientPlan withConcurrentSessions(int value) {
-        return new ClientPlan(
-                operations,
-                operationsPerSession,
-                value,
-                pipeline,
-                maxThinkNanos,
-                abandonment,
-                callsAtEpochEnds,
-                attentive);
+        return with(draft -> draft.concurrentSessions = value);
     }
 
     public ClientPlan withPipeline(int value) {
-        return new ClientPlan(
-                operations,
-                operationsPerSession,
-                concurrentSessions,
-                value,
-                maxThinkNanos,
-                abandonment,
-                callsAtEpochEnds,
-                attentive);
+        return with(draft -> draft.pipeline = value);
     }
 
     public ClientPlan withMaxThinkNanos(long value) {
-        return new ClientPlan(
-                operations,
-                operationsPerSession,
-                concurrentSessions,
-                pipeline,
-                value,
-                abandonment,
-                callsAtEpochEnds,
-                attentive);
+        return with(draft -> draft.maxThinkNanos = value);
     }
 
     public ClientPlan withAbandonment(double value) {
-        return new ClientPlan(
-                operations,
-                operationsPerSession,
-                concurrentSessions,
-                pipeline,
-                maxThinkNanos,
-                value,
-                callsAtEpochEnds,
-                attentive);
+        return with(draft -> draft.abandonment = value);
     }
 
     public ClientPlan withCallsAtEpochEnds(boolean value) {
-        return new ClientPlan(
-                operations,
-                operationsPerSession,
-                concurrentSessions,
-                pipeline,
-                maxThinkNanos,
-                abandonment,
-                value,
-                attentive);
+        return with(draft -> draft.callsAtEpochEnds = value);
     }
 
     public ClientPlan withAttentive(boolean value) {
+        return with(draft -> draft.attentive = value);
+    }
+
+    private ClientPlan with(Consumer<Draft> change) {
+        Draft draft = new Draft();
+        change.accept(draft);
         return new ClientPlan(
-                operations,
-                operationsPerSession,
-                concurrentSessions,
-                pipeline,
-                maxThinkNanos,
-                abandonment,
-                callsAtEpochEnds,
-                value);
+                draft.operations,
+                draft.operationsPerSession,
+                draft.concurrentSessions,
+                draft.pipeline,
+                draft.maxThinkNanos,
+                draft.abandonment,
+                draft.callsAtEpochEnds,
+                draft.attentive);
+    }
+
+    /** A mutable copy of this plan. */
+    private final class Draft {
+        int operations = operations();
+        int operationsPerSession = operationsPerSession();
+        int concurrentSessions = concurrentSessions();
+        int pipeline = pipeline();
+        long maxThinkNanos = maxThinkNanos();
+        double abandonment = abandonment();
+        boolean callsAtEpochEnds = callsAtEpochEnds();
+        boolean attentive = attentive();
     }
 }
