@@ -3,9 +3,8 @@ package dev.quorate.core;
 import dev.quorate.core.proof.ProofContent;
 import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PrivateFiles;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
@@ -38,9 +37,7 @@ public final class StateProof {
 
     /** Reads a proof from a file, as {@link #decode} does. Reads no more than {@link ProofText#MAX_BYTES} + 1 bytes. */
     public static StateProof read(Path file) throws IOException, InvalidProofException {
-        try (InputStream in = Files.newInputStream(file)) {
-            return decode(Bytes.wrap(in.readNBytes(ProofText.MAX_BYTES + 1)));
-        }
+        return decode(Bytes.wrap(PrivateFiles.readAtMost(file, ProofText.MAX_BYTES + 1)));
     }
 
     /** Returns the binary form, which later releases can also read. */

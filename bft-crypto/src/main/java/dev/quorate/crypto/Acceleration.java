@@ -25,11 +25,8 @@ final class Acceleration {
     /** With the accelerator on the class path, if there is one. */
     static Acceleration ofPlugin() {
         return new Acceleration(
-                () -> Plugins.of(Ed25519Accelerator.class).findFirst().flatMap(Ed25519Accelerator::load), task -> {
-                    Thread thread = new Thread(task, "quorate-accelerator");
-                    thread.setDaemon(true);
-                    thread.start();
-                });
+                () -> Plugins.of(Ed25519Accelerator.class).findFirst().flatMap(Ed25519Accelerator::load),
+                task -> Schedulers.runAside("quorate-accelerator", task));
     }
 
     Signer of(Signer usual, PrivateKey key) {

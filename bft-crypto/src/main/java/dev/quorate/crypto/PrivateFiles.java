@@ -3,6 +3,7 @@ package dev.quorate.crypto;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -13,6 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -32,6 +34,20 @@ public final class PrivateFiles {
             return true;
         } catch (NoSuchFileException e) {
             return false;
+        }
+    }
+
+    /** Returns the first bytes of a file, which may be of any size. For internal use only. */
+    public static byte[] readAtMost(Path file, int bytes) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return in.readNBytes(bytes);
+        }
+    }
+
+    /** Returns the entries of a directory, sorted by name. For internal use only. */
+    public static List<Path> list(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.sorted().toList();
         }
     }
 
@@ -106,10 +122,8 @@ public final class PrivateFiles {
             return; // It belongs to the file system, and only root may list it.
         }
         if (Files.isDirectory(path, NOFOLLOW_LINKS)) {
-            try (Stream<Path> files = Files.list(path)) {
-                for (Path file : files.toList()) {
-                    give(file, owner);
-                }
+            for (Path file : list(path)) {
+                give(file, owner);
             }
         }
         Map<String, Object> own = Files.readAttributes(path, "unix:uid,nlink,isDirectory", NOFOLLOW_LINKS);

@@ -24,6 +24,11 @@ public final class Schedulers {
         return scheduler;
     }
 
+    /** Runs a task on a new daemon thread. */
+    public static void runAside(String name, Runnable task) {
+        daemons(name).newThread(task).start();
+    }
+
     static ThreadFactory daemons(String name) {
         return task -> {
             Thread thread = new Thread(task, name);

@@ -6,17 +6,19 @@ import java.util.Locale;
 
 /** The kinds of records in a backup file, in the order in which they come. */
 enum RecordKind {
-    CONFIGURATION(16 << 20),
-    HANDOVER(2 << 20),
-    CERTIFICATE(2 << 20),
-    SERVICE_FILE(BackupHead.MAX_FILE_BYTES + 256),
-    STATE(4 << 20),
-    TAIL(MessageSizes.MAX_RECORD_BYTES),
-    END(Long.BYTES + Digest.LENGTH);
+    CONFIGURATION(1, 16 << 20),
+    HANDOVER(2, 2 << 20),
+    CERTIFICATE(3, 2 << 20),
+    SERVICE_FILE(4, BackupHead.MAX_FILE_BYTES + 256),
+    STATE(5, 4 << 20),
+    TAIL(6, MessageSizes.MAX_RECORD_BYTES),
+    END(7, Long.BYTES + Digest.LENGTH);
 
+    private final byte code;
     private final int maxBytes;
 
-    RecordKind(int maxBytes) {
+    RecordKind(int code, int maxBytes) {
+        this.code = (byte) code;
         this.maxBytes = maxBytes;
     }
 
@@ -26,15 +28,7 @@ enum RecordKind {
     }
 
     byte code() {
-        return switch (this) {
-            case CONFIGURATION -> 1;
-            case HANDOVER -> 2;
-            case CERTIFICATE -> 3;
-            case SERVICE_FILE -> 4;
-            case STATE -> 5;
-            case TAIL -> 6;
-            case END -> 7;
-        };
+        return code;
     }
 
     @Override

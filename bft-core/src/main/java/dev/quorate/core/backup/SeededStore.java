@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * A replica's store while a state is put into it. It is built in a subdirectory of its own directory, which may be a mount point, and
@@ -55,7 +54,7 @@ final class SeededStore implements Closeable {
     /** Whether a directory is missing, or holds nothing of a store. */
     static boolean isEmpty(Path directory) throws IOException {
         return !PrivateFiles.exists(directory)
-                || list(directory).stream()
+                || PrivateFiles.list(directory).stream()
                         .map(SeededStore::name)
                         .allMatch(Set.of(TEMPORARY, LOST_AND_FOUND)::contains);
     }
@@ -72,7 +71,7 @@ final class SeededStore implements Closeable {
     static void giveToOwner(Path directory) throws IOException {
         PrivateFiles.giveToFolderOwner(directory);
         if (Files.isSymbolicLink(directory)) {
-            for (Path file : list(directory)) {
+            for (Path file : PrivateFiles.list(directory)) {
                 PrivateFiles.giveToFolderOwner(file);
             }
         }
@@ -102,7 +101,7 @@ final class SeededStore implements Closeable {
         closeFiles();
         requireNone(target);
         giveToOwner(target);
-        for (Path file : list(temporary)) {
+        for (Path file : PrivateFiles.list(temporary)) {
             if (!name(file).equals(MARK)) {
                 Files.move(file, target.resolve(name(file)));
             }
@@ -111,12 +110,6 @@ final class SeededStore implements Closeable {
         Files.move(temporary.resolve(MARK), target.resolve(MARK));
         Files.delete(temporary);
         PrivateFiles.syncDirectory(target);
-    }
-
-    private static List<Path> list(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.toList();
-        }
     }
 
     private static String name(Path file) {
@@ -137,7 +130,7 @@ final class SeededStore implements Closeable {
             closeFiles();
         } finally {
             Scratch.deleteTree(temporary);
-            if (!existed && list(target).isEmpty()) {
+            if (!existed && PrivateFiles.list(target).isEmpty()) {
                 Files.delete(target);
             }
         }

@@ -131,11 +131,10 @@ public record SettingsFiles(Path folder) {
         if (!Files.exists(folder)) {
             return List.of();
         }
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.map(file -> file.getFileName().toString())
-                    .filter(name -> name.toLowerCase(Locale.ROOT).endsWith(".properties") && !name.startsWith("."))
-                    .sorted()
-                    .toList();
-        }
+        return PrivateFiles.list(folder).stream()
+                .map(file -> file.getFileName().toString())
+                .filter(name -> name.toLowerCase(Locale.ROOT).endsWith(".properties") && !name.startsWith("."))
+                .sorted()
+                .toList();
     }
 }

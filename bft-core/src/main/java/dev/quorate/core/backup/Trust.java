@@ -7,14 +7,13 @@ import dev.quorate.core.InvalidBackupException;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.proof.Evidence;
 import dev.quorate.crypto.Digest;
+import dev.quorate.crypto.PrivateFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** What the reader of a backup believes without it. The configuration inside a file proves nothing by itself. */
 @FunctionalInterface
@@ -50,11 +49,10 @@ public interface Trust {
 
     /** This trust with the first USIG in a cluster's folder, if it has one. */
     default Trust withUsigOf(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
-            return withUsig(files.filter(file -> file.getFileName().toString().matches("usig-\\d+"))
-                    .min(Comparator.naturalOrder())
-                    .orElse(folder.resolve(usig())));
-        }
+        return withUsig(PrivateFiles.list(folder).stream()
+                .filter(file -> file.getFileName().toString().matches("usig-\\d+"))
+                .min(Comparator.naturalOrder())
+                .orElse(folder.resolve(usig())));
     }
 
     /** Trust in the configuration with this fingerprint. It proves backups of its own epoch only. */

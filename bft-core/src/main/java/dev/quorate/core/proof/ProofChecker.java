@@ -16,15 +16,14 @@ import dev.quorate.crypto.PublicKey;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** Checks a proof, link by link. Nothing is parsed before the link above it vouches for it. */
 public final class ProofChecker {
 
     private ProofChecker() {}
 
-    /** What a proof shows, and its {@linkplain Evidence#signers signers}, which are computed on demand. */
-    public record Checked(ProvenEntries entries, Supplier<List<PublicKey>> keys) {}
+    /** What a proof shows, and its {@linkplain Evidence#signers signers}. */
+    public record Checked(ProvenEntries entries, List<PublicKey> keys) {}
 
     /** See {@link StateProof#check}. */
     public static Checked check(ProofContent proof, ClusterConfig trusted) throws InvalidProofException {
@@ -50,7 +49,7 @@ public final class ProofChecker {
         }
         return new Checked(
                 run(proof).proven(config, at, proof.query()),
-                () -> Evidence.OF_PROOF.signers(trusted, proof.handovers(), config, certificate));
+                Evidence.OF_PROOF.signers(trusted, proof.handovers(), config, certificate));
     }
 
     /** Runs the query on the proof's nodes. It has to visit all of them, in their order. */

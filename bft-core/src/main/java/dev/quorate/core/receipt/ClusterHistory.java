@@ -216,8 +216,7 @@ public final class ClusterHistory {
     public ProvenEntries check(StateProof proof) throws InvalidProofException {
         ProofChecker.Checked checked = ProofChecker.check(ProofContent.decode(proof.encode()), known.trusted());
         ProvenEntries entries = checked.entries();
-        judgeState(
-                Kind.PROOF, entries.epoch(), entries.position(), checked.keys().get());
+        judgeState(Kind.PROOF, entries.epoch(), entries.position(), checked.keys());
         return entries;
     }
 

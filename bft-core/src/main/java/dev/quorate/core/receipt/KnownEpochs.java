@@ -10,10 +10,9 @@ import dev.quorate.core.proof.KeyChange;
 import dev.quorate.core.proof.Signers;
 import dev.quorate.core.runtime.EpochFile;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.PublicKey;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,8 +101,9 @@ record KnownEpochs(
     /** Verifies a handover with the keys of the last known epoch before it. */
     KeyChange.Proven verify(Path file, long epoch) throws IOException, InvalidProofException {
         Map.Entry<Long, Signers> before = signers.lowerEntry(epoch);
-        try (InputStream in = Files.newInputStream(file)) {
-            return Optional.of(KeyChange.fromFile(Bytes.wrap(in.readNBytes(KeyChange.MAX_FILE_BYTES + 1))))
+        try {
+            return Optional.of(
+                            KeyChange.fromFile(Bytes.wrap(PrivateFiles.readAtMost(file, KeyChange.MAX_FILE_BYTES + 1))))
                     .filter(change -> change.epoch() == epoch)
                     .flatMap(change -> change.verify(trusted, before.getValue()))
                     .orElseThrow(() -> new InvalidProofException(

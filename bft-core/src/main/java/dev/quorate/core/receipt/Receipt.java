@@ -14,8 +14,8 @@ import dev.quorate.core.message.Statement;
 import dev.quorate.core.proof.ReceiptContent;
 import dev.quorate.core.runtime.ClientView;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PrivateFiles;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -102,9 +102,7 @@ public final class Receipt {
             throw new InvalidProofException(
                     RejectionReason.OVERSIZE, "too large: a receipt's file has at most " + MAX_BYTES + " bytes");
         }
-        try (InputStream in = Files.newInputStream(file)) {
-            return decode(Bytes.wrap(in.readNBytes(MAX_BYTES + 1)));
-        }
+        return decode(Bytes.wrap(PrivateFiles.readAtMost(file, MAX_BYTES + 1)));
     }
 
     /** Returns the binary form, which later releases can also read. */

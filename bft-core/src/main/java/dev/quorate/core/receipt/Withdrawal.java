@@ -8,9 +8,8 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.proof.KeyChange;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PrivateFiles;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -23,8 +22,9 @@ record Withdrawal(Path file, Decision decision, boolean isNamed) {
 
     /** Empty for a decision of another cluster. Throws {@link ConfigException} if the file is no decision. */
     static Optional<Withdrawal> read(Path file, ClusterConfig cluster, boolean isNamed) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            Decision decision = Decision.in(SignedChange.decode(Bytes.wrap(in.readNBytes(KeyChange.MAX_FILE_BYTES))))
+        try {
+            Decision decision = Decision.in(
+                            SignedChange.decode(Bytes.wrap(PrivateFiles.readAtMost(file, KeyChange.MAX_FILE_BYTES))))
                     .orElseThrow(IllegalArgumentException::new);
             return decision.isOf(cluster) ? Optional.of(new Withdrawal(file, decision, isNamed)) : Optional.empty();
         } catch (ConfigException | IllegalArgumentException e) {

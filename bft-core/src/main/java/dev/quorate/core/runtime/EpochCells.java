@@ -112,10 +112,9 @@ final class EpochCells {
         SequenceNumber begin = new SequenceNumber(in.getLong());
         byte[] state = new byte[Digest.LENGTH];
         in.get(state);
-        byte[] renewal = new byte[in.remaining()];
-        in.get(renewal);
+        Bytes renewal = Bytes.read(in, in.remaining());
         return number == config.epoch().number()
-                ? later(config, config.followedBy(Bytes.wrap(renewal), begin, Digest.of(state)))
+                ? later(config, config.followedBy(renewal, begin, Digest.of(state)))
                 : config;
     }
 

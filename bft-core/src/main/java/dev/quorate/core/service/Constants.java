@@ -5,10 +5,7 @@ import dev.quorate.core.timer.MapTimers;
 import dev.quorate.crypto.Bytes;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
 
 /** Recognises objects that cannot change, so that a watch rule which reaches nothing else depends on the map alone. */
 public final class Constants {
@@ -30,10 +27,7 @@ public final class Constants {
         if (value == null || value instanceof Enum || KNOWN.contains(value.getClass())) {
             return true;
         } else if (value.getClass().getName().matches("java\\.util\\.ImmutableCollections\\$(List|Set|Map)(1|12|N)")) {
-            Stream<?> parts = value instanceof Map<?, ?> map
-                    ? Stream.concat(map.keySet().stream(), map.values().stream())
-                    : ((Collection<?>) value).stream();
-            return depth > 0 && parts.allMatch(part -> isConstant(part, depth - 1));
+            return depth > 0 && UnsavedState.parts(value).allMatch(part -> isConstant(part, depth - 1));
         }
         return depth > 0 && !value.getClass().isArray() && hasConstantFields(value, Object.class, depth - 1);
     }
@@ -41,18 +35,17 @@ public final class Constants {
     private static boolean hasConstantFields(Object object, Class<?> superclass, int depth) {
         for (Class<?> type = object.getClass(); !type.equals(superclass); type = type.getSuperclass()) {
             for (Field field : type.getDeclaredFields()) {
-                try {
-                    if (!Modifier.isStatic(field.getModifiers())
-                            && !(Modifier.isFinal(field.getModifiers())
-                                    && (field.getType().isPrimitive()
-                                            || (field.trySetAccessible() && isConstant(field.get(object), depth))))) {
-                        return false;
-                    }
-                } catch (IllegalAccessException e) {
+                if (!Modifier.isStatic(field.getModifiers()) && !isConstantField(field, object, depth)) {
                     return false;
                 }
             }
         }
         return true;
+    }
+
+    private static boolean isConstantField(Field field, Object owner, int depth) {
+        return Modifier.isFinal(field.getModifiers())
+                && (field.getType().isPrimitive()
+                        || (field.trySetAccessible() && isConstant(UnsavedState.valueOf(field, owner), depth)));
     }
 }

@@ -155,7 +155,8 @@ public final class UnsavedState {
 
     private static boolean isMutable(Object value) {
         if (value instanceof Collection || value instanceof Map) {
-            return !isUnmodifiable(value);
+            return !isUnmodifiable(value)
+                    && !CONSTANT_CONTAINERS.matcher(value.getClass().getName()).matches();
         } else if (value.getClass().isArray()) {
             // Services use these two as they use strings, and Java has no constant form of them.
             return Array.getLength(value) > 0 && !(value instanceof byte[] || value instanceof char[]);
@@ -171,20 +172,21 @@ public final class UnsavedState {
                 || (value instanceof RandomGenerator && !(value instanceof SecureRandom));
     }
 
-    private static boolean isUnmodifiable(Object container) {
+    /** Whether a collection or map is one like {@code List.of()}, to which nothing can be added. */
+    public static boolean isUnmodifiable(Object container) {
         try {
             if (container instanceof Map<?, ?> map) {
                 map.putAll(Map.of());
             } else {
                 ((Collection<?>) container).addAll(List.of());
             }
-            return CONSTANT_CONTAINERS.matcher(container.getClass().getName()).matches();
+            return false;
         } catch (UnsupportedOperationException e) {
             return true;
         }
     }
 
-    private static Stream<?> parts(Object value) {
+    static Stream<?> parts(Object value) {
         if (value instanceof Collection<?> collection) {
             return collection.stream();
         } else if (value instanceof Map<?, ?> map) {
@@ -200,7 +202,7 @@ public final class UnsavedState {
     }
 
     /** Null if the field's module is closed to reflection. */
-    private static Object valueOf(Field field, Object owner) {
+    static Object valueOf(Field field, Object owner) {
         try {
             return field.trySetAccessible() ? field.get(owner) : null;
         } catch (IllegalAccessException e) {

@@ -80,13 +80,10 @@ record IdentityFile(StoreOwner owner, Bytes salt) {
                             + ": use the program that wrote it");
         }
         int replica = in.getInt();
-        byte[] cluster = new byte[StoreOwner.CLUSTER_ID_BYTES];
-        in.get(cluster);
-        byte[] salt = new byte[Layout.SALT_BYTES];
-        in.get(salt);
+        Bytes cluster = Bytes.read(in, StoreOwner.CLUSTER_ID_BYTES);
+        Bytes salt = Bytes.read(in, Layout.SALT_BYTES);
         return replica < 0
                 ? Optional.empty()
-                : Optional.of(new IdentityFile(
-                        new StoreOwner(Bytes.wrap(cluster), new ReplicaId(replica)), Bytes.wrap(salt)));
+                : Optional.of(new IdentityFile(new StoreOwner(cluster, new ReplicaId(replica)), salt));
     }
 }

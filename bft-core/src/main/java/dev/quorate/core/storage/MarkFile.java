@@ -117,8 +117,7 @@ final class MarkFile implements Closeable {
         long segment = in.getLong();
         int end = in.getInt();
         long newestSnapshot = in.getLong();
-        byte[] salt = new byte[Layout.SALT_BYTES];
-        in.get(salt);
+        Bytes salt = Bytes.read(in, Layout.SALT_BYTES);
         byte[] boot = new byte[Digest.LENGTH];
         in.get(boot);
         if (status.isEmpty()
@@ -130,7 +129,7 @@ final class MarkFile implements Closeable {
             return Optional.empty();
         }
         Mark mark = new Mark(status.get(), durability.get(), clean, Digest.of(boot), segment, end, newestSnapshot);
-        return Optional.of(new Reading(mark, Bytes.wrap(salt), generation, slot, false));
+        return Optional.of(new Reading(mark, salt, generation, slot, false));
     }
 
     @Override

@@ -28,9 +28,8 @@ record SegmentHeader(Bytes salt, long number, int previousEnd, int start, int fi
         if (!Layout.isSealed(in, MAGIC) || in.position(Long.BYTES).getInt() != Layout.VERSION) {
             return Optional.empty();
         }
-        byte[] salt = new byte[Layout.SALT_BYTES];
-        in.get(salt);
-        SegmentHeader header = new SegmentHeader(Bytes.wrap(salt), in.getLong(), in.getInt(), in.getInt(), in.getInt());
+        Bytes salt = Bytes.read(in, Layout.SALT_BYTES);
+        SegmentHeader header = new SegmentHeader(salt, in.getLong(), in.getInt(), in.getInt(), in.getInt());
         return header.number >= 1 && header.previousEnd >= 0 && header.start >= BYTES && header.filled >= header.start
                 ? Optional.of(header)
                 : Optional.empty();

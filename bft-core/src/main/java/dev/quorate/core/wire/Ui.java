@@ -32,8 +32,6 @@ final class Ui {
         if (epoch < 0 || epoch > UniqueIdentifier.MAX_EPOCH || counter < 1 || counter > UniqueIdentifier.MAX_COUNTER) {
             throw new RejectedException(RejectionReason.MALFORMED, "a UI with a number out of range");
         }
-        byte[] certificate = new byte[in.remaining()];
-        in.get(certificate);
-        return new UniqueIdentifier(epoch, counter, Bytes.wrap(certificate));
+        return new UniqueIdentifier(epoch, counter, Bytes.read(in, in.remaining()));
     }
 }

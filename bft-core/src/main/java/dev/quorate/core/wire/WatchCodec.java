@@ -102,9 +102,7 @@ final class WatchCodec {
         if (length < 0 || length > in.remaining()) {
             throw new IllegalArgumentException("length " + length + " in a change");
         }
-        byte[] bytes = new byte[length];
-        in.get(bytes);
-        return Bytes.wrap(bytes);
+        return Bytes.read(in, length);
     }
 
     static Wire.Watch write(Watch watch) {

@@ -44,9 +44,7 @@ final class StrictReader {
             throw new FormatException("negative length " + length);
         }
         require(length);
-        byte[] bytes = new byte[length];
-        in.get(bytes);
-        return Bytes.wrap(bytes);
+        return Bytes.read(in, length);
     }
 
     Optional<Bytes> readOptionalBytes() throws FormatException {

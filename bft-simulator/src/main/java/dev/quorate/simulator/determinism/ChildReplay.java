@@ -1,6 +1,7 @@
 package dev.quorate.simulator.determinism;
 
 import dev.quorate.core.ReplicatedService;
+import dev.quorate.crypto.Schedulers;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -86,19 +87,15 @@ final class ChildReplay {
     private static void haltWithParent(Path directory) {
         InputStream parent = System.in;
         System.setIn(InputStream.nullInputStream());
-        Thread watchdog = new Thread(
-                () -> {
-                    try {
-                        parent.transferTo(OutputStream.nullOutputStream());
-                    } catch (IOException e) {
-                        // A broken pipe means the same.
-                    }
-                    ChildJvm.delete(directory.toFile());
-                    Runtime.getRuntime().halt(1);
-                },
-                "quorate-parent-watchdog");
-        watchdog.setDaemon(true);
-        watchdog.start();
+        Schedulers.runAside("quorate-parent-watchdog", () -> {
+            try {
+                parent.transferTo(OutputStream.nullOutputStream());
+            } catch (IOException e) {
+                // A broken pipe means the same.
+            }
+            ChildJvm.delete(directory.toFile());
+            Runtime.getRuntime().halt(1);
+        });
     }
 
     private Report replay() throws Exception {

@@ -1,5 +1,6 @@
 package dev.quorate.transport.channel;
 
+import dev.quorate.crypto.Schedulers;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,16 +41,10 @@ final class Resolver {
                     () -> Stream.of(platform.apply(host))
                             .map(address -> new InetSocketAddress(address, port))
                             .toList(),
-                    Resolver::runAside);
+                    lookup -> Schedulers.runAside("quorate-lookup", lookup));
         } catch (OutOfMemoryError e) {
             return CompletableFuture.failedFuture(e); // The process has no thread to spare now.
         }
-    }
-
-    private static void runAside(Runnable lookup) {
-        Thread thread = new Thread(lookup, "quorate-lookup");
-        thread.setDaemon(true);
-        thread.start();
     }
 
     private static InetAddress[] lookUp(String host) {

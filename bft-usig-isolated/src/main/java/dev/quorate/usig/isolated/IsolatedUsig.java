@@ -40,12 +40,9 @@ final class IsolatedUsig implements Usig {
                 long confirmed = in.getLong();
                 int maxUnconfirmed = in.getInt();
                 long epoch = in.getLong();
-                byte[] key = new byte[Wire.KEY_BYTES];
-                in.get(key);
-                byte[] attestation = new byte[in.remaining()];
-                in.get(attestation);
-                UsigIdentity identity =
-                        new UsigIdentity(IsolatedUsigProvider.NAME, epoch, Bytes.wrap(key), Bytes.wrap(attestation));
+                Bytes key = Bytes.read(in, Wire.KEY_BYTES);
+                Bytes attestation = Bytes.read(in, in.remaining());
+                UsigIdentity identity = new UsigIdentity(IsolatedUsigProvider.NAME, epoch, key, attestation);
                 return new Greeting(last, confirmed, maxUnconfirmed, identity);
             } catch (BufferUnderflowException | IllegalArgumentException e) {
                 throw new IOException("the USIG's greeting is malformed: " + e.getMessage(), e);
@@ -176,9 +173,8 @@ final class IsolatedUsig implements Usig {
         if (!UniqueIdentifier.isWellFormed(identity().epoch(), counter, certificate.remaining())) {
             throw broken(new IOException("the USIG's answer is malformed"));
         }
-        byte[] bytes = new byte[certificate.remaining()];
-        certificate.get(bytes);
-        return new UniqueIdentifier(identity().epoch(), counter, Bytes.wrap(bytes));
+        Bytes bytes = Bytes.read(certificate, certificate.remaining());
+        return new UniqueIdentifier(identity().epoch(), counter, bytes);
     }
 
     private ByteBuffer ask(Wire.Request request) throws IOException {

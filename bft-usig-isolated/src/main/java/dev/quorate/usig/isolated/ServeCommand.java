@@ -1,5 +1,6 @@
 package dev.quorate.usig.isolated;
 
+import dev.quorate.crypto.Schedulers;
 import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -70,19 +71,15 @@ final class ServeCommand implements Callable<Integer> {
 
     /** An idle USIG writes nothing, and so would not notice that its directory is gone. */
     private static void keepInspecting(UsigServer server) {
-        Thread watch = new Thread(
-                () -> {
-                    try {
-                        while (server.inspect()) {
-                            Thread.sleep(INSPECTION_MILLIS);
-                        }
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
-                },
-                "usig-files");
-        watch.setDaemon(true);
-        watch.start();
+        Schedulers.runAside("usig-files", () -> {
+            try {
+                while (server.inspect()) {
+                    Thread.sleep(INSPECTION_MILLIS);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
     }
 
     private static void stop(UsigServer server) {
@@ -97,17 +94,13 @@ final class ServeCommand implements Callable<Integer> {
     }
 
     private static void exitAtEndOfInput() {
-        Thread watch = new Thread(
-                () -> {
-                    try {
-                        System.in.transferTo(OutputStream.nullOutputStream());
-                    } catch (IOException e) {
-                        // Whoever started this process is gone all the same.
-                    }
-                    System.exit(0);
-                },
-                "end-of-input");
-        watch.setDaemon(true);
-        watch.start();
+        Schedulers.runAside("end-of-input", () -> {
+            try {
+                System.in.transferTo(OutputStream.nullOutputStream());
+            } catch (IOException e) {
+                // Whoever started this process is gone all the same.
+            }
+            System.exit(0);
+        });
     }
 }

@@ -1,12 +1,16 @@
 package dev.quorate.usig.software;
 
 import dev.quorate.crypto.Bytes;
+import java.util.function.UnaryOperator;
 
-/** The secret part of a software USIG in one generation. One caller at a time; deterministic. */
-interface Certifier {
-    /** What others verify with. */
-    Bytes identityKey();
-
+/**
+ * The secret part of a software USIG in one generation. One caller at a time; deterministic.
+ *
+ * @param identityKey what others verify with
+ */
+record Certifier(Bytes identityKey, UnaryOperator<byte[]> signing) {
     /** The certificate over {@code certified}. */
-    Bytes certify(byte[] certified);
+    Bytes certify(byte[] certified) {
+        return Bytes.wrap(signing.apply(certified));
+    }
 }

@@ -1,6 +1,5 @@
 package dev.quorate.usig.software;
 
-import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.KeyFiles;
 import dev.quorate.crypto.PrivateKey;
@@ -109,22 +108,11 @@ public class Ed25519UsigProvider extends SoftwareUsigProvider {
     }
 
     private Certifier certifier(PrivateKey key, Path where) throws UsigStateException {
-        Signer signer;
         try {
-            signer = scheme.signer(key);
+            Signer signer = scheme.signer(key);
+            return new Certifier(signer.publicKey().encoded(), signer::sign);
         } catch (InvalidKeyException e) {
             throw new UsigStateException(Reason.CORRUPT, where + ": " + e.getMessage() + ". " + StateFile.ADVICE);
         }
-        return new Certifier() {
-            @Override
-            public Bytes identityKey() {
-                return signer.publicKey().encoded();
-            }
-
-            @Override
-            public Bytes certify(byte[] certified) {
-                return Bytes.wrap(signer.sign(certified));
-            }
-        };
     }
 }

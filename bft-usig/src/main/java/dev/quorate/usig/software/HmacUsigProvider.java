@@ -125,9 +125,7 @@ public final class HmacUsigProvider extends SoftwareUsigProvider {
                     + (SECRET_NAME_BYTES + INSTANCE_BYTES) + " bytes, not "
                     + identity.key().length());
         }
-        byte[] instance = new byte[INSTANCE_BYTES];
-        System.arraycopy(identity.key().unsafeArray(), SECRET_NAME_BYTES, instance, 0, INSTANCE_BYTES);
-        return instance;
+        return identity.key().last(INSTANCE_BYTES).toArray();
     }
 
     private static Bytes identityKey(byte[] secret, byte[] instance) {
@@ -141,18 +139,7 @@ public final class HmacUsigProvider extends SoftwareUsigProvider {
 
     private static Certifier certifier(byte[] secret, byte[] instance) {
         Mac mac = newMac(new SecretKeySpec(secret, ALGORITHM));
-        Bytes identityKey = identityKey(secret, instance);
-        return new Certifier() {
-            @Override
-            public Bytes identityKey() {
-                return identityKey;
-            }
-
-            @Override
-            public Bytes certify(byte[] certified) {
-                return Bytes.wrap(mac(mac, instance, certified));
-            }
-        };
+        return new Certifier(identityKey(secret, instance), certified -> mac(mac, instance, certified));
     }
 
     /** Both parts have a fixed length, so their concatenation is unambiguous. */

@@ -54,15 +54,12 @@ record StateHeader(
             CounterMode mode = CounterMode.ofCode(in.get());
             boolean opened = in.get() == 1;
             int slots = in.getInt();
-            byte[] salt = new byte[SALT_BYTES];
-            in.get(salt);
+            Bytes salt = Bytes.read(in, SALT_BYTES);
             int length = in.getInt();
             if (slots != mode.slots() || length < 0 || length > in.remaining()) {
                 throw new IllegalArgumentException("slots " + slots + ", identity of " + length + " bytes");
             }
-            byte[] who = new byte[length];
-            in.get(who);
-            return new StateHeader(mode, opened, places, slots, Bytes.wrap(salt), UsigIdentity.decode(Bytes.wrap(who)));
+            return new StateHeader(mode, opened, places, slots, salt, UsigIdentity.decode(Bytes.read(in, length)));
         } catch (IllegalArgumentException | BufferUnderflowException e) {
             throw new UsigStateException(
                     Reason.CORRUPT, where + " is malformed (" + e.getMessage() + "). " + StateFile.ADVICE);

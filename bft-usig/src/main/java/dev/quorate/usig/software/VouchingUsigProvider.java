@@ -46,9 +46,8 @@ public final class VouchingUsigProvider extends Ed25519UsigProvider {
         }
         ByteBuffer in = identity.attestation().unsafeBuffer();
         long epoch = in.getLong();
-        byte[] key = new byte[in.remaining() - scheme.signatureLength()];
-        in.get(key);
-        return new UsigIdentity(identity.provider(), epoch, Bytes.wrap(key), Bytes.EMPTY);
+        return new UsigIdentity(
+                identity.provider(), epoch, Bytes.read(in, in.remaining() - scheme.signatureLength()), Bytes.EMPTY);
     }
 
     private boolean hasVoucher(UsigIdentity identity) {

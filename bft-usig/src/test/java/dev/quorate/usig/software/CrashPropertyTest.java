@@ -25,17 +25,7 @@ class CrashPropertyTest {
             StateHeader.of(CounterMode.SYNCED, false, new UsigIdentity("hmac", 0, Bytes.fromHex("00"), Bytes.EMPTY));
 
     /** Certificates are of no interest here. */
-    private static final Certifier CERTIFIER = new Certifier() {
-        @Override
-        public Bytes identityKey() {
-            return Bytes.fromHex("00");
-        }
-
-        @Override
-        public Bytes certify(byte[] certified) {
-            return Bytes.copyOf(certified);
-        }
-    };
+    private static final Certifier CERTIFIER = new Certifier(Bytes.fromHex("00"), byte[]::clone);
 
     private static MemoryStorage emptyDisk() {
         return new MemoryStorage(StateHeader.BYTES + RecordRing.bytes(HEADER.slots(), HEADER.places()));

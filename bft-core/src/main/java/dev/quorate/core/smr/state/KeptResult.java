@@ -53,9 +53,7 @@ final class KeptResult {
     private static List<Bytes> cut(ByteBuffer value) {
         List<Bytes> pieces = new ArrayList<>();
         while (value.hasRemaining()) {
-            byte[] piece = new byte[Math.min(value.remaining(), StateImage.CHUNK_BYTES)];
-            value.get(piece);
-            pieces.add(Bytes.wrap(piece));
+            pieces.add(Bytes.read(value, Math.min(value.remaining(), StateImage.CHUNK_BYTES)));
         }
         return pieces;
     }

@@ -10,7 +10,6 @@ import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.TextFiles;
 import dev.quorate.gateway.json.Json;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Text;
@@ -18,10 +17,8 @@ import dev.quorate.operator.inspect.CheckProofCommand;
 import dev.quorate.operator.inspect.Evidence;
 import dev.quorate.operator.inspect.ProofFile;
 import dev.quorate.sample.kv.ProvenRange;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -53,12 +50,12 @@ final class KvCheckProofCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         byte[] given = evidence.read("proof", ProofText.MAX_BYTES);
         try {
-            String text = ProofFile.isBinary(Bytes.wrap(given)) ? "" : textOf(given);
+            String text = ProofFile.isBinary(Bytes.wrap(given)) ? "" : Evidence.textOf(given);
             Optional<JsonNode> answer = gatewayAnswer(text);
-            Bytes proof =
+            ProofFile proof = ProofFile.of(
                     Bytes.wrap(answer.map(json -> json.get("proof").asText().getBytes(UTF_8))
-                            .orElse(given));
-            if (ProofFile.of(proof).isOfObjects()) {
+                            .orElse(given)));
+            if (proof.isOfObjects()) {
                 return new CheckProofCommand().check(evidence, given);
             }
             if (answer.isEmpty()) {
@@ -70,14 +67,13 @@ final class KvCheckProofCommand implements Callable<Integer> {
                         "the answer differs from what its proof shows. Check the text of 'proof' alone to see that",
                         null);
             }
-            return print(proven, ProofFile.of(proof).receipt());
+            return print(proven, proof.receipt());
         } catch (InvalidProofException e) {
             throw evidence.refused(e.getMessage(), e);
         }
     }
 
-    static ProvenRange check(Bytes proof, ClusterHistory history) throws InvalidProofException {
-        ProofFile file = ProofFile.of(proof);
+    static ProvenRange check(ProofFile file, ClusterHistory history) throws InvalidProofException {
         Optional<Receipt> receipt = file.receipt();
         return receipt.isPresent()
                 ? ProvenRange.check(receipt.get(), history)
@@ -104,12 +100,6 @@ final class KvCheckProofCommand implements Callable<Integer> {
             out.println("value: " + show(proven.entries().get(0).value()));
         }
         return 0;
-    }
-
-    private static String textOf(byte[] given) throws IOException {
-        StringWriter text = new StringWriter();
-        TextFiles.reader(new ByteArrayInputStream(given)).transferTo(text);
-        return text.toString();
     }
 
     /** Empty for a proof in any other form. */

@@ -6,6 +6,7 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.Schedulers;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.replica.ReplicaCommand;
@@ -98,17 +99,13 @@ final class KvReplicaCommand extends ReplicaCommand {
     }
 
     private static void exitAtEndOfInput() {
-        Thread watch = new Thread(
-                () -> {
-                    try {
-                        System.in.transferTo(OutputStream.nullOutputStream());
-                    } catch (IOException e) {
-                        // Whoever started this process is gone all the same.
-                    }
-                    System.exit(0);
-                },
-                "end-of-input");
-        watch.setDaemon(true);
-        watch.start();
+        Schedulers.runAside("end-of-input", () -> {
+            try {
+                System.in.transferTo(OutputStream.nullOutputStream());
+            } catch (IOException e) {
+                // Whoever started this process is gone all the same.
+            }
+            System.exit(0);
+        });
     }
 }

@@ -6,12 +6,13 @@ import dev.quorate.core.ProofText;
 import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Text;
+import dev.quorate.operator.inspect.ProofFile;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.ProvenRange;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -80,9 +81,9 @@ final class ProofOptions {
     }
 
     private boolean holdsProof(ClusterConfig cluster) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
+        try {
             KvCheckProofCommand.check(
-                    Bytes.wrap(in.readNBytes(ProofText.MAX_BYTES)),
+                    ProofFile.of(Bytes.wrap(PrivateFiles.readAtMost(file, ProofText.MAX_BYTES))),
                     ClusterHistory.of(cluster).reportingTo(doubt -> {}));
             return true;
         } catch (InvalidProofException e) {

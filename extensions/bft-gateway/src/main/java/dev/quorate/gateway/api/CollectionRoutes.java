@@ -9,7 +9,7 @@ import dev.quorate.gateway.json.Mapping;
 import dev.quorate.gateway.json.Mappings;
 import dev.quorate.gateway.json.Mistake;
 import dev.quorate.objects.Watch;
-import java.lang.invoke.MethodType;
+import dev.quorate.objects.codec.Codecs;
 import java.lang.reflect.Type;
 import java.util.Base64;
 import java.util.HashSet;
@@ -37,23 +37,18 @@ final class CollectionRoutes<K, V> {
 
     CollectionRoutes(BftClient client, Watchable<K, V> collection, Mappings mappings) {
         Type keyType = collection.keyType();
+        Type boxedKey = Codecs.boxed(keyType);
+        Type boxedValue = Codecs.boxed(collection.valueType());
         this.client = client;
         this.collection = collection;
         this.key = mappings.of(keyType);
         this.prefix = collection.hasPrefixes() && keyType instanceof Class<?> type && type.isRecord()
                 ? mappings.prefix(type)
                 : key;
-        this.changes = mappings.of(Mappings.generic(
-                List.class, Mappings.generic(Watch.Change.class, boxed(keyType), boxed(collection.valueType()))));
-        this.page = mappings.of(Mappings.generic(EntryPage.class, boxed(keyType), boxed(collection.valueType())));
-        this.proof =
-                mappings.of(Mappings.generic(Watchable.Proof.class, boxed(keyType), boxed(collection.valueType())));
-    }
-
-    private static Type boxed(Type type) {
-        return type instanceof Class<?> simple
-                ? MethodType.methodType(simple).wrap().returnType()
-                : type;
+        this.changes =
+                mappings.of(Mappings.generic(List.class, Mappings.generic(Watch.Change.class, boxedKey, boxedValue)));
+        this.page = mappings.of(Mappings.generic(EntryPage.class, boxedKey, boxedValue));
+        this.proof = mappings.of(Mappings.generic(Watchable.Proof.class, boxedKey, boxedValue));
     }
 
     List<Route> routes(String path) {

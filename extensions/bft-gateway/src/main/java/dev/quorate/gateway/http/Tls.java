@@ -2,6 +2,7 @@ package dev.quorate.gateway.http;
 
 import dev.quorate.core.ConfigException;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PrivateFiles;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslContext;
@@ -10,8 +11,6 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -42,8 +41,8 @@ final class Tls {
 
     /** Reads the files again. If they cannot be used, this throws, and the earlier context stays. */
     void load() throws IOException {
-        byte[] chain = read(certificate);
-        byte[] key = read(privateKey);
+        byte[] chain = PrivateFiles.readAtMost(certificate, MAX_FILE_BYTES);
+        byte[] key = PrivateFiles.readAtMost(privateKey, MAX_FILE_BYTES);
         List<Bytes> files = List.of(Bytes.wrap(chain), Bytes.wrap(key));
         if (files.equals(loaded)) {
             return;
@@ -65,12 +64,6 @@ final class Tls {
         }
         context = next;
         loaded = files;
-    }
-
-    private static byte[] read(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            return in.readNBytes(MAX_FILE_BYTES);
-        }
     }
 
     /** A handshake in memory shows whether the key belongs to the certificate, whatever their algorithm. Returns the certificate. */

@@ -2,6 +2,7 @@ package dev.quorate.objects.plain;
 
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateView;
+import dev.quorate.core.service.UnsavedState;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Access;
 import dev.quorate.objects.codec.UnfitException;
@@ -187,7 +188,7 @@ public final class PlainState {
                         if (!parts.add(part)
                                 && (part instanceof byte[] bytes
                                         ? bytes.length > 0
-                                        : !ContainerClasses.isUnmodifiable(part))) {
+                                        : !UnsavedState.isUnmodifiable(part))) {
                             shared.add(part);
                         }
                     }));

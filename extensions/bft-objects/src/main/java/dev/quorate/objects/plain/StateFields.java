@@ -177,7 +177,7 @@ public final class StateFields {
         }
         ContainerClasses.requireOrder(value);
         Codec<Object> elements = Codecs.ofElements(field, new Version(Version.NEWEST));
-        if (ContainerClasses.isUnmodifiable(value) && elements.isConstant()) {
+        if (UnsavedState.isUnmodifiable(value) && elements.isConstant()) {
             return Optional.empty();
         }
         ContainerClasses.requireRestorable(value);

@@ -19,9 +19,8 @@ public final class EntryCounts {
         stored.map(Bytes::unsafeBuffer).ifPresent(in -> {
             added = in.getLong();
             while (in.hasRemaining()) {
-                byte[] version = new byte[ObjectFormat.VERSION_BYTES];
-                in.get(version);
-                entries.put(Bytes.wrap(version), in.getLong());
+                Bytes version = Bytes.read(in, ObjectFormat.VERSION_BYTES);
+                entries.put(version, in.getLong());
             }
         });
     }

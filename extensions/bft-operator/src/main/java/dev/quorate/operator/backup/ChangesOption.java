@@ -3,6 +3,7 @@ package dev.quorate.operator.backup;
 import dev.quorate.core.ChangedResults;
 import dev.quorate.core.NumberRanges;
 import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.ParsedArgument;
 import dev.quorate.operator.cli.Text;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -11,9 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
 
 /** The consent that {@code restore} and {@code recover} need before they change a result. */
 final class ChangesOption {
@@ -26,14 +25,10 @@ final class ChangesOption {
     private NumberRanges accepted = NumberRanges.NONE;
 
     /** Reads numbers and ranges. */
-    static final class Numbers implements ITypeConverter<NumberRanges> {
+    static final class Numbers implements ParsedArgument<NumberRanges> {
         @Override
-        public NumberRanges convert(String text) {
-            try {
-                return NumberRanges.parse(text);
-            } catch (IllegalArgumentException e) {
-                throw new TypeConversionException(e.getMessage());
-            }
+        public NumberRanges parse(String text) {
+            return NumberRanges.parse(text);
         }
     }
 

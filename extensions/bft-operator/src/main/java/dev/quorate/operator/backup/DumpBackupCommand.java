@@ -12,6 +12,7 @@ import dev.quorate.objects.inspect.States;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.JsonText;
 import dev.quorate.operator.cli.OneLineErrors;
+import dev.quorate.operator.cli.Program;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -54,9 +55,9 @@ public final class DumpBackupCommand implements Callable<Integer> {
             long later = backup.position().value() - backup.checkpoint().value();
             print(Untyped.object("position", backup.checkpoint().value(), "laterBatches", later));
             if (later > 0) {
-                spec.commandLine()
-                        .getErr()
-                        .println(spec.root().name() + ": warning: the output lacks the effects of " + later
+                Program.warn(
+                        spec,
+                        "the output lacks the effects of " + later
                                 + " later batches. To see them, restore the backup, and back up that cluster");
             }
             return later > 0 || VerifyBackupCommand.lacksState(backup) ? VerifyBackupCommand.PARTLY_PROVEN : 0;

@@ -16,6 +16,7 @@ import dev.quorate.crypto.DurableWrite;
 import dev.quorate.operator.change.ChangeFile;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.FingerprintArgument;
+import dev.quorate.operator.cli.ParsedArgument;
 import dev.quorate.operator.cli.Pipes;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Progress;
@@ -36,13 +37,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine.TypeConversionException;
 
 /** {@code recover}. */
 @Command(
@@ -111,14 +110,10 @@ public final class RecoverCommand implements Callable<Integer> {
     private Progress progress;
 
     /** Reads what {@code --refuse} names. */
-    static final class Calls implements ITypeConverter<Decision.Refusal> {
+    static final class Calls implements ParsedArgument<Decision.Refusal> {
         @Override
-        public Decision.Refusal convert(String text) {
-            try {
-                return Decision.Refusal.parse(text);
-            } catch (IllegalArgumentException e) {
-                throw new TypeConversionException(e.getMessage());
-            }
+        public Decision.Refusal parse(String text) {
+            return Decision.Refusal.parse(text);
         }
     }
 
@@ -233,11 +228,10 @@ public final class RecoverCommand implements Callable<Integer> {
     private void warnOfOthers(List<Integer> bound, ClusterConfig inForce) throws IOException {
         for (int number : new ClusterFolder(path).numbersOfKeys(Card.Role.REPLICA)) {
             if (inForce.replicaNumbered(number).isPresent() && !bound.contains(number)) {
-                spec.commandLine()
-                        .getErr()
-                        .println(
-                                spec.root().name() + ": warning: the decision was not carried out for replica " + number
-                                        + ", because its store is missing or has lost votes. A quorum of other replicas has to carry it out. This one then rejoins");
+                Program.warn(
+                        spec,
+                        "the decision was not carried out for replica " + number
+                                + ", because its store is missing or has lost votes. A quorum of other replicas has to carry it out. This one then rejoins");
             }
         }
     }

@@ -75,7 +75,8 @@ record RestoreReport(CommandSpec spec, Path path, Optional<ClusterFolder> old, L
         Optional<ClusterConfig> known = old.isPresent() ? Optional.of(old.get().config()) : Optional.empty();
         known = known.filter(given -> given.clusterId().equals(ofBackups.clusterId()));
         if (known.isEmpty()) {
-            warn(
+            Program.warn(
+                    spec,
                     "the clients are those of the backups. A key that was replaced or revoked later is valid again. To avoid that,"
                             + " restore with --from and the last cluster.yaml of the cluster that made the backups");
         } else if (known.get().epoch().number() > ofBackups.epoch().number()) {
@@ -113,9 +114,11 @@ record RestoreReport(CommandSpec spec, Path path, Optional<ClusterFolder> old, L
             say("The keys of these administrators were not found: " + NumberRanges.NONE.with(LongStream.of(absent))
                     + ".");
             if (count - absent.length < SignedChange.needed(config)) {
-                warn(path + " has " + (count - absent.length) + " of the " + SignedChange.needed(config)
-                        + " administrator keys that a reconfiguration needs. If the others are lost,"
-                        + " the cluster can never be reconfigured: restore with --cards instead");
+                Program.warn(
+                        spec,
+                        path + " has " + (count - absent.length) + " of the " + SignedChange.needed(config)
+                                + " administrator keys that a reconfiguration needs. If the others are lost,"
+                                + " the cluster can never be reconfigured: restore with --cards instead");
             }
         }
     }
@@ -124,16 +127,14 @@ record RestoreReport(CommandSpec spec, Path path, Optional<ClusterFolder> old, L
         if (old.isPresent()
                 && !Files.getOwner(path).equals(Files.getOwner(old.get().path()))) {
             String user = Files.getOwner(old.get().path()).getName();
-            warn(path + " belongs to " + Files.getOwner(path).getName() + ", but the old directory to " + user
-                    + ". If that user runs the replica: chown -R " + user + ": " + Text.quote(path));
+            Program.warn(
+                    spec,
+                    path + " belongs to " + Files.getOwner(path).getName() + ", but the old directory to " + user
+                            + ". If that user runs the replica: chown -R " + user + ": " + Text.quote(path));
         }
     }
 
     private void say(String line) {
         spec.commandLine().getOut().println(line);
-    }
-
-    private void warn(String line) {
-        spec.commandLine().getErr().println(spec.root().name() + ": warning: " + line);
     }
 }

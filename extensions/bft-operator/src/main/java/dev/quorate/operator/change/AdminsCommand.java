@@ -102,7 +102,7 @@ public final class AdminsCommand implements Callable<Integer> {
             throw CliException.mistake(
                     "--add, --remove and --keep need --threshold, and cannot be combined with --admins or --key");
         }
-        Reconfiguration.run(spec, options, pending -> {
+        Reconfiguration.run(options, pending -> {
             List<PublicKey> keys = remaining(pending.inForce().administrators().keys());
             int client = pending.newClientNumber(true);
             for (Path file : added) {
@@ -137,7 +137,7 @@ public final class AdminsCommand implements Callable<Integer> {
         }
         int needed = threshold == null ? 1 : threshold;
         CliException.requireRange("--threshold", needed, 1, count);
-        Reconfiguration.run(spec, options, pending -> {
+        Reconfiguration.run(options, pending -> {
             int before = pending.inForce().administrators().threshold();
             if (threshold == null && before > needed) {
                 spec.commandLine()

@@ -5,18 +5,13 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code apply}: a change that enough administrators have signed. */
 @Command(
         name = "apply",
         description = "Submit a reconfiguration that administrators have signed with '${ROOT-COMMAND-NAME} sign'.")
 public final class ApplyCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
     @Mixin
     private ChangeOptions.Risky options;
 
@@ -25,7 +20,7 @@ public final class ApplyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Reconfiguration.apply(spec, options, new ChangeFile(file));
+        Reconfiguration.apply(options, new ChangeFile(file));
         return 0;
     }
 }

@@ -5,10 +5,15 @@ import dev.quorate.operator.cli.ClientKey;
 import dev.quorate.operator.cli.Seconds;
 import java.time.Duration;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options of every command that runs a {@link Reconfiguration}. */
 class ChangeOptions {
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command;
+
     @Mixin
     private ClientKey key;
 
@@ -40,6 +45,10 @@ class ChangeOptions {
 
     boolean isForced() {
         return false;
+    }
+
+    CommandSpec command() {
+        return command;
     }
 
     boolean isDryRun() {

@@ -53,9 +53,6 @@ public final class ClientsCommand implements Callable<Integer> {
     /** {@code clients add}. */
     @Command(name = "add", description = "Admit one or more clients.")
     static final class Add implements Callable<Integer> {
-        @Spec
-        private CommandSpec spec;
-
         @Mixin
         private ChangeOptions options;
 
@@ -94,13 +91,13 @@ public final class ClientsCommand implements Callable<Integer> {
                 if (key != null || name != null || !numbers.isEmpty()) {
                     throw CliException.mistake("--card cannot be combined with --key, --name or a number");
                 }
-                Reconfiguration.run(spec, options, pending -> admission.admit(pending, Role.CLIENT));
+                Reconfiguration.run(options, pending -> admission.admit(pending, Role.CLIENT));
                 return 0;
             }
             if ((key != null || name != null) && numbers.size() > 1) {
                 throw CliException.mistake((key != null ? "--key" : "--name") + " is for one client");
             }
-            Reconfiguration.run(spec, options, pending -> {
+            Reconfiguration.run(options, pending -> {
                 for (int number : numbers.isEmpty() ? List.of(pending.newClientNumber(key == null)) : numbers) {
                     if (pending.inForce().clientNumbered(number).isPresent()) {
                         throw CliException.mistake("there is a client " + number + " already");
@@ -127,9 +124,6 @@ public final class ClientsCommand implements Callable<Integer> {
         static final String DESCRIPTION = "The client's name in the service and in receipts: 1 to 64"
                 + " characters from a-z, 0-9 and hyphens. Requires feature level 4.";
 
-        @Spec
-        private CommandSpec spec;
-
         @Mixin
         private ChangeOptions options;
 
@@ -148,9 +142,7 @@ public final class ClientsCommand implements Callable<Integer> {
                 throw CliException.mistake("give either a NAME or --remove");
             }
             Reconfiguration.run(
-                    spec,
-                    options,
-                    pending -> pending.change().clientName(new ClientId(number), Optional.ofNullable(name)));
+                    options, pending -> pending.change().clientName(new ClientId(number), Optional.ofNullable(name)));
             return 0;
         }
     }
@@ -160,9 +152,6 @@ public final class ClientsCommand implements Callable<Integer> {
             name = "backup",
             description = "Allow a client to take backups. It can then read all of the cluster's data.")
     static final class BackupRight implements Callable<Integer> {
-        @Spec
-        private CommandSpec spec;
-
         @Mixin
         private ChangeOptions options;
 
@@ -174,7 +163,7 @@ public final class ClientsCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            Reconfiguration.run(spec, options, pending -> pending.change().mayBackUp(new ClientId(number), !revoke));
+            Reconfiguration.run(options, pending -> pending.change().mayBackUp(new ClientId(number), !revoke));
             return 0;
         }
     }
@@ -182,9 +171,6 @@ public final class ClientsCommand implements Callable<Integer> {
     /** {@code clients revoke}. */
     @Command(name = "revoke", description = "Revoke clients, for example because a key was stolen.")
     static final class Revoke implements Callable<Integer> {
-        @Spec
-        private CommandSpec spec;
-
         @Mixin
         private ChangeOptions options;
 
@@ -194,7 +180,6 @@ public final class ClientsCommand implements Callable<Integer> {
         @Override
         public Integer call() throws IOException, InterruptedException {
             Reconfiguration.run(
-                    spec,
                     options,
                     pending -> numbers.forEach(number -> pending.change().removeClient(new ClientId(number))));
             return 0;

@@ -37,7 +37,7 @@ public final class FastReadsCommand implements Callable<Integer> {
             boolean isOn = FolderToShow.inForce(spec, options.folder()).fastReads();
             spec.commandLine().getOut().println(isOn ? "on" : "off");
         } else if (wanted.equals("on") || wanted.equals("off")) {
-            Reconfiguration.run(spec, options, pending -> pending.change().fastReads(wanted.equals("on")));
+            Reconfiguration.run(options, pending -> pending.change().fastReads(wanted.equals("on")));
         } else {
             throw CliException.mistake("fast reads are either 'on' or 'off'");
         }

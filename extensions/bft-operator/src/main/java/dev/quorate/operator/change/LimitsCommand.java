@@ -63,7 +63,6 @@ public final class LimitsCommand implements Callable<Integer> {
         @Override
         public Integer call() throws IOException, InterruptedException {
             Reconfiguration.run(
-                    spec,
                     options,
                     pending -> values.forEach((name, value) -> pending.change().limit(named(name), value)));
             if (values.keySet().stream().map(Set::named).anyMatch(READ_AT_START::contains)) {

@@ -66,9 +66,6 @@ public final class MembersCommand implements Callable<Integer> {
             name = "add",
             description = "Add a replica. Start it with the current cluster.yaml, and it fetches the state.")
     static final class Add implements Callable<Integer> {
-        @Spec
-        private CommandSpec spec;
-
         @Mixin
         private ChangeOptions.Risky options;
 
@@ -85,7 +82,7 @@ public final class MembersCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            newcomer.join(spec, options, address, Optional.empty());
+            newcomer.join(options, address, Optional.empty());
             return 0;
         }
     }
@@ -93,9 +90,6 @@ public final class MembersCommand implements Callable<Integer> {
     /** {@code members remove}. */
     @Command(name = "remove", description = "Remove a replica. It stops by itself after a few seconds.")
     static final class Remove implements Callable<Integer> {
-        @Spec
-        private CommandSpec spec;
-
         @Mixin
         private ChangeOptions options;
 
@@ -104,7 +98,7 @@ public final class MembersCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            Reconfiguration.run(spec, options, pending -> pending.change().removeReplica(pending.idOf(number)));
+            Reconfiguration.run(options, pending -> pending.change().removeReplica(pending.idOf(number)));
             return 0;
         }
     }
@@ -112,9 +106,6 @@ public final class MembersCommand implements Callable<Integer> {
     /** {@code members replace}. */
     @Command(name = "replace", description = "Replace a replica, which may be broken or lost, with a new one.")
     static final class Replace implements Callable<Integer> {
-        @Spec
-        private CommandSpec spec;
-
         @Mixin
         private ChangeOptions.Risky options;
 
@@ -134,7 +125,7 @@ public final class MembersCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            newcomer.join(spec, options, address, Optional.of(leaving));
+            newcomer.join(options, address, Optional.of(leaving));
             return 0;
         }
     }
@@ -145,9 +136,6 @@ public final class MembersCommand implements Callable<Integer> {
             description =
                     "Accept a new USIG for a replica that has lost its own and cannot create one that the others trust.")
     static final class NewUsig implements Callable<Integer> {
-        @Spec
-        private CommandSpec spec;
-
         @Mixin
         private ChangeOptions.Risky options;
 
@@ -163,7 +151,7 @@ public final class MembersCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            Reconfiguration.run(spec, options, pending -> {
+            Reconfiguration.run(options, pending -> {
                 UsigConfig usigs =
                         pending.inForce().usig().orElseThrow(() -> CliException.mistake("pbft has no USIGs"));
                 long generation = usigs.identity(pending.idOf(number)).epoch();
@@ -191,9 +179,6 @@ public final class MembersCommand implements Callable<Integer> {
                         + " copy all its files, change the address, and start it there. Never start it on both."
             })
     static final class Move implements Callable<Integer> {
-        @Spec
-        private CommandSpec spec;
-
         @Mixin
         private ChangeOptions.Risky options;
 
@@ -210,7 +195,6 @@ public final class MembersCommand implements Callable<Integer> {
         @Override
         public Integer call() throws IOException, InterruptedException {
             Reconfiguration.run(
-                    spec,
                     options,
                     pending -> pending.change().moveReplica(pending.idOf(number), address.host(), address.port()));
             return 0;

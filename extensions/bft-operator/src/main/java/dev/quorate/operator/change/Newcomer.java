@@ -21,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** A replica that joins a running cluster: by its card, or with files that the command makes. */
@@ -56,12 +55,12 @@ final class Newcomer {
      * @param address null if a card has it
      * @param leaving the number of the replica that it replaces, if any
      */
-    void join(CommandSpec spec, ChangeOptions options, Address address, Optional<Integer> leaving)
+    void join(ChangeOptions options, Address address, Optional<Integer> leaving)
             throws IOException, InterruptedException {
         if (admission.hasCard() == (address != null) || (admission.hasCard() && (key != null || usig != null))) {
             throw CliException.mistake("give either --card, or an ADDRESS with or without --key and --identity");
         }
-        ClusterConfig next = Reconfiguration.run(spec, options, pending -> {
+        ClusterConfig next = Reconfiguration.run(options, pending -> {
             Optional<ReplicaId> place = leaving.map(pending::idOf);
             number = newNumber(pending.folder(), pending.inForce(), key == null);
             if (admission.hasCard()) {
@@ -76,11 +75,12 @@ final class Newcomer {
             number = highestNumber(next);
         }
         if (next.replicaNumbered(number).isPresent()) {
-            Program program = Program.of(spec);
+            Program program = Program.of(options.command());
             Optional<String> start = admission.hasCard()
                     ? Optional.of(program.joinCommand() + " DIR --fingerprint FINGERPRINT")
                     : program.startCommand(options.folder().path(), number);
-            spec.commandLine()
+            options.command()
+                    .commandLine()
                     .getOut()
                     .println("Start it with this cluster.yaml"
                             + start.map(": "::concat).orElse(""));

@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * A change that is being made.
@@ -71,10 +70,8 @@ record PendingChange(
         try {
             for (Path each : made) {
                 if (Files.isDirectory(each)) {
-                    try (Stream<Path> contents = Files.list(each)) {
-                        for (Path file : contents.toList()) {
-                            Files.delete(file);
-                        }
+                    for (Path file : PrivateFiles.list(each)) {
+                        Files.delete(file);
                     }
                 }
                 Files.deleteIfExists(each);

@@ -66,7 +66,7 @@ public final class ProtocolCommand implements Callable<Integer> {
         if (wanted == null) {
             show(FolderToShow.inForce(spec, options.folder()));
         } else {
-            Reconfiguration.run(spec, options, this::plan);
+            Reconfiguration.run(options, this::plan);
         }
         return 0;
     }

@@ -64,14 +64,14 @@ final class Reconfiguration {
     private final PendingChange pending;
 
     /** Asks the replicas, and brings the directory up to date, also with a reconfiguration whose command was interrupted. */
-    private Reconfiguration(CommandSpec spec, ChangeOptions options, BftClient probe, FileChannel lock)
+    private Reconfiguration(ChangeOptions options, BftClient probe, FileChannel lock)
             throws IOException, InterruptedException {
         if (lock.tryLock() == null) {
             throw CliException.failure("nothing has been changed: another command is running a reconfiguration in "
                     + options.key().path());
         }
         Map<ReplicaId, ReplicaStatus> answers = StatusProbe.ask(probe, ANSWERS);
-        this.spec = spec;
+        this.spec = options.command();
         this.options = options;
         this.folder = options.folder();
         this.probe = probe;
@@ -88,21 +88,19 @@ final class Reconfiguration {
     }
 
     /** Runs a plan, or resumes it if the same command was interrupted. Returns the new configuration, or the current one after a dry run. */
-    static ClusterConfig run(CommandSpec spec, ChangeOptions options, Plan plan)
-            throws IOException, InterruptedException {
-        try (BftClient probe = options.key().connectToProbe(spec);
+    static ClusterConfig run(ChangeOptions options, Plan plan) throws IOException, InterruptedException {
+        try (BftClient probe = options.key().connectToProbe(options.command());
                 FileChannel lock = openLock(options.key().path())) {
-            return new Reconfiguration(spec, options, probe, lock).startOrResume(plan);
+            return new Reconfiguration(options, probe, lock).startOrResume(plan);
         }
     }
 
     /** Applies a reconfiguration that was planned and signed earlier. */
-    static void apply(CommandSpec spec, ChangeOptions options, ChangeFile file)
-            throws IOException, InterruptedException {
+    static void apply(ChangeOptions options, ChangeFile file) throws IOException, InterruptedException {
         SignedChange signed = file.read();
-        try (BftClient probe = options.key().connectToProbe(spec);
+        try (BftClient probe = options.key().connectToProbe(options.command());
                 FileChannel lock = openLock(options.key().path())) {
-            new Reconfiguration(spec, options, probe, lock).resume(signed, file);
+            new Reconfiguration(options, probe, lock).resume(signed, file);
         }
     }
 

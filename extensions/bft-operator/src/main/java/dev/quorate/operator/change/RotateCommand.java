@@ -97,7 +97,7 @@ final class RotateCommand implements Callable<Integer> {
         }
         do {
             try {
-                Reconfiguration.run(spec, options, this::planStep);
+                Reconfiguration.run(options, this::planStep);
             } catch (CliException | InvocationException e) {
                 sayWhoIsLeft();
                 throw e;

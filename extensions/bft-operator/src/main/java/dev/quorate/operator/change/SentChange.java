@@ -48,10 +48,8 @@ record SentChange(Path file, Digest command) {
         StringBuilder digests = new StringBuilder();
         for (Object value : argument.typedValues()) {
             if (value instanceof Path named && Files.isRegularFile(named) && Files.isReadable(named)) {
-                try (InputStream in = Files.newInputStream(named)) {
-                    digests.append(
-                            Digest.sha256(in.readNBytes(ChangeFile.MAX_BYTES)).toHex());
-                }
+                digests.append(Digest.sha256(PrivateFiles.readAtMost(named, ChangeFile.MAX_BYTES))
+                        .toHex());
             }
         }
         return digests.toString();

@@ -4,13 +4,11 @@ import dev.quorate.core.Fingerprint;
 import java.util.Map;
 import java.util.Stack;
 import picocli.CommandLine.IParameterPreprocessor;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.TypeConversionException;
 
 /** The value of {@code --fingerprint}. */
-public final class FingerprintArgument implements ITypeConverter<Fingerprint> {
+public final class FingerprintArgument implements ParsedArgument<Fingerprint> {
     public static final String DESCRIPTION = "The cluster fingerprint that you confirmed with the other parties."
             + " The files in DIR must match it, and list everything on your card.";
 
@@ -32,11 +30,7 @@ public final class FingerprintArgument implements ITypeConverter<Fingerprint> {
     }
 
     @Override
-    public Fingerprint convert(String text) {
-        try {
-            return Fingerprint.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw new TypeConversionException(e.getMessage());
-        }
+    public Fingerprint parse(String text) {
+        return Fingerprint.parse(text);
     }
 }

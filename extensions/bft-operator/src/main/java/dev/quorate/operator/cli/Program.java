@@ -41,6 +41,11 @@ public interface Program {
         };
     }
 
+    /** Prints a warning on standard error, after the program's name. */
+    static void warn(CommandSpec command, String text) {
+        command.commandLine().getErr().println(command.root().name() + ": warning: " + text);
+    }
+
     /** How the program was started, for hints that people can copy. */
     String startedAs();
 

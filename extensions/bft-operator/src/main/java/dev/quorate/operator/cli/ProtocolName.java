@@ -1,21 +1,15 @@
 package dev.quorate.operator.cli;
 
 import dev.quorate.core.Protocol;
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.TypeConversionException;
 
 /** The value of {@code --protocol}. */
-public final class ProtocolName implements ITypeConverter<Protocol> {
+public final class ProtocolName implements ParsedArgument<Protocol> {
     public static final String DESCRIPTION = "The consensus protocol: pbft (default; 3f+1 replicas tolerate f faults)"
             + " or minbft (2f+1 replicas, each with a trusted counter, its USIG).";
 
     @Override
-    public Protocol convert(String name) {
-        try {
-            return Protocol.named(name);
-        } catch (IllegalArgumentException e) {
-            throw new TypeConversionException(e.getMessage());
-        }
+    public Protocol parse(String name) {
+        return Protocol.named(name);
     }
 
     /** The smallest cluster that tolerates one fault. */

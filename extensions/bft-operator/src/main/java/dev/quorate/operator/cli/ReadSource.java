@@ -7,10 +7,9 @@ import dev.quorate.core.InvocationException;
 import dev.quorate.core.KeyRange;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.DurableWrite;
+import dev.quorate.crypto.PrivateFiles;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -95,8 +94,9 @@ public final class ReadSource {
 
     private void load() {
         pinned.clear();
-        try (InputStream in = Files.newInputStream(file)) {
-            String text = new String(in.readNBytes(MAX_FILE_BYTES), StandardCharsets.UTF_8).replace("\uFEFF", "");
+        try {
+            String text = new String(PrivateFiles.readAtMost(file, MAX_FILE_BYTES), StandardCharsets.UTF_8)
+                    .replace("\uFEFF", "");
             text.lines().map(String::strip).filter(line -> !line.isEmpty()).forEach(pinned::add);
         } catch (NoSuchFileException e) {
             // This is the first use.

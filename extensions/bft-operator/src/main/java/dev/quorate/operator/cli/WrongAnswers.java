@@ -23,9 +23,9 @@ public final class WrongAnswers {
         List<ReplicaId> faulty = client.contradicted();
         for (ReplicaInfo replica : before.replicas()) {
             if (faulty.contains(replica.id()) && named.add(replica.id())) {
-                command.commandLine()
-                        .getErr()
-                        .println(command.root().name() + ": warning: replica " + replica.number()
+                Program.warn(
+                        command,
+                        "replica " + replica.number()
                                 + " gave a wrong answer, which was ignored. Check its machine, or replace it: "
                                 + Program.of(command).startedAs() + " members replace --help");
             }

@@ -63,7 +63,7 @@ public class CheckReceiptCommand implements Callable<Integer> {
             if (journal != null) {
                 return confirm(receipt);
             }
-            call = evidence.trust().check(receipt);
+            call = receipt.check(evidence.trust().history());
         } catch (InvalidProofException e) {
             throw evidence.refused(e.getMessage(), e);
         }

@@ -100,7 +100,7 @@ final class EarlierExport implements ExportReader.Listener {
         if (!clusterId.toHex().equals(reader.cluster())) {
             return "It is of another cluster, or from before a restore";
         }
-        return trust.recoveredEpochs().contains(reader.epoch())
+        return trust.history().recoveredEpochs().contains(reader.epoch())
                 ? "A recovery ended epoch " + reader.epoch() + ", in which it was exported"
                 : "No known recovery explains that, so assume tampering";
     }

@@ -90,9 +90,7 @@ public final class Evidence {
 
     /** The member of a gateway's answer that has this name. Any other content stays as it is. */
     Bytes unwrap(byte[] given, String noun) throws IOException {
-        StringWriter content = new StringWriter();
-        TextFiles.reader(new ByteArrayInputStream(given)).transferTo(content);
-        String text = content.toString().strip();
+        String text = textOf(given).strip();
         if (ProofFile.isBinary(Bytes.wrap(given))) {
             if (noun.equals("receipt") && !new ProofFile(Bytes.wrap(given)).isReceipt()) {
                 throw refused("not a receipt, but a proof: use check-proof", null);
@@ -117,6 +115,13 @@ public final class Evidence {
         }
         doubtOtherJson(text, noun);
         return Bytes.wrap(given);
+    }
+
+    /** Decodes a file's content, in whichever encoding it was saved. */
+    public static String textOf(byte[] given) throws IOException {
+        StringWriter text = new StringWriter();
+        TextFiles.reader(new ByteArrayInputStream(given)).transferTo(text);
+        return text.toString();
     }
 
     /** For a text that is not a gateway's answer. Parsers differ in what they accept, but none finds a member without a quote. */

@@ -166,7 +166,7 @@ final class ExportCheck implements ExportReader.Checker {
 
     @Override
     public void onStretch(SignedHead head) throws InvalidProofException {
-        onVerified(trust.checkState(head.receipt()));
+        onVerified(trust.history().checkState(head.receipt()));
     }
 
     private void onVerified(ExecutedCall read) {
@@ -198,8 +198,8 @@ final class ExportCheck implements ExportReader.Checker {
         beginning.ifPresent(time -> shown.put("journalBeganAt", time));
         shown.put("completeAt", last);
         shown.put("receiptsWithReplacedKeys", withReplacedKeys);
-        if (!trust.recoveredEpochs().isEmpty()) {
-            shown.put("recoveredEpochs", List.copyOf(trust.recoveredEpochs()));
+        if (!trust.history().recoveredEpochs().isEmpty()) {
+            shown.put("recoveredEpochs", List.copyOf(trust.history().recoveredEpochs()));
         }
         whyIncomplete().ifPresent(reason -> shown.put("incomplete", reason));
         return shown;

@@ -8,6 +8,7 @@ import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.journal.Journal;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClientKey;
+import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.cli.WrongAnswers;
 import java.io.IOException;
@@ -78,7 +79,7 @@ public final class ExportJournalCommand implements Callable<Integer> {
             long end = read(client, 0).end();
             try (ExportFile file = new ExportFile(path)) {
                 ExportReader existing = check(client, file);
-                JournalExporter exporter = new JournalExporter(client, path, file, this::warn);
+                JournalExporter exporter = new JournalExporter(client, path, file, text -> Program.warn(spec, text));
                 exporter.resume(existing, end);
                 long added = exporter.next() - existing.next() - exporter.missed();
                 spec.commandLine()
@@ -101,14 +102,12 @@ public final class ExportJournalCommand implements Callable<Integer> {
         reader.lastPage()
                 .ifPresent(checker::compare); // Replicas that were reset to copies of their disks keep their epoch.
         if (checker.unconfirmed() > 0) {
-            warn("could not check " + checker.unconfirmed()
-                    + " lines of expired entries: they are unsigned, or their signatures need --history");
+            Program.warn(
+                    spec,
+                    "could not check " + checker.unconfirmed()
+                            + " lines of expired entries: they are unsigned, or their signatures need --history");
         }
         return reader;
-    }
-
-    private void warn(String text) {
-        spec.commandLine().getErr().println(spec.root().name() + ": warning: " + text);
     }
 
     private static Journal.Page read(BftClient client, long from) {

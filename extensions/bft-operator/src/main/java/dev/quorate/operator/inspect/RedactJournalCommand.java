@@ -5,6 +5,7 @@ import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.JsonText;
 import dev.quorate.operator.cli.Pipes;
+import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Text;
 import java.io.IOException;
 import java.io.InputStream;
@@ -89,8 +90,7 @@ public final class RedactJournalCommand implements Callable<Integer> {
             Files.deleteIfExists(draft);
         }
         if (hasDropped && !hasEntryBeforePeriod) {
-            String warning = "no chained entry precedes --from, so a check of this period may exit with 5";
-            spec.commandLine().getErr().println(spec.root().name() + ": warning: " + warning);
+            Program.warn(spec, "no chained entry precedes --from, so a check of this period may exit with 5");
         }
         spec.commandLine()
                 .getOut()

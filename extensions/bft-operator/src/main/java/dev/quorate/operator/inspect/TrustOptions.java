@@ -1,11 +1,9 @@
 package dev.quorate.operator.inspect;
 
 import dev.quorate.core.ClientId;
-import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.core.receipt.ExecutedCall;
-import dev.quorate.core.receipt.Receipt;
 import dev.quorate.objects.codec.Untyped;
 import dev.quorate.operator.cli.Text;
 import java.io.IOException;
@@ -17,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -64,22 +61,9 @@ public final class TrustOptions {
         return history;
     }
 
-    ExecutedCall check(Receipt receipt) throws InvalidProofException {
-        return receipt.check(history);
-    }
-
-    /** See {@link ClusterHistory#checkState}. */
-    ExecutedCall checkState(Receipt receipt) throws InvalidProofException {
-        return history.checkState(receipt);
-    }
-
     /** The quoted name of a decision that withdraws this call. */
     Optional<String> withdrawing(long epoch, ClientId client, SequenceNumber position) {
         return history.withdrawing(epoch, client, position).map(Text::quote);
-    }
-
-    SortedSet<Long> recoveredEpochs() {
-        return history.recoveredEpochs();
     }
 
     void doubt(String doubt) {

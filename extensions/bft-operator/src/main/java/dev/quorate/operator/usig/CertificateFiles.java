@@ -2,11 +2,11 @@ package dev.quorate.operator.usig;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.TextFiles;
 import dev.quorate.operator.cli.CliException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +16,6 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.bouncycastle.util.encoders.DecoderException;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemReader;
@@ -42,23 +41,18 @@ public final class CertificateFiles {
     }
 
     private static List<Path> filesIn(Path folder) throws IOException {
-        try (Stream<Path> all = Files.list(folder)) {
-            List<Path> files = all.filter(Files::isRegularFile)
-                    .filter(file -> NAME.matcher(file.getFileName().toString()).matches())
-                    .sorted()
-                    .toList();
-            if (files.isEmpty()) {
-                throw CliException.mistake(folder + " has no file whose name ends with .pem, .crt, .cer or .der");
-            }
-            return files;
+        List<Path> files = PrivateFiles.list(folder).stream()
+                .filter(Files::isRegularFile)
+                .filter(file -> NAME.matcher(file.getFileName().toString()).matches())
+                .toList();
+        if (files.isEmpty()) {
+            throw CliException.mistake(folder + " has no file whose name ends with .pem, .crt, .cer or .der");
         }
+        return files;
     }
 
     private static List<X509Certificate> readFile(Path file) throws IOException {
-        byte[] bytes;
-        try (InputStream in = Files.newInputStream(file)) {
-            bytes = in.readNBytes(MAX_FILE_BYTES);
-        }
+        byte[] bytes = PrivateFiles.readAtMost(file, MAX_FILE_BYTES);
         List<X509Certificate> certificates = new ArrayList<>();
         if (new String(bytes, ISO_8859_1).startsWith(DER)) {
             certificates.add(parse(file, bytes));

@@ -209,11 +209,9 @@ public record Enrolments(Path folder) {
     private List<UsigClaim> verified() throws IOException {
         List<UsigClaim> claims = new ArrayList<>();
         if (PrivateFiles.exists(directory())) {
-            try (Stream<Path> files = Files.list(directory())) {
-                for (Path file : files.sorted().toList()) {
-                    if (file.toString().endsWith(EnrolmentFile.VERIFIED.suffix())) {
-                        claims.add(UsigClaim.decode(file, EnrolmentFile.VERIFIED.read(file)));
-                    }
+            for (Path file : PrivateFiles.list(directory())) {
+                if (file.toString().endsWith(EnrolmentFile.VERIFIED.suffix())) {
+                    claims.add(UsigClaim.decode(file, EnrolmentFile.VERIFIED.read(file)));
                 }
             }
         }

@@ -6,14 +6,12 @@ import dev.quorate.core.Party;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.usig.UsigContext;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** A USIG in a device, which a party has made in its own directory with {@code card} or {@code keys usig}. */
 record OwnUsig(UsigClaim claim, Path directory) {
@@ -42,13 +40,12 @@ record OwnUsig(UsigClaim claim, Path directory) {
         if (!PrivateFiles.exists(path)) {
             return List.of();
         }
-        try (Stream<Path> files = Files.list(path)) {
-            return files.map(file -> NUMBERED.matcher(file.getFileName().toString()))
-                    .filter(Matcher::matches)
-                    .map(match -> Integer.valueOf(match.group(1)))
-                    .sorted()
-                    .toList();
-        }
+        return PrivateFiles.list(path).stream()
+                .map(file -> NUMBERED.matcher(file.getFileName().toString()))
+                .filter(Matcher::matches)
+                .map(match -> Integer.valueOf(match.group(1)))
+                .sorted()
+                .toList();
     }
 
     UsigContext context() {

@@ -1,6 +1,7 @@
 package dev.quorate.operator.usig;
 
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Text;
@@ -10,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -188,10 +188,8 @@ public final class UsigCommand implements Runnable {
 
         private static void deleteDirectory(Path directory) throws IOException {
             if (Files.exists(directory)) {
-                try (Stream<Path> files = Files.list(directory)) {
-                    for (Path file : files.toList()) {
-                        Files.delete(file);
-                    }
+                for (Path file : PrivateFiles.list(directory)) {
+                    Files.delete(file);
                 }
                 Files.delete(directory);
             }

@@ -4,7 +4,6 @@ import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.usig.UsigStateException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -34,10 +33,7 @@ record CheckedFile(String name, int magic, String remedy) {
         if (!PrivateFiles.exists(file)) {
             return Optional.empty();
         }
-        byte[] bytes;
-        try (InputStream stream = Files.newInputStream(file)) {
-            bytes = stream.readNBytes(MAX_BYTES);
-        }
+        byte[] bytes = PrivateFiles.readAtMost(file, MAX_BYTES);
         try {
             In whole = new In(bytes, file.toString());
             byte[] checked = whole.bytes(bytes.length - Digest.LENGTH);
