@@ -230,8 +230,6 @@ class ArchitectureTest {
             Map.entry("Fingerprint -> backup.SettingsFiles", "it covers those settings"),
             Map.entry("Party -> backup.SettingsFiles", "joining records them, too"),
             Map.entry("StateProof -> proof.ProofContent", "a proof is decoded without a runtime"),
-            Map.entry("StateProof -> proof.ProofChecker", "and checked without one"),
-            Map.entry("StateProof -> proof.ProofChecker$Checked", "the result of that check"),
             Map.entry("Replica -> runtime.ReplicaObserver", "a recorder is told all that a replica does"),
             Map.entry("Replica -> runtime.ReplicaSetup", "what the runtime starts a replica with"),
             Map.entry("Replica -> runtime.RuntimeProvider", "the runtime is found on the class path"),
