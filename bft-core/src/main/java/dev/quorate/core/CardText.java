@@ -3,6 +3,7 @@ package dev.quorate.core;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quorate.core.Card.Role;
+import dev.quorate.core.proof.Blocks;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;

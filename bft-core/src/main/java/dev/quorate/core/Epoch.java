@@ -7,7 +7,7 @@ import dev.quorate.crypto.Digest;
  * one.
  *
  * @param number the number of reconfigurations so far
- * @param renewals the number of rejoin epochs since the last reconfiguration: see {@link Renewal}
+ * @param renewals the number of rejoin epochs since the last reconfiguration
  * @param begin the position of the last batch before it; 0 for the first epoch, and for one that is only planned
  * @param state the state's root digest at {@code begin}, as signed in CHECKPOINTs; all zeros if {@code begin} is 0
  */

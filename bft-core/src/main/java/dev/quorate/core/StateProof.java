@@ -1,6 +1,7 @@
 package dev.quorate.core;
 
 import dev.quorate.core.proof.ProofContent;
+import dev.quorate.core.proof.ProofText;
 import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PrivateFiles;
@@ -35,7 +36,7 @@ public final class StateProof {
         return new StateProof(ProofText.read(encoded, "quorate-proof\0"));
     }
 
-    /** Reads a proof from a file, as {@link #decode} does. Reads no more than {@link ProofText#MAX_BYTES} + 1 bytes. */
+    /** Reads a proof from a file, as {@link #decode} does. Reads no more than 16 MiB and one byte. */
     public static StateProof read(Path file) throws IOException, InvalidProofException {
         return decode(Bytes.wrap(PrivateFiles.readAtMost(file, ProofText.MAX_BYTES + 1)));
     }

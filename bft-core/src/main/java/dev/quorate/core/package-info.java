@@ -25,10 +25,10 @@
  *   <dt>Calling and watching a service
  *   <dd>{@link BftClient}, {@link InvocationException}, {@link CallKey}, {@link MapChanges}
  *   <dt>Proving a state to an outsider
- *   <dd>{@link ProofQuery}, {@link StateProof}, {@link ProvenEntries}, {@link ProofText}, {@link InvalidProofException}
+ *   <dd>{@link ProofQuery}, {@link StateProof}, {@link ProvenEntries}, {@link InvalidProofException}
  *   <dt>Configuring a cluster
  *   <dd>{@link ClusterFolder}, {@link ClusterConfig}, {@link Protocol}, {@link Limit}, {@link Limits},
- *       {@link MessageSizes}, {@link UsigConfig}, {@link Address}, {@link HostNames}, {@link Identity},
+ *       {@link UsigConfig}, {@link Address}, {@link HostNames}, {@link Identity},
  *       {@link ConfigException}
  *   <dt>Creating a cluster with several parties
  *   <dd>{@link NewCard}, {@link Card}, {@link Founding}, {@link Party}, {@link Fingerprint}
@@ -36,8 +36,8 @@
  *   <dd>{@link Replica}, {@link ReplicaFiles}, {@link ReplicaListener}, {@link ReplicaStatus}, {@link ReplicaHealth},
  *       {@link ClusterHealth}, {@link Trouble}, {@link NamedCall}, {@link MapStatistics}, {@link RejectionReason}
  *   <dt>Reconfiguring and upgrading a cluster
- *   <dd>{@link ClusterAdmin}, {@link ClusterChange}, {@link SignedChange}, {@link ChangeText}, {@link Administrators},
- *       {@link Renewal}, {@link Versions}, {@link SupportedVersions}
+ *   <dd>{@link ClusterAdmin}, {@link ClusterChange}, {@link SignedChange}, {@link Administrators},
+ *       {@link Versions}, {@link SupportedVersions}
  *   <dt>Backing up, restoring and recovering
  *   <dd>{@link Backup}, {@link BackupListener}, {@link InvalidBackupException}, {@link Restore}, {@link Recovery},
  *       {@link Decision}, {@link ChangedResults}, {@link ChangedResultsException}

@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import dev.quorate.core.message.Renewal;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;

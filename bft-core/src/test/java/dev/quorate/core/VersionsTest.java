@@ -3,7 +3,9 @@ package dev.quorate.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.message.Renewal;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.PublicKey;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -77,7 +79,10 @@ class VersionsTest {
                                 .key())
                 .next();
         assertThat(rotated.clientNumbered(1).orElseThrow().mayBackUp()).isTrue();
-        assertThat(Renewal.of(rotated).next(rotated).versions()).isEqualTo(new Versions(2, 1));
+        assertThat(rotated.followedBy(
+                                Renewal.of(rotated).encode(), SequenceNumber.ZERO.next(), Digest.sha256(Bytes.EMPTY))
+                        .versions())
+                .isEqualTo(new Versions(2, 1));
     }
 
     @ParameterizedTest

@@ -1,6 +1,6 @@
 package dev.quorate.core.backup;
 
-import dev.quorate.core.MessageSizes;
+import dev.quorate.core.message.MessageSizes;
 import dev.quorate.crypto.Digest;
 import java.util.Locale;
 

@@ -1,6 +1,5 @@
 package dev.quorate.core.message;
 
-import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.crypto.Bytes;
 

@@ -2,7 +2,6 @@ package dev.quorate.core.message;
 
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
-import dev.quorate.core.MessageSizes;
 import dev.quorate.crypto.Digest;
 
 /**

@@ -2,10 +2,10 @@ package dev.quorate.core.runtime;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Epoch;
-import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaFiles;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.MessageType;
+import dev.quorate.core.message.Renewal;
 import dev.quorate.core.proof.KeyChange;
 import dev.quorate.core.wire.Envelope;
 import dev.quorate.core.wire.EpochEndVote;

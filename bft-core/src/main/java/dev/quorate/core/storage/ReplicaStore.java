@@ -1,7 +1,7 @@
 package dev.quorate.core.storage;
 
-import dev.quorate.core.MessageSizes;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.MessageSizes;
 import java.io.Closeable;
 import java.util.List;
 import java.util.Optional;

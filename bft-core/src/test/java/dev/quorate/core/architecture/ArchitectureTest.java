@@ -234,6 +234,10 @@ class ArchitectureTest {
             Map.entry("Replica -> runtime.ReplicaSetup", "what the runtime starts a replica with"),
             Map.entry("Replica -> runtime.RuntimeProvider", "the runtime is found on the class path"),
             Map.entry("ClusterConfig -> runtime.Library", "its keys are the first that Bouncy Castle has to check"),
+            Map.entry("ClusterConfig -> message.MessageSizes", "its limits must let every message fit into a record"),
+            Map.entry("ClusterConfig -> message.Renewal", "a rejoin gives the next configuration"),
+            Map.entry("CardText -> proof.Blocks", "cards travel as text, like proofs"),
+            Map.entry("StateProof -> proof.ProofText", "a proof has a text form"),
             Map.entry("BftClient -> runtime.RuntimeProvider", "the same, for a client"));
 
     @ArchTest

@@ -11,13 +11,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limits;
-import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Rejoin;
+import dev.quorate.core.message.Renewal;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Signed;
 import dev.quorate.core.message.StableCertificate;

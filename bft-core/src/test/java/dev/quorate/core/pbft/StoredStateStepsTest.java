@@ -3,7 +3,6 @@ package dev.quorate.core.pbft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Limit;
-import dev.quorate.core.Renewal;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Unsigned;
 import dev.quorate.core.message.Checkpoint;
@@ -11,6 +10,7 @@ import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
+import dev.quorate.core.message.Renewal;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Results;

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.ProofQuery;
-import dev.quorate.core.ProofText;
 import dev.quorate.core.StateProof;
 import dev.quorate.crypto.Bytes;
 import java.util.List;

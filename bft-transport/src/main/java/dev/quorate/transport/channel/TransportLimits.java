@@ -4,7 +4,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
-import dev.quorate.core.MessageSizes;
+import dev.quorate.core.message.MessageSizes;
 import dev.quorate.core.message.Watch;
 import java.time.Duration;
 

@@ -37,6 +37,8 @@ class ArchitectureTest {
                     .or(nameMatching("dev.quorate.core.service.(Constants|LogText|UnsavedState|DueTimers|KeySupport)"))
                     // All blocking calls treat interrupts alike, and all views amend a fate alike.
                     .or(nameMatching("dev.quorate.core.runtime.(Blocking|Fates)"))
+                    // An EntryProof has the same text form as the core's proofs.
+                    .or(nameMatching("dev.quorate.core.proof.ProofText"))
                     // For LocalClient.open, which reuses the core's replay.
                     .or(nameMatching("dev.quorate.core.backup.OpenedBackup"))
                     .and(com.tngtech.archunit.base.DescribedPredicate.not(nameMatching(SIMULATION))))

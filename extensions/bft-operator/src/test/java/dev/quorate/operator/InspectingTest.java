@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
-import dev.quorate.core.ProofText;
+import dev.quorate.core.proof.ProofText;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;

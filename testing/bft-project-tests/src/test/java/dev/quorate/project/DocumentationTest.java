@@ -3,8 +3,8 @@ package dev.quorate.project;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Limits;
-import dev.quorate.core.MessageSizes;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.message.MessageSizes;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.MessageType.Proof;
 import dev.quorate.core.quorum.QuorumSystem;

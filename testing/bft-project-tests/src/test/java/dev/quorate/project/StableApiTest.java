@@ -23,7 +23,7 @@ class StableApiTest {
     private static final Pattern TYPE = Pattern.compile("dev\\.quorate\\.[\\w.]+");
     private static final Path LISTS = Path.of("src/test/resources/api");
     private static final String CORE = "dev.quorate.core";
-    private static final int CORE_TYPES = 72;
+    private static final int CORE_TYPES = 68;
 
     /** The packages and types in the table of stable ones. */
     private static final Set<String> STABLE = Sources.read(Sources.ROOT.resolve("docs/reference/api.md"))
@@ -32,7 +32,11 @@ class StableApiTest {
             .flatMap(line -> TYPE.matcher(line).results().map(MatchResult::group))
             .collect(Collectors.toSet());
 
-    private static final List<Source> SOURCES = Sources.in("src/main/java");
+    /** Without the internal types of stable packages, which their javadoc hides. */
+    private static final List<Source> SOURCES = Sources.in("src/main/java").stream()
+            .filter(source -> !source.text().contains("\n * @hidden\n"))
+            .toList();
+
     private static final SortedSet<String> CURRENT = new TreeSet<>();
 
     /** Also writes both lists as they are now to {@code target}, from where a new signature can be copied. */

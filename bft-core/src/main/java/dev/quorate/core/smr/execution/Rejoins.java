@@ -2,11 +2,11 @@ package dev.quorate.core.smr.execution;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.RejectionReason;
-import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
 import dev.quorate.core.message.Rejoin;
+import dev.quorate.core.message.Renewal;
 import dev.quorate.core.smr.BackOff;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;

@@ -2,9 +2,9 @@ package dev.quorate.core.smr.execution;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
-import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.Handover;
+import dev.quorate.core.message.Renewal;
 import dev.quorate.core.smr.Carryover;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,12 +2,12 @@ package dev.quorate.core.smr.execution;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigAndKeys;
-import dev.quorate.core.Renewal;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Rejoin;
+import dev.quorate.core.message.Renewal;
 import dev.quorate.core.message.Signed;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.quorum.QuorumSystem;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.quorate.core.InvalidProofException;
-import dev.quorate.core.ProofText;
 import dev.quorate.core.StateProof;
+import dev.quorate.core.proof.ProofText;
 import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.core.receipt.Receipt;

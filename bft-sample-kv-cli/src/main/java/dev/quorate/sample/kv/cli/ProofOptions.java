@@ -2,7 +2,7 @@ package dev.quorate.sample.kv.cli;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvalidProofException;
-import dev.quorate.core.ProofText;
+import dev.quorate.core.proof.ProofText;
 import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;

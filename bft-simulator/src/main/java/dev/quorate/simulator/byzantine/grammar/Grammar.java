@@ -1,6 +1,5 @@
 package dev.quorate.simulator.byzantine.grammar;
 
-import dev.quorate.core.Renewal;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.map.NodeId;
@@ -21,6 +20,7 @@ import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.Read;
 import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Rejoin;
+import dev.quorate.core.message.Renewal;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.ReqCheckpoint;

@@ -1,13 +1,13 @@
 package dev.quorate.simulator.check.local;
 
 import dev.quorate.core.Epoch;
-import dev.quorate.core.Renewal;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.Rejoin;
+import dev.quorate.core.message.Renewal;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;

@@ -2,10 +2,10 @@ package dev.quorate.simulator.node.client;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.Renewal;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.message.Handover;
+import dev.quorate.core.message.Renewal;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.Limit;
-import dev.quorate.core.ProofText;
+import dev.quorate.core.proof.ProofText;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;

@@ -1,10 +1,10 @@
 package dev.quorate.operator.inspect;
 
 import dev.quorate.core.InvalidProofException;
-import dev.quorate.core.ProofText;
 import dev.quorate.core.ProvenEntries;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.StateProof;
+import dev.quorate.core.proof.ProofText;
 import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.core.receipt.Receipt;

@@ -3,8 +3,8 @@ package dev.quorate.operator.inspect;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.quorate.core.InvalidProofException;
-import dev.quorate.core.ProofText;
 import dev.quorate.core.StateProof;
+import dev.quorate.core.proof.ProofText;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.EntryProof;

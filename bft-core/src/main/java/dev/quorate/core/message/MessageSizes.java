@@ -1,6 +1,9 @@
-package dev.quorate.core;
+package dev.quorate.core.message;
 
-import dev.quorate.core.message.Rejoin;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.Protocol;
+import dev.quorate.core.SignedChange;
 import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.SignatureScheme;
 
@@ -23,7 +26,7 @@ public record MessageSizes(
      */
     public static final int MAX_RECORD_BYTES = 144 << 20;
     /** What an envelope takes around a payload. */
-    static final int ENVELOPE_BYTES = 1024;
+    public static final int ENVELOPE_BYTES = 1024;
     /** A digest as an element of a list. */
     private static final int DIGEST_BYTES = 34;
     /** A few numbers and a digest, as part of another message. */
@@ -44,7 +47,7 @@ public record MessageSizes(
         this(n, quorum, signatureBytes, limits, hasStreams, 1);
     }
 
-    static MessageSizes of(Protocol protocol, SignatureScheme scheme, int n, Limits limits) {
+    public static MessageSizes of(Protocol protocol, SignatureScheme scheme, int n, Limits limits) {
         int chosen = protocol == Protocol.PBFT ? limits.get(Limit.VOTES_PER_SIGNATURE) : 0;
         return new MessageSizes(
                 n,
@@ -56,7 +59,7 @@ public record MessageSizes(
     }
 
     /** Unless {@code votesPerSignature} is set, chooses the highest value that does not enlarge the largest message, and thus no queue. */
-    MessageSizes withSharedVotes() {
+    public MessageSizes withSharedVotes() {
         if (hasStreams || limits.get(Limit.VOTES_PER_SIGNATURE) > 0) {
             return this;
         }
@@ -148,7 +151,7 @@ public record MessageSizes(
     }
 
     /** The largest whole message, in its envelope. */
-    int largest() {
+    public int largest() {
         int certificates = Math.max(stable(), hasStreams ? 0 : newView());
         int payload = Math.max(
                 Math.max(certificates, batch()), Math.max(committed(), Math.max(statePart(), MAX_QUERY_ANSWER_BYTES)));

@@ -1,5 +1,8 @@
-package dev.quorate.core;
+package dev.quorate.core.message;
 
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.UsigConfig;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.usig.UsigIdentity;
 import java.nio.BufferUnderflowException;
@@ -109,13 +112,5 @@ public record Renewal(long renewals, NavigableMap<ReplicaId, Bytes> nonces, List
             }
         }
         return new Renewal(renewals, all, identities);
-    }
-
-    /** The next configuration. */
-    ClusterConfig next(ClusterConfig inForce) {
-        return inForce.toBuilder()
-                .usig(inForce.usig().map(before -> new UsigConfig(before.provider(), before.settings(), usigs)))
-                .epoch(Epoch.planned(inForce.epoch().number(), renewals))
-                .build();
     }
 }

@@ -1,5 +1,7 @@
-package dev.quorate.core;
+package dev.quorate.core.proof;
 
+import dev.quorate.core.InvalidProofException;
+import dev.quorate.core.RejectionReason;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.TextFiles;
 import java.nio.charset.StandardCharsets;

@@ -1,10 +1,10 @@
-package dev.quorate.core;
+package dev.quorate.core.proof;
 
 import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** Finds the content between two markers in text that mail programs and editors may have wrapped, indented, quoted and repeated. */
-final class Blocks {
+public final class Blocks {
     private static final Pattern GAPS = Pattern.compile("[\\s>]+");
 
     private Blocks() {}
@@ -15,7 +15,7 @@ final class Blocks {
      * @param noun such as "card". The markers are BEGIN-QUORATE-CARD and END-QUORATE-CARD then
      * @throws IllegalArgumentException if there is none, or there are several
      */
-    static String only(String text, String noun) {
+    public static String only(String text, String noun) {
         String begin = marker("BEGIN", noun);
         String end = marker("END", noun);
         String found = null;
@@ -42,7 +42,7 @@ final class Blocks {
         return found;
     }
 
-    static String marker(String which, String noun) {
+    public static String marker(String which, String noun) {
         return which + "-QUORATE-" + noun.toUpperCase(Locale.ROOT);
     }
 }
