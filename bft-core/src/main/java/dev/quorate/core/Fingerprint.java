@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.quorate.core.backup.SettingsFiles;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import dev.quorate.crypto.TextFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,8 +17,7 @@ import java.util.stream.Stream;
 /**
  * A cluster fingerprint, which parties compare to confirm that they hold the same files. It covers
  * {@link ClusterConfig#fingerprint}, the replicas' addresses, and the service's {@linkplain #settings settings}.
- * The encoding and line endings of these files are ignored, so read them with
- * {@link TextFiles#read}.
+ * The encoding and line endings of these files are ignored, so read them with {@link #settings}.
  *
  * @param value {@value #BYTES} bytes. The sender of the files chooses much of their content, so the fingerprint must be
  *     collision-resistant

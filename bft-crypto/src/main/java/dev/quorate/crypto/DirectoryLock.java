@@ -9,12 +9,16 @@ import java.util.function.Function;
 
 /**
  * A lock on a directory. A directory that holds a replica's votes must have only one writer. Any thread may use the lock.
+ * For internal use only.
  *
  * <p>File locks work across processes, and are released with the process, however it ends. Within this process a system
  * property for each directory is checked first, and not only for a better message: on POSIX systems, closing any
  * channel to the file, even after a failed attempt, would release the holder's lock. A static field would not do: two
  * applications in one server each have their own copy of this class.
+ *
+ * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type may be hidden.
 public final class DirectoryLock implements Closeable {
     /** What the name of a directory's property starts with; the path of the locked file follows. */
     private static final String HELD = "dev.quorate.lock:";

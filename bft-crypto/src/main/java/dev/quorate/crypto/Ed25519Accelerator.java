@@ -4,8 +4,11 @@ import java.util.Optional;
 
 /**
  * Speeds up the default signature scheme on one machine, without changing any of its results. {@code bft-crypto-native} plugs
- * one in through {@link java.util.ServiceLoader}.
+ * one in through {@link java.util.ServiceLoader}. For internal use only.
+ *
+ * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type may be hidden.
 public interface Ed25519Accelerator {
     /**
      * Loads a scheme that takes the default one's private keys and signs according to RFC 8032. It may refuse signatures that the

@@ -24,10 +24,13 @@ import org.bouncycastle.util.io.pem.PemWriter;
 
 /**
  * Key files in the standard format: PEM around PKCS#8, so that {@code openssl pkey -in FILE -text} shows them. A file
- * may instead name an {@link ExternalKey}.
+ * may instead name an {@link ExternalKey}. For internal use only.
  *
  * <p>Only Ed25519 keys are read and written; the scheme's name is that of {@link SignatureScheme#DEFAULT}.
+ *
+ * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type may be hidden.
 public final class KeyFiles {
     static final String GITIGNORE = ".gitignore";
 

@@ -5,7 +5,13 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Finds implementations through {@link ServiceLoader}, on whatever thread and behind whatever class loader. Thread-safe. */
+/**
+ * Finds implementations through {@link ServiceLoader}, on whatever thread and behind whatever class loader. Thread-safe.
+ * For internal use only.
+ *
+ * @hidden
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type may be hidden.
 public final class Plugins {
     private Plugins() {}
 

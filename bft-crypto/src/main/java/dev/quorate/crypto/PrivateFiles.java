@@ -18,7 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Files and directories that survive a power failure, and that only their owner may read. */
+/**
+ * Files and directories that survive a power failure, and that only their owner may read. For internal use only.
+ *
+ * @hidden
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type may be hidden.
 public final class PrivateFiles {
     private static final Integer ROOT = 0;
 

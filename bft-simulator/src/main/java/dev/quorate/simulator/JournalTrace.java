@@ -20,7 +20,12 @@ import dev.quorate.trace.TraceRecorder;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 
-/** Feeds a run's events to a trace recorder. */
+/**
+ * Feeds a run's events to a trace recorder. For internal use only.
+ *
+ * @hidden
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type may be hidden.
 public final class JournalTrace {
     private final TraceRecorder recorder;
     private long messages;

@@ -10,8 +10,11 @@ import java.util.function.Supplier;
 
 /**
  * Minimises a failing run by removing faults, Byzantine behaviours, clients and operations while it still violates the same
- * invariant.
+ * invariant. For internal use only.
+ *
+ * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type may be hidden.
 public final class Shrinker {
     private static final int MAX_RUNS = 300;
 

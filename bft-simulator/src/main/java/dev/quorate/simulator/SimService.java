@@ -19,6 +19,7 @@ import java.util.TreeMap;
 
 /**
  * The simulator's built-in service: numeric registers. Operations and results are strings, to keep histories readable.
+ * For internal use only.
  *
  * <table>
  *   <caption>Operations</caption>
@@ -30,7 +31,10 @@ import java.util.TreeMap;
  *
  * <p>Each migration adds 1 to all registers. From version 1 on, snapshots name their version, and so do the
  * values that {@code get} and {@code add} return, together with the number of migrations.
+ *
+ * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type may be hidden.
 public final class SimService implements ReplicatedService {
     private static final List<String> KEYS = List.of("x", "y", "z");
     /** Few values, so that they come back: a wrong read of a value that was there before (ABA) has to be possible. */

@@ -4,7 +4,12 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Limit;
 
-/** The store's size limits. They are constants, because replicas with different limits would diverge. */
+/**
+ * The store's size limits. They are constants, because replicas with different limits would diverge. For internal use only.
+ *
+ * @hidden
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type may be hidden.
 public final class KvLimits {
     public static final int MAX_KEY_BYTES = 1 << 10;
     public static final int MAX_VALUE_BYTES = 256 << 10;

@@ -6,9 +6,13 @@ import java.util.Optional;
 
 /**
  * An operation on the store. Keys and values are arbitrary bytes, and keys are in unsigned lexicographic order.
+ * For internal use only.
  *
  * <p>The constructors throw {@link IllegalArgumentException} if an operation exceeds {@link KvLimits}.
+ *
+ * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type may be hidden.
 public sealed interface KvOperation {
     /** Sets the value of a key, whether or not it had one. Result: {@link KvResult.Done}. */
     record Put(Bytes key, Bytes value) implements KvOperation {

@@ -13,7 +13,13 @@ import dev.quorate.sample.kv.KvOperation.Size;
 import java.util.List;
 import java.util.Optional;
 
-/** {@link KvOperation}s as bytes: one byte that says which it is, then its fields in the order of the record. */
+/**
+ * {@link KvOperation}s as bytes: one byte that says which it is, then its fields in the order of the record.
+ * For internal use only.
+ *
+ * @hidden
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type may be hidden.
 public final class OperationFormat {
     private static final int PUT = 1;
     private static final int GET = 2;

@@ -13,7 +13,13 @@ import dev.quorate.sample.kv.KvResult.Value;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@link KvResult}s as bytes: one byte that says which it is, then its fields in the order of the record. */
+/**
+ * {@link KvResult}s as bytes: one byte that says which it is, then its fields in the order of the record.
+ * For internal use only.
+ *
+ * @hidden
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type may be hidden.
 public final class ResultFormat {
     private static final int DONE = 1;
     private static final int APPLIED = 2;

@@ -13,8 +13,11 @@ import java.util.Map;
 
 /**
  * A method of a replicated interface, for programs that discover it at run time, such as a gateway. Others use
- * {@link ObjectClient}. Immutable and thread-safe.
+ * {@link ObjectClient}. Immutable and thread-safe. For internal use only.
+ *
+ * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type may be hidden.
 public final class RemoteMethod {
     private final Signature signature;
 

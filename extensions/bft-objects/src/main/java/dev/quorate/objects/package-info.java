@@ -11,7 +11,7 @@
  *   <dt>Control access
  *   <dd>{@link Guarded} decides who may call a method, and {@link WatchRule} who may see entries.
  *   <dt>Call a service
- *   <dd>{@link ObjectClient} creates proxies. {@link RemoteMethod} serves gateways and other generic callers.
+ *   <dd>{@link ObjectClient} creates proxies.
  *   <dt>Read, watch and prove entries
  *   <dd>{@link Entries} names a collection, with a {@link ValueType} for generic values. It returns a {@link Watch} or an
  *       {@link EntryProof}, which it checks to give {@link ProvenValues}.

@@ -11,10 +11,14 @@ import java.util.stream.Stream;
 
 /**
  * Loopback ports that stay free until a test binds them, even if several builds run on one machine. Thread-safe.
+ * For internal use only.
  *
  * <p>A JVM reserves a block of ports by listening on the block's first port until it exits. It hands out the block's
  * other ports. A port is handed out again only long after the {@link TestCluster} that had it was closed.
+ *
+ * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type may be hidden.
 public final class Ports {
     static final String HOST = "127.0.0.1";
 
