@@ -41,7 +41,7 @@ inputs_of() {
   case ${1##*/} in
     bft-project-tests) echo . && return ;;
     bft-core | bft-transport | bft-operator | bft-gateway) echo docs/examples ;;
-    bft-sample-kv-cli) echo bft-sample-kv/kv ;;
+    bft-sample-kv-cli) echo bft-sample-kv/{kv,src/test/resources/clusters} ;;
     bft-simulator-cli) echo bft-simulator/src/test/{java,resources} ;;
   esac
   echo "$1 :!$1/README.md :!$1/src/test/scenarios.md"

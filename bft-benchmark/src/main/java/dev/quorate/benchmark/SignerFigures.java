@@ -1,7 +1,6 @@
 package dev.quorate.benchmark;
 
 import dev.quorate.core.ClusterFolder;
-import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.ExternalKey;
@@ -45,13 +44,7 @@ public final class SignerFigures {
     }
 
     private static Turns.Caller start(Turns turns, Turns.Preparation keys) throws IOException {
-        ClusterFolder cluster = turns.start(
-                () -> KeyValueStore.onMap(KvLimits.DEFAULT_STORE_BYTES),
-                folder -> {
-                    folder.setVersions(Versions.newest());
-                    keys.applyTo(folder);
-                },
-                1);
+        ClusterFolder cluster = turns.start(() -> KeyValueStore.onMap(KvLimits.DEFAULT_STORE_BYTES), keys, 1);
         KvClient store = new KvClient(turns.connect(cluster, 0));
         return Turns.repeating(
                 caller -> store.put(KvOperation.Fill.key(Turns.anyKey()), Bytes.wrap(new byte[Turns.VALUE_BYTES]))

@@ -29,7 +29,7 @@ public interface BftClient extends AutoCloseable {
      * <p>The future completes with the result that at least one correct replica vouches for, or exceptionally with an
      * {@link InvocationException}: at the latest after {@code clientTimeoutMillis}. It completes on a client thread, so callbacks
      * must return quickly. Cancelling it withdraws an operation that is still queued in the client. One that has been sent
-     * may proceed, and the caller cannot tell which of the two happened. From feature level 7 on, it runs within its lifetime, by
+     * may proceed, and the caller cannot tell which of the two happened. It runs within its lifetime, by
      * default an hour of agreed time, or never.
      *
      * <p>{@link InvocationException.Reason#OVERLOADED} means that the operation was not sent, so it is safe to retry later. It would
@@ -46,8 +46,8 @@ public interface BftClient extends AutoCloseable {
      * Executes an operation like {@link #invoke}, and returns a verified receipt in which the replicas sign its result. Refused
      * and failed calls have receipts too: see {@link Receipt#result}.
      *
-     * <p>The future fails like that of {@link #invoke}. {@link InvocationException.Reason#REFUSED} means that the cluster is
-     * below feature level 4, or that the operation's {@link CallKey} allows no receipt.
+     * <p>The future fails like that of {@link #invoke}. {@link InvocationException.Reason#REFUSED} also means
+     * that the operation's {@link CallKey} allows no receipt.
      */
     default CompletableFuture<Receipt> invokeWithReceipt(byte[] operation) {
         throw new UnsupportedOperationException("this runtime cannot get receipts");
@@ -136,7 +136,7 @@ public interface BftClient extends AutoCloseable {
      * Writes a backup of the cluster, which covers every operation that had completed before the call. It blocks until the file
      * is complete, synced and verified, so do not call it from a client callback. If it throws, it leaves no file.
      *
-     * <p>A backup requires feature level 2, a client that {@linkplain ClusterConfig.ClientInfo#mayBackUp may back up}, and a
+     * <p>A backup requires a client that {@linkplain ClusterConfig.ClientInfo#mayBackUp may back up}, and a
      * configuration with the replicas' own limits. It starts over, up to four times, if the epoch ends, if another backup is
      * running, or if nothing arrives for {@code clientTimeoutMillis}.
      *
@@ -213,8 +213,8 @@ public interface BftClient extends AutoCloseable {
 
     /**
      * Ends the session, and any watches and backup. Pending and later operations complete with
-     * {@link InvocationException.Reason#CLOSED}. The client waits up to a second for the operations of {@link #beforeClose}. From
-     * feature level 4 on, a client that has made ordered calls then frees its session with one more request, and waits up to a
+     * {@link InvocationException.Reason#CLOSED}. The client waits up to a second for the operations of {@link #beforeClose}. A
+     * client that has made ordered calls then frees its session with one more request, and waits up to a
      * second for that answer.
      *
      * <p>It may be called repeatedly, and by an interrupted thread, which keeps its flag. In a callback, it returns without waiting.

@@ -53,7 +53,7 @@ public final class ClusterHealth {
 
     /**
      * Returns whether the other replicas form a quorum without this one, as far as this one can tell. A replica that is blocked
-     * or has stopped hears nobody, so it cannot tell. From feature level 4 on, the others must also hear each other.
+     * or has stopped hears nobody, so it cannot tell. The others must also hear each other.
      */
     public static boolean mayStop(ClusterConfig config, ReplicaStatus own) {
         long others = own.workingPeers().stream()

@@ -79,7 +79,7 @@ public final class KeyedCalls {
     }
 
     /**
-     * Enables idempotency keys for a service that denies some clients all calls. From feature level 4 on, each such client has an
+     * Enables idempotency keys for a service that denies some clients all calls. Each such client has an
      * outcome quota of only 64 KiB.
      *
      * @param hasRights whether an operation's client may make any call at all. It must be deterministic and free of side effects
@@ -89,7 +89,7 @@ public final class KeyedCalls {
     }
 
     /**
-     * Enables idempotency keys for a service whose calls have several encodings. From feature level 4 on, any encoding of a call
+     * Enables idempotency keys for a service whose calls have several encodings. Any encoding of a call
      * counts as a retry.
      *
      * @param normalForm maps equal calls to equal bytes. It must accept any bytes, depend on nothing else, and never change

@@ -38,7 +38,7 @@ public abstract class MapService implements ReplicatedService {
      * Executes one operation as a transaction, and returns its result (not null, at most {@code maxResultBytes} long). If this
      * method throws, its writes are rolled back. Throw an {@link OperationRefusedException} to tell the client why.
      *
-     * <p>From feature level 3 on, an operation is refused and rolled back if it throws an {@link AssertionError}. So is one that
+     * <p>An operation is refused and rolled back if it throws an {@link AssertionError}. So is one that
      * exceeds its {@linkplain CallRules#hasBudget budget}, if the cluster has one.
      */
     protected abstract byte[] execute(Operation operation, StateMap state) throws Exception;

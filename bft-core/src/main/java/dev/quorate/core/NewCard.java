@@ -11,7 +11,6 @@ import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.Scratch;
 import dev.quorate.crypto.SignatureScheme;
-import dev.quorate.crypto.Signer;
 import dev.quorate.crypto.SignerException;
 import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigEnrolment;
@@ -260,10 +259,8 @@ public final class NewCard {
             throws InvalidKeyException {
         SignedCard signed = new SignedCard(card, Map.of());
         for (Map.Entry<Role, PrivateKey> secret : secrets.entrySet()) {
-            Signer signer = scheme.signer(secret.getValue());
-            // Earlier releases accept only a signature of the whole card.
             byte[] signature =
-                    signer.sign(signer.isExternal() ? card.bytesToSign().toArray() : CardText.content(card));
+                    scheme.signer(secret.getValue()).sign(card.bytesToSign().toArray());
             signed = signed.with(secret.getKey(), Bytes.wrap(signature));
         }
         return signed;

@@ -103,13 +103,13 @@ public interface ReplicatedService {
      * that begins at a version does not run the migrations up to it.
      *
      * <p>Clients wait meanwhile. If the migration throws, the earlier state is {@linkplain #restore restored}, and the version is
-     * not raised. Below feature level 3 the replica stops instead, and runs it again at its next start.
+     * not raised.
      */
     default void migrateToVersion(int version) throws Exception {}
 
     /**
      * Returns the settings and types that all replicas must share to produce the same results in a service version, keyed by a
-     * name that appears in logs. From feature level 3 on, two replicas refuse to work together if their values for a name differ.
+     * name that appears in logs. Two replicas refuse to work together if their values for a name differ.
      * Names that only one of them declares are ignored. Empty by default. This runs on any thread, so it must not read the state.
      */
     default Map<String, String> declarations(int version) {

@@ -17,10 +17,8 @@ class ChosenLimitsTest {
     Path dir;
 
     @Test
-    void withLimitsDoesNotDropAChoice() throws Exception {
-        ClusterConfig first = ClusterFolder.create(
-                        dir.resolve("a"), ClusterFolder.Choices.of(Protocol.PBFT), FOUR, 1, Versions.FIRST)
-                .config();
+    void withLimitsDoesNotDropAChoice() {
+        ClusterConfig first = ConfigAndKeys.pbft(4).atLevel(1).config();
         Limits none = first.limits().with(Limit.MAX_CALL_READS, 0);
 
         assertThat(first.withLimits(none)

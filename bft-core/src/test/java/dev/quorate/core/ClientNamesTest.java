@@ -97,8 +97,6 @@ class ClientNamesTest {
         ClusterConfig omitted =
                 ClusterConfig.parse(founding.config(temporary).toYaml().replace("    name: \"alpha\"\n", ""));
         assertThatThrownBy(() -> alpha.numbers(omitted)).hasMessageContaining("gives your client no name");
-        assertThat(founding.versions(new Versions(3, 0)).config(temporary).clients())
-                .allMatch(client -> client.name().isEmpty());
     }
 
     private Party party(String name) throws IOException {

@@ -30,7 +30,6 @@ class ClusterHealthTest {
         return digits.chars().mapToObj(digit -> id(digit - '0')).toList();
     }
 
-    @SuppressWarnings("deprecation") // The other components do not matter here.
     private static ReplicaStatus status(int id, ReplicaHealth health, String connected, String working, String faulty) {
         return new ReplicaStatus(
                 id(id),
@@ -52,7 +51,9 @@ class ClusterHealthTest {
                 0,
                 SupportedVersions.FIRST,
                 health,
-                ids(working));
+                ids(working),
+                Optional.empty(),
+                ReplicaStatus.Details.NONE);
     }
 
     private void says(int id, ReplicaHealth health, String working, String faulty) {

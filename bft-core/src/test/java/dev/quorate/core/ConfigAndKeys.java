@@ -61,11 +61,6 @@ public final class ConfigAndKeys {
                 Versions.newest()));
     }
 
-    /** A {@code MethodSource} for tests that must hold at both ends of the supported levels. */
-    public static List<Integer> oldestAndNewestLevel() {
-        return List.of(Versions.oldestLevel(), Versions.newestLevel());
-    }
-
     public static ConfigAndKeys pbft(int replicas) {
         return of(Protocol.PBFT, replicas, 4, Limits.defaults());
     }

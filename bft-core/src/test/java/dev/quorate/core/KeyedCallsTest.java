@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyedCallsTest {
+    private static final CallRules LEVEL_1 = new CallRules(1, Limits.defaults());
     private static final Bytes COUNT = Bytes.fromHex("01");
     /** The SHA-256 of "a". */
     private static final String KEY = "ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb";
@@ -160,7 +161,7 @@ class KeyedCallsTest {
 
     @Test
     void belowLevel3AKeyMeansNothing() {
-        rules = CallRules.FIRST;
+        rules = LEVEL_1;
 
         assertThatThrownBy(() -> call(0, "a", "1")).isInstanceOf(NumberFormatException.class);
         assertThat(service.state().size()).isZero();
@@ -216,10 +217,7 @@ class KeyedCallsTest {
         assertThat(service.runs).isOne();
     }
 
-    /** It learns the cluster's configuration with its first answer. */
     private final class Client implements BftClient {
-        private final ClusterConfig first = ConfigAndKeys.pbft(4).config().withVersions(new Versions(2, 0));
-        private ClusterConfig known = first;
         /** Answers arrive when this future completes. */
         private CompletableFuture<?> network = CompletableFuture.completedFuture(null);
 
@@ -228,10 +226,7 @@ class KeyedCallsTest {
         @Override
         public CompletableFuture<byte[]> invoke(byte[] operation) {
             CompletableFuture<byte[]> answer = answer(operation);
-            lastCall = network.thenCompose(arrived -> {
-                known = first.withVersions(new Versions(rules.level(), 0));
-                return answer;
-            });
+            lastCall = network.thenCompose(arrived -> answer);
             return lastCall;
         }
 
@@ -257,11 +252,6 @@ class KeyedCallsTest {
         @Override
         public Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect() {
             return Map.of();
-        }
-
-        @Override
-        public ClusterConfig cluster() {
-            return known;
         }
 
         @Override
@@ -302,35 +292,6 @@ class KeyedCallsTest {
     }
 
     @Test
-    void anAnswerFromBeforeLevel3IsNoOutcome() {
-        CallRules raised = rules;
-        rules = new CallRules(2, Limits.defaults());
-        Client client = new Client();
-        client.network = new CompletableFuture<>();
-        var outcome = new CallKey("a").outcome(client);
-
-        rules = raised;
-        client.network.complete(null);
-
-        assertThat(outcome.join()).isEmpty();
-    }
-
-    @Test
-    void aCallThatIsTooLongForAnOldConfigurationWaitsForTheNewOne() {
-        Client client = new Client();
-        client.network = new CompletableFuture<>();
-        byte[] zeros = new byte[client.cluster().limits().get(Limit.MAX_OPERATION_BYTES)];
-        Arrays.fill(zeros, (byte) '0');
-        CompletableFuture<byte[]> keyed = new CallKey("a").on(client).invoke(zeros);
-        assertThat(service.runs).isZero();
-
-        client.network.complete(null);
-
-        assertThat(keyed).isCompleted();
-        assertThat(service.runs).isOne();
-    }
-
-    @Test
     void aTimeoutIsNotBlamedOnTheLevel() {
         Client client = new Client();
         InvocationException timeout = new InvocationException(InvocationException.Reason.TIMEOUT, "no answer");
@@ -338,14 +299,6 @@ class KeyedCallsTest {
 
         assertThatThrownBy(new CallKey("a").on(client).invoke(new byte[] {'1'})::join)
                 .hasCause(timeout);
-    }
-
-    @Test
-    void aClusterBelowLevel3RefusesACallWithAKey() {
-        rules = new CallRules(2, Limits.defaults());
-
-        assertThatThrownBy(new CallKey("a").on(new Client()).invoke(new byte[] {'1'})::join)
-                .hasMessageContaining("raise the cluster's level");
     }
 
     @Test

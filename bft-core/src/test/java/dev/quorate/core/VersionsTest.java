@@ -7,12 +7,9 @@ import dev.quorate.core.message.Renewal;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.PublicKey;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,29 +28,6 @@ class VersionsTest {
                 .hasMessageContaining("raise the level first");
         assertThatThrownBy(() -> ClusterChange.of(first).raiseServiceVersion())
                 .hasMessageContaining("raise the level first");
-    }
-
-    @Test
-    @SuppressWarnings("deprecation") // They must keep their meaning.
-    void theShortFormsOfTheStableApiMeanLevel1(@TempDir Path directory) throws IOException {
-        assertThat(new ClusterConfig(
-                                first.clusterId(),
-                                first.protocol(),
-                                first.signatureScheme(),
-                                first.replicas(),
-                                first.clients(),
-                                first.limits())
-                        .versions())
-                .isEqualTo(Versions.FIRST);
-        assertThat(ClusterFolder.create(
-                                directory, ClusterFolder.Choices.of(Protocol.PBFT), List.of("localhost:7000"), 1)
-                        .config()
-                        .versions())
-                .isEqualTo(Versions.FIRST);
-        assertThat(new Operation(new ClientId(0), SequenceNumber.ZERO, Bytes.EMPTY)
-                        .rules()
-                        .level())
-                .isEqualTo(Versions.FIRST.level());
     }
 
     @Test

@@ -16,6 +16,6 @@ public interface KeyCustodian {
     /** Returns the 32 bytes of the public key at a location. Called only when a key file is created. */
     Bytes publicKey(String location) throws IOException;
 
-    /** Returns the 64-byte signature of RFC 8032, section 5.1.6. From feature level 6 on, a message has at most 1,024 bytes. */
+    /** Returns the 64-byte signature of RFC 8032, section 5.1.6. A message has at most 1,024 bytes. */
     byte[] sign(String location, Bytes publicKey, byte[] message) throws IOException;
 }

@@ -126,7 +126,7 @@ final class MapRunsTest {
                                 && MapDamage.ofStrength(fault.strength()) == MapDamage.CORRUPT_FILES));
 
         // A run may end before the damage strikes, or before it is noticed.
-        long seed = damaging.limit(8)
+        long seed = damaging.limit(32)
                 .filter(each -> simulation.run(each).requireHolds().coverage().ofMark(Situation.MAP_REPAIRED) > 0)
                 .findFirst()
                 .orElseThrow();

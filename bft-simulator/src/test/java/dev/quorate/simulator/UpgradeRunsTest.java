@@ -15,6 +15,7 @@ import dev.quorate.core.runtime.ReplicaUsig;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.node.CoreFactory;
+import dev.quorate.simulator.situation.Situation;
 import java.io.IOException;
 import java.util.Set;
 import java.util.TreeSet;
@@ -71,7 +72,7 @@ final class UpgradeRunsTest {
         Set<Integer> versions = new TreeSet<>();
 
         Simulation simulation = upgrading(protocol)
-                .with(Feature.OLD_LEVEL)
+                .with(Feature.PREVIOUS_LEVEL)
                 .watchedBy(world -> world.observe(observation -> {
                     if (observation instanceof Observation.Began epoch) {
                         versions.add(epoch.config().versions().service());
@@ -79,6 +80,13 @@ final class UpgradeRunsTest {
                 }));
 
         Seeds.of(simulation).first(run -> versions.containsAll(Set.of(0, 1, 2)));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void anOldLevelIsRaisedUnderFaults(Protocol protocol) {
+        Seeds.of(upgrading(protocol).with(Feature.AWAITED_RAISE)).firstReaching(Situation.CALL_AWAITS_RAISE);
     }
 
     @ParameterizedTest

@@ -4,22 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.Administrators;
-import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.Versions;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
-import dev.quorate.transport.channel.Hello;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -173,41 +167,6 @@ class ConfigurationsThatDifferTest {
             startWithFile(cluster, 4, before);
 
             assertThat(cluster.awaitHalt(4)).hasMessageContaining("If it was removed, do not start it again");
-        }
-    }
-
-    /** The first HELLO that a replica answers to one of the releases before levels. */
-    private static ByteBuffer answerToEarlierRelease(TestCluster cluster, Path key, long session) throws IOException {
-        try (TestPeer peer =
-                TestPeer.tls(cluster.config().replica(new ReplicaId(1)).port(), Identity.load(key))) {
-            peer.sendHello(Hello.BEFORE_LEVELS, cluster.config().clusterId(), session);
-            return ByteBuffer.wrap(peer.receive().toArray());
-        }
-    }
-
-    @Test
-    @Tag("long")
-    void clientsFromBeforeLevelsAreServedAtLevel1AndTheirReplicasNever() throws IOException {
-        try (TestCluster cluster =
-                TestCluster.of(Counter::new).versions(Versions.FIRST).open()) {
-            ByteBuffer toClient =
-                    answerToEarlierRelease(cluster, cluster.folder().clientKey(1), 7);
-            assertThat(toClient.getShort(4)).isEqualTo((short) Hello.BEFORE_LEVELS);
-            assertThat(toClient.getShort(6)).as("the verdict").isZero();
-            assertThat(toClient.slice(8, 16))
-                    .isEqualTo(cluster.config().clusterId().unsafeBuffer());
-            // Such a release names both versions when it gets this answer.
-            assertThat(answerToEarlierRelease(cluster, cluster.folder().replicaKey(0), 0)
-                            .getShort(4))
-                    .isEqualTo((short) Hello.VERSION);
-
-            cluster.change(ClusterChange::raiseLevel);
-            cluster.awaitCaughtUp();
-
-            assertThat(answerToEarlierRelease(cluster, cluster.folder().clientKey(1), 7)
-                            .getShort(4))
-                    .isEqualTo((short) Hello.VERSION);
-            assertThat(add(cluster)).isEqualTo(1);
         }
     }
 }

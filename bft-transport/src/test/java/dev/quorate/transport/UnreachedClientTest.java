@@ -51,13 +51,13 @@ class UnreachedClientTest {
         return ClusterKeys.of(cluster);
     }
 
-    @SuppressWarnings("deprecation") // That constructor drops the limits that level 1 lacks.
     private static ClusterConfig changed(
             ClusterConfig config, List<ReplicaInfo> replicas, List<ClientInfo> clients, Limits limits) {
-        return new ClusterConfig(
-                        config.clusterId(), config.protocol(), config.signatureScheme(), replicas, clients, limits)
-                .withAdministrators(config.administrators())
-                .withVersions(config.versions());
+        return config.toBuilder()
+                .replicas(replicas)
+                .clients(clients)
+                .limits(limits)
+                .build();
     }
 
     @Test

@@ -4,6 +4,7 @@ import dev.quorate.core.CallRules;
 import dev.quorate.core.ChangedResults;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigException;
 import dev.quorate.core.InvalidBackupException;
 import dev.quorate.core.NamedCall;
 import dev.quorate.core.NumberRanges;
@@ -274,6 +275,12 @@ final class Replay {
 
     /** After {@link #run}: the state with which this epoch ends at a later checkpoint, as if only null batches had led there. */
     StateImage stateEndingWith(Bookkeeping.End end) throws IOException {
+        if (!parts.execution().mayEndNow()) {
+            throw new ConfigException(
+                    "this cluster has run only MinBFT of release 0.1, whose log lacks what a next epoch needs, so nothing"
+                            + " has been changed. Restore it from the same backups, or start its replicas and raise the level:"
+                            + " see docs/operate/earlier-versions.md");
+        }
         return snapshot(
                 end.at(),
                 Bookkeeping.of(

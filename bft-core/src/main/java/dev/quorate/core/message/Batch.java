@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The unit of ordering, which occupies one sequence number. An empty batch is a <em>null batch</em>. From level 4 on, a
+ * The unit of ordering, which occupies one sequence number. An empty batch is a <em>null batch</em>. A
  * <em>pulse</em> has proposed values and no requests: it lets timers fire.
  *
  * @param ofReplica a replica's verified message, of a type that the protocol orders. If it is present, the batch has no
@@ -30,7 +30,7 @@ public record Batch(
     private static final Bytes MARKER_BYTES = Bytes.wrap(new byte[1]);
 
     /**
-     * The batch with which a primary reaches the next checkpoint, from level 3 on. The positions between it and that checkpoint are
+     * The batch with which a primary reaches the next checkpoint. The positions between it and that checkpoint are
      * <em>void</em>: replicas execute null batches there, whatever is ordered.
      */
     public static final Batch MARKER =

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * CROSS-CHECK: checksums of the declarations and execution of a replica's service, from level 3 on. The drivers
+ * CROSS-CHECK: checksums of the declarations and execution of a replica's service. The drivers
  * exchange it to find mistakes. No protocol sees it, and a lie in it costs only the Byzantine replica's votes.
  *
  * @param declarations for each declaration, the checksum of its name and then that of its text
@@ -16,9 +16,9 @@ import java.util.stream.Stream;
  * @param differing the first position at which the sender has seen the receiver differ; 0 if there is none
  * @param calls one checksum for each of the first calls at that position
  * @param writes one checksum for each of the first writes at that position
- * @param unheard from level 4 on, the ids of the peers that the sender does not work with, and its own if it cannot
+ * @param unheard the ids of the peers that the sender does not work with, and its own if it cannot
  *     vote
- * @param clock the sender's wall clock, from level 5 on
+ * @param clock the sender's wall clock
  */
 public record CrossCheck(
         ReplicaId replica,

@@ -8,8 +8,8 @@ import dev.quorate.crypto.Bytes;
 /**
  * REQUEST: a client asks for an operation. Signed by the client.
  *
- * @param span from level 6 on: how many of the session's latest results the client may still need, including this one; 0 for all
- * @param deadline from level 7 on: the last agreed time at which it may run, in milliseconds since 1970; 0 for none
+ * @param span how many of the session's latest results the client may still need, including this one; 0 for all
+ * @param deadline the last agreed time at which it may run, in milliseconds since 1970; 0 for none
  */
 public record Request(RequestId id, Bytes operation, Kind kind, int span, long deadline) implements ClientMessage {
     /** Two million years. A later deadline would not fit into the room that batches allow for each request. */
@@ -32,11 +32,11 @@ public record Request(RequestId id, Bytes operation, Kind kind, int span, long d
          * backup, they also hold that checkpoint.
          */
         CHECKPOINT(2),
-        /** The last request of a session, which frees the session's slot. Requires level 4. */
+        /** The last request of a session, which frees the session's slot. */
         CLOSE(3),
-        /** A service call whose result, a {@link Statement}, the replicas sign. Requires level 4. */
+        /** A service call whose result, a {@link Statement}, the replicas sign. */
         RECEIPT(4),
-        /** Asks for the agreed time, by expiring. As a session id query, it asks for the time beside the id. Requires level 7. */
+        /** Asks for the agreed time, by expiring. As a session id query, it asks for the time beside the id. */
         TIME(5);
 
         private final int code;

@@ -1,9 +1,11 @@
 package dev.quorate.core.message;
 
+import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * The result of a request, which is the same at every correct replica.
@@ -81,5 +83,12 @@ public record Result(Outcome outcome, Bytes value) {
     public static Result refusedByDecision(int maxResultBytes) {
         byte[] reason = "The administrators have refused this call".getBytes(StandardCharsets.UTF_8);
         return refused(Bytes.wrap(Arrays.copyOf(reason, Math.min(reason.length, maxResultBytes))));
+    }
+
+    /** The refusal of every call while the cluster {@linkplain Versions#awaitsRaise awaits a raise}; otherwise empty. */
+    public static Optional<Result> untilRaised(Versions versions) {
+        return versions.awaitsRaise()
+                ? Optional.of(refused(Bytes.wrap(versions.raiseAdvice().getBytes(StandardCharsets.UTF_8))))
+                : Optional.empty();
     }
 }

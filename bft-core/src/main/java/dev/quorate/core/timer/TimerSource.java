@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * The timers of a service, as its replica sees them. {@link MapTimers} implements this for a service with a map. Any other service keeps
  * its timers with the rest of its state, and writes them into its snapshots.
  *
- * <p>From feature level 4 on, timers fire at the start of a batch whose agreed time has reached their deadline. A timer's
+ * <p>Timers fire at the start of a batch whose agreed time has reached their deadline. A timer's
  * {@link Operation} has the timer's key as its bytes, the timer's client, and no prediction. The rules of
  * {@link dev.quorate.core.ReplicatedService} on determinism and threads apply.
  */

@@ -36,8 +36,6 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Four replicas whose services differ, on the transport in memory. */
 class CrossChecksTest {
@@ -143,15 +141,13 @@ class CrossChecksTest {
                         trouble -> assertThat(trouble).endsWith("first in a call of entry by client 0 at position 3"));
     }
 
-    @ParameterizedTest
-    @CsvSource({"2, false", "3, true"})
-    void callsAreComparedFromLevel3On(int level, boolean isNoticed) throws IOException {
-        config = keys.atLevel(level).config();
+    @Test
+    void callsAreCompared() throws IOException {
         start(id -> new Flawed(id / 2, Map.of()));
         call("entry");
 
         assertThat(outcomes).hasSize(1);
-        assertThat(compare()).map(trouble -> !trouble.isEmpty()).containsOnly(isNoticed);
+        assertThat(compare()).map(trouble -> !trouble.isEmpty()).containsOnly(true);
     }
 
     @Test

@@ -26,8 +26,8 @@ class SignerWatchTest {
     private SignerWatch watch;
     private long now;
 
-    private void begin(Protocol protocol, int n, int level) {
-        ConfigAndKeys keys = ConfigAndKeys.of(protocol, n, 0, Limits.defaults()).atLevel(level);
+    private void begin(Protocol protocol, int n) {
+        ConfigAndKeys keys = ConfigAndKeys.of(protocol, n, 0, Limits.defaults());
         sealer = new Sealer(keys.config(), 0, new RecordingSigner(keys.replica(0)), Optional.empty());
         watch = new SignerWatch(
                 keys.config(),
@@ -45,7 +45,7 @@ class SignerWatchTest {
 
     @Test
     void oneOutageIsNotTakenForTheSignersSpeed() {
-        begin(Protocol.PBFT, 4, 7);
+        begin(Protocol.PBFT, 4);
 
         assertThat(signIn(60_000)).isEmpty();
         assertThat(signIn(5)).contains(new Event.SignerTimed(Duration.ofMillis(5)));
@@ -55,13 +55,9 @@ class SignerWatchTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "4, 6, 10, raise the feature level",
-        "31, 7, 10, set votesPerSignature",
-        "4, 7, 300, raise viewTimeoutMillis"
-    })
-    void aSignerThatIsTooSlowForAFailoverIsNamedOnceWithTheRemedy(int n, int level, long millis, String remedy) {
-        begin(Protocol.PBFT, n, level);
+    @CsvSource({"31, 10, set votesPerSignature", "4, 300, raise viewTimeoutMillis"})
+    void aSignerThatIsTooSlowForAFailoverIsNamedOnceWithTheRemedy(int n, long millis, String remedy) {
+        begin(Protocol.PBFT, n);
         for (int i = 0; i < 4; i++) {
             signIn(millis + i);
         }
@@ -73,9 +69,9 @@ class SignerWatchTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"PBFT, 4, 7, 125", "PBFT, 4, 6, 5", "MINBFT, 3, 6, 500"})
-    void othersDrawNoWarning(Protocol protocol, int n, int level, long millis) {
-        begin(protocol, n, level);
+    @CsvSource({"PBFT, 4, 125", "MINBFT, 3, 500"})
+    void othersDrawNoWarning(Protocol protocol, int n, long millis) {
+        begin(protocol, n);
         signIn(millis);
 
         assertThat(signIn(millis)).isPresent();

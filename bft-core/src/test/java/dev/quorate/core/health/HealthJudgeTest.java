@@ -17,7 +17,6 @@ import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.health.HealthJudge.Verdict;
 import dev.quorate.core.message.CrossCheck;
@@ -289,29 +288,5 @@ class HealthJudgeTest {
         assertThat(healthIfAheadBy(30_000, 0)).isEqualTo(ReplicaHealth.WRONG_CLOCK);
         assertThat(healthIfAheadBy(5, 0)).isEqualTo(READY);
         assertThat(healthIfAheadBy(30_000, 0)).as("a delay feigns nothing").isEqualTo(READY);
-    }
-
-    @Test
-    void aCrossCheckOfLevel3SaysNothingOfLinks() {
-        judge.enter(CONFIG.withVersions(new Versions(3, 0)));
-        List<Integer> none = List.of();
-        for (int peer = 1; peer < 4; peer++) {
-            judge.linksReported(
-                    new CrossCheck(
-                            id(peer),
-                            none,
-                            SequenceNumber.ZERO,
-                            none,
-                            SequenceNumber.ZERO,
-                            none,
-                            none,
-                            none,
-                            CrossCheck.Clock.NONE),
-                    0,
-                    now);
-        }
-        ClusterConfig raised = CONFIG.withVersions(new Versions(4, 0));
-        judge.enter(raised);
-        assertThat(verdictAt(0).linksIn(raised).isMissing(id(1), id(2))).isTrue();
     }
 }

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
+import dev.quorate.core.Limits;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.StateMap;
+import dev.quorate.core.Versions;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
 import java.nio.ByteBuffer;
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.Test;
 
 /** A service whose map spills all the time, in an engine that loses whatever nobody pins. */
 class PinsTest {
+    private static final CallRules NO_BUDGET = new CallRules(Versions.newestLevel(), Limits.defaults());
     private static final Bytes VALUE = Bytes.wrap(new byte[100]);
 
     private final OpenEngine engine = new OpenEngine();
@@ -64,7 +67,7 @@ class PinsTest {
     }
 
     private void fill(int keys) throws Exception {
-        call(CallRules.FIRST, state -> IntStream.range(0, keys).forEach(key -> state.put(key(key), VALUE)));
+        call(NO_BUDGET, state -> IntStream.range(0, keys).forEach(key -> state.put(key(key), VALUE)));
     }
 
     private MapRoot checkpoint() throws StoreException {
@@ -130,7 +133,7 @@ class PinsTest {
     void aCallWithoutABudgetSpillsAsItWrites() throws Exception {
         open(32 << 10);
 
-        call(CallRules.FIRST, state -> {
+        call(NO_BUDGET, state -> {
             IntStream.range(0, 1000).forEach(key -> state.put(key(key), VALUE));
             assertThat(engineBytes()).isGreaterThan(state.bytes() - (33 << 10));
         });
@@ -151,13 +154,13 @@ class PinsTest {
         open(Long.MAX_VALUE);
         Bytes large = Bytes.wrap(new byte[1 << 20]);
         for (int i = 0; i < 18; i++) {
-            call(CallRules.FIRST, state -> state.put(key(state.size()), large));
+            call(NO_BUDGET, state -> state.put(key(state.size()), large));
         }
         checkpoint();
 
-        call(CallRules.FIRST, state -> state.delete(key(0)));
+        call(NO_BUDGET, state -> state.delete(key(0)));
         assertThat(store.hasShrunk()).isFalse();
-        call(CallRules.FIRST, state -> IntStream.range(1, 17).forEach(key -> state.delete(key(key))));
+        call(NO_BUDGET, state -> IntStream.range(1, 17).forEach(key -> state.delete(key(key))));
         assertThat(store.hasShrunk()).isTrue();
         checkpoint();
         assertThat(store.hasShrunk()).isFalse();
@@ -168,11 +171,11 @@ class PinsTest {
         open(1 << 20);
         Bytes large = Bytes.wrap(new byte[1 << 20]);
         for (int i = 0; i < 18; i++) {
-            call(CallRules.FIRST, state -> state.put(key(state.size()), large));
+            call(NO_BUDGET, state -> state.put(key(state.size()), large));
         }
         assertThat(store.hasShrunk()).isFalse();
 
-        call(CallRules.FIRST, state -> IntStream.range(1, 18).forEach(key -> state.delete(key(key))));
+        call(NO_BUDGET, state -> IntStream.range(1, 18).forEach(key -> state.delete(key(key))));
 
         assertThat(store.hasShrunk()).isTrue();
         checkpoint();
@@ -188,11 +191,11 @@ class PinsTest {
         Tree frozen = map.freezeTree();
         Consumer<StateMap> overwrite = state -> state.put(key(0), Bytes.wrap(new byte[8 << 10]));
 
-        assertThatThrownBy(() -> call(CallRules.FIRST, overwrite.andThen(state -> {
+        assertThatThrownBy(() -> call(NO_BUDGET, overwrite.andThen(state -> {
                     throw new ArithmeticException();
                 })))
                 .isInstanceOf(ArithmeticException.class);
-        call(CallRules.FIRST, overwrite);
+        call(NO_BUDGET, overwrite);
         store.scrub();
 
         MapRoot root = store.writeCheckpoint(frozenAt, frozen).orElseThrow();
@@ -263,7 +266,7 @@ class PinsTest {
                 map.afterOperation(at);
                 map.migrate(body::accept);
             } else {
-                call(CallRules.FIRST, body);
+                call(NO_BUDGET, body);
             }
         } catch (ArithmeticException e) {
             writes.model.clear();

@@ -8,7 +8,6 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.Versions;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.smr.Event;
@@ -74,12 +73,12 @@ final class Cluster {
     private final Map<SequenceNumber, List<String>> executed = new HashMap<>();
 
     Cluster(MinBftParts rules, int replicas, Collection<Integer> correct) {
-        this(rules, keys(Limits.defaults(), replicas, Versions.newestLevel()), correct);
+        this(rules, keys(Limits.defaults(), replicas), correct);
     }
 
-    static Keys keys(Limits limits, int replicas, int level) {
+    static Keys keys(Limits limits, int replicas) {
         Limits small = limits.with(Limit.CHECKPOINT_INTERVAL, INTERVAL).with(Limit.WINDOW, WINDOW);
-        return new Keys(ConfigAndKeys.of(Protocol.MINBFT, replicas, 1, small).atLevel(level));
+        return new Keys(ConfigAndKeys.of(Protocol.MINBFT, replicas, 1, small));
     }
 
     Cluster(MinBftParts rules, Keys keys, Collection<Integer> correct) {

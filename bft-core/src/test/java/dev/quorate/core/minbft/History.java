@@ -6,7 +6,6 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestUsigs;
-import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Beginning;
@@ -51,9 +50,6 @@ abstract class History {
 
     Cluster cluster;
 
-    /** The feature level of the next cluster to begin. */
-    int level = Versions.newestLevel();
-
     private final Map<Integer, Sealer> played = new HashMap<>();
     /** Of each view, the counter of the first NEW-VIEW that the test has said. */
     private final Map<Long, Long> newViews = new HashMap<>();
@@ -64,7 +60,7 @@ abstract class History {
         newViews.clear();
         cluster = new Cluster(
                 rules,
-                Cluster.keys(Limits.defaults(), replicas, level),
+                Cluster.keys(Limits.defaults(), replicas),
                 correct.length > 0
                         ? List.of(correct)
                         : IntStream.range(0, replicas).boxed().toList());
@@ -78,7 +74,7 @@ abstract class History {
     final void beginAs(int self, int replicas, Limits limits) {
         played.clear();
         newViews.clear();
-        cluster = new Cluster(rules, Cluster.keys(limits, replicas, level), List.of(self));
+        cluster = new Cluster(rules, Cluster.keys(limits, replicas), List.of(self));
     }
 
     final Machine machine(int id) {

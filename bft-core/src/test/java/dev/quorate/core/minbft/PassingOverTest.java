@@ -12,7 +12,6 @@ import dev.quorate.core.wire.Verified;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A new primary passes over the positions that it has seen committed: rule 8 of docs/internals/minbft.md. */
@@ -82,10 +81,8 @@ final class PassingOverTest extends History {
         assertThat(cluster.machines()).allMatch(machine -> machine.executed.size() == 1);
     }
 
-    @ParameterizedTest
-    @MethodSource("dev.quorate.core.ConfigAndKeys#oldestAndNewestLevel")
-    void theEpochEndsIfItsRejoinWasPassedOver(int atLevel) {
-        level = atLevel;
+    @Test
+    void theEpochEndsIfItsRejoinWasPassedOver() {
         begin(3);
         cluster.lose((from, to, type) -> type == MessageType.MIN_COMMIT && to == 0);
         machine(2).forget();
@@ -99,16 +96,14 @@ final class PassingOverTest extends History {
         // Null batches or one marker. Later positions belong to the next epoch.
         assertThat(positionsProposedBy(1))
                 .filteredOn(at -> at <= Cluster.INTERVAL)
-                .isEqualTo(level < 3 ? List.of(2L, 3L, 4L) : List.of(2L));
+                .isEqualTo(List.of(2L));
         assertThat(cluster.machines())
                 .noneMatch(machine -> machine.config().epoch().isFirst());
     }
 
     /** With a slow USIG, the null batches up to the next checkpoint take longer than a request may wait. A marker replaces them all. */
-    @ParameterizedTest
-    @MethodSource("dev.quorate.core.ConfigAndKeys#oldestAndNewestLevel")
-    void aRequestDoesNotWaitForTheNullBatchesOfAThirdView(int atLevel) {
-        level = atLevel;
+    @Test
+    void aRequestDoesNotWaitForTheNullBatchesOfAThirdView() {
         begin(3);
         changeTo(1);
         changeTo(2);
@@ -124,7 +119,7 @@ final class PassingOverTest extends History {
 
         assertThat(said(machine(0), MinPrepare.class))
                 .extracting(prepare -> prepare.batch().orElseThrow().requests().size())
-                .isEqualTo(level < 3 ? List.of(0, 1, 0, 0) : List.of(0, 1));
+                .isEqualTo(List.of(0, 1));
     }
 
     /** Each correct replica hears that all others ask for this view. */

@@ -41,7 +41,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** What a replica sends and stores on its way to the next view. Replica 1 is the primary of view 1. */
 final class ViewChangeStepsTest extends Solo {
@@ -321,10 +320,8 @@ final class ViewChangeStepsTest extends Solo {
         assertThat(entered(on(stableAt(4)))).hasSize(1);
     }
 
-    @ParameterizedTest
-    @MethodSource("dev.quorate.core.ConfigAndKeys#oldestAndNewestLevel")
-    void ifViewsKeepChangingWithoutACheckpointTheThirdPrimaryOrdersOne(int atLevel) {
-        level = atLevel;
+    @Test
+    void ifViewsKeepChangingWithoutACheckpointTheThirdPrimaryOrdersOne() {
         start(1, 3);
         on(begun(beginning(2, 0), 0, 2));
         assertThat(on(begun(beginning(4, 0), 0, 2)).sent(MinPrepare.class)).isEmpty();
@@ -335,12 +332,7 @@ final class ViewChangeStepsTest extends Solo {
             proposed.addAll(ticks(1).sent(MinPrepare.class));
         }
 
-        assertThat(proposed)
-                .extracting(MinPrepare::digest)
-                .isEqualTo(
-                        level < 3
-                                ? Collections.nCopies(4, Batches.nullBatch().digest())
-                                : List.of(Batch.MARKER.digest()));
+        assertThat(proposed).extracting(MinPrepare::digest).isEqualTo(List.of(Batch.MARKER.digest()));
     }
 
     @Test

@@ -11,10 +11,8 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SignedChange;
-import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
-import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Committed;
@@ -55,12 +53,8 @@ final class CheckpointOnDemandTest {
     private int[] all;
 
     private void begin(Protocol protocol) {
-        begin(protocol, Versions.newestLevel());
-    }
-
-    private void begin(Protocol protocol, int level) {
         int n = protocol == Protocol.PBFT ? 4 : 3;
-        keys = ConfigAndKeys.of(protocol, n, 2, limits).atLevel(level);
+        keys = ConfigAndKeys.of(protocol, n, 2, limits);
         cluster = new LoopbackCluster(keys);
         all = IntStream.range(0, n).toArray();
         cluster.listen((from, message) -> {
@@ -143,19 +137,6 @@ final class CheckpointOnDemandTest {
 
     @ParameterizedTest
     @EnumSource
-    void belowLevel3ThePrimaryPadsAndAMarkerIsMalformed(Protocol protocol) {
-        begin(protocol, 2);
-
-        writeAndAskForCheckpoint("a");
-
-        assertThat(proposals).containsExactly("1", "2", "3", "4", "5", "6", "7", "8");
-        assertThat(cluster.accepts(
-                        1, keys.replicaSealer(0).seal(new BatchBody(new ReplicaId(0), Steps.seq(9), Batch.MARKER))))
-                .isFalse();
-    }
-
-    @ParameterizedTest
-    @EnumSource
     void thePrimaryRestsBetweenTheCheckpointsOfClients(Protocol protocol) {
         begin(protocol);
         writeAndAskForCheckpoint("a");
@@ -169,9 +150,9 @@ final class CheckpointOnDemandTest {
 
     /** A state may take longer to write than the primary rests, and longer than a view timeout. */
     @ParameterizedTest
-    @CsvSource({"PBFT, 2, false", "PBFT, 3, false", "MINBFT, 3, false", "PBFT, 3, true"})
-    void nobodyCanUseUpTheWindowByAskingWhileAStateIsWritten(Protocol protocol, int level, boolean stops) {
-        begin(protocol, level);
+    @CsvSource({"PBFT, false", "MINBFT, false", "PBFT, true"})
+    void nobodyCanUseUpTheWindowByAskingWhileAStateIsWritten(Protocol protocol, boolean stops) {
+        begin(protocol);
         cluster.lose((from, to, message) -> message instanceof Checkpoint);
         writeAndAskForCheckpoint("a");
 
@@ -451,10 +432,10 @@ final class CheckpointOnDemandTest {
     // --- views without load
 
     @ParameterizedTest
-    @CsvSource({"PBFT, 2", "PBFT, 3", "MINBFT, 2", "MINBFT, 3"})
+    @EnumSource
     @Tag("slow")
-    void theStoreDoesNotGrowWithViewsAndAnIdleClusterFallsQuiet(Protocol protocol, int level) {
-        begin(protocol, level);
+    void theStoreDoesNotGrowWithViewsAndAnIdleClusterFallsQuiet(Protocol protocol) {
+        begin(protocol);
 
         int early = mostStoredDuring(24);
         int late = mostStoredDuring(48);

@@ -113,18 +113,6 @@ class FastReadsTest {
         }
     }
 
-    @Test
-    void belowLevel3ARepeatedReadRunsAgain() {
-        Steps old =
-                Steps.of(1, ConfigAndKeys.of(Protocol.PBFT, 4, 4, LIMITS, true).atLevel(2));
-        Event done = new Event.ReadDone(id(0, 1), seq(0), Result.ok(bytes("v")));
-        for (int round = 0; round < 2; round++) {
-            old.on(read(0, 1)).reads(id(0, 1), "get").nothingElse();
-            old.on(read(0, 1)).reads(id(0, 1), "get").nothingElse();
-            old.on(done).whatever().on(done).whatever();
-        }
-    }
-
     private static Read large(int client, long number) {
         return new Read(id(client, number), Bytes.wrap(new byte[1 << 20]));
     }

@@ -35,7 +35,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The last replica is a faulty backup. It ends the epoch, and sends a HANDOVER in which its own CHECKPOINT names a stream. Replica
@@ -110,7 +110,7 @@ final class HandoverWithStreamsTest {
 
     /** Replica 2 is late, too, and replica 1 begins a view with it and the faulty one. */
     @ParameterizedTest
-    @MethodSource("dev.quorate.core.ConfigAndKeys#oldestAndNewestLevel")
+    @ValueSource(ints = {1, 7})
     void aPrimaryGoesOnFromAStoreInWhichItsNewViewQuotesTheCertificate(int atLevel) {
         level = atLevel;
         Verified<Stable> kept = stableOf(endEpoch(Protocol.PBFT, 4));
@@ -138,7 +138,7 @@ final class HandoverWithStreamsTest {
         assertThat(cluster.epoch(1).renewals()).isOne();
         assertThat(cluster.epoch(0)).isEqualTo(cluster.epoch(1));
         // MinBFT opens a rejoin epoch with a marker, which takes K = 4 positions, and then orders a STARTS.
-        boolean hasMarker = keys.config().protocol() == Protocol.MINBFT && level >= 3;
+        boolean hasMarker = keys.config().protocol() == Protocol.MINBFT;
         assertThat(cluster.status(1).executed())
                 .isEqualTo(cluster.epoch(1).begin().plus(hasMarker ? 5 : 0))
                 .isEqualTo(cluster.status(0).executed());

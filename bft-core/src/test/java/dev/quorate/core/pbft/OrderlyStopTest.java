@@ -11,7 +11,6 @@ import dev.quorate.core.smr.Notice;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica that is closed first has the positions up to the next checkpoint filled. K = 4, L = 8. */
@@ -69,10 +68,9 @@ class OrderlyStopTest extends FourReplicas {
     }
 
     /** Otherwise a faulty replica could hold up all requests, and the primary would be blamed. K = 64, P = 8. A marker gets to K in one step. */
-    @ParameterizedTest
-    @MethodSource("dev.quorate.core.ConfigAndKeys#oldestAndNewestLevel")
-    void requestsGoBeforeNullBatchesAlsoWhenThePipelineIsShallow(int level) {
-        LoopbackCluster busy = new LoopbackCluster(ConfigAndKeys.pbft(4).atLevel(level));
+    @Test
+    void requestsGoBeforeNullBatchesAlsoWhenThePipelineIsShallow() {
+        LoopbackCluster busy = new LoopbackCluster(ConfigAndKeys.pbft(4));
         for (long second = 0; second < 4; second++) { // Each takes longer than the first, which lowers the depth to 1.
             busy.request(0, "slow", 0, 1, 2, 3);
             busy.drain();
@@ -83,7 +81,7 @@ class OrderlyStopTest extends FourReplicas {
                 message instanceof Commit commit && commit.sequenceNumber().value() == 12);
         busy.deliver(0, busy.sealer(3, 0).seal(new ReqCheckpoint(new ReplicaId(3), new SequenceNumber(5))));
         busy.drain();
-        assertThat(busy.status(0).ordered().value()).isEqualTo(level < 3 ? 12 : 5);
+        assertThat(busy.status(0).ordered().value()).isEqualTo(5);
 
         busy.request(0, "waiting", 0, 1, 2, 3);
         busy.run();
@@ -93,6 +91,6 @@ class OrderlyStopTest extends FourReplicas {
         assertThat(busy.notices(Notice.RequestExecuted.class))
                 .last()
                 .extracting(Notice.RequestExecuted::sequenceNumber)
-                .isEqualTo(new SequenceNumber(level < 3 ? 13 : 65));
+                .isEqualTo(new SequenceNumber(65));
     }
 }

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica of PBFT that has forgotten what it said takes part again in the next epoch. K = 4, L = 8. */
@@ -150,13 +149,12 @@ class PbftRejoinTest extends FourReplicas {
      * Replica 1 rejoins. The epoch ends at 4, and 0 does not get that far. The others have a state from there, and have
      * forgotten in a restart what was committed. The next view is that of replica 1, which cannot begin it.
      */
-    @ParameterizedTest
-    @MethodSource("dev.quorate.core.ConfigAndKeys#oldestAndNewestLevel")
+    @Test
     @DisplayName("C5 the epoch ends although the last batch is missing somewhere, and the next primary is the one that"
             + " rejoins")
-    void c5TheLastBatchOfTheEpochIsMissing(int level) {
-        cluster = new LoopbackCluster(keys.atLevel(level));
-        long last = level < 3 ? 4 : 2; // The last null batch, or the marker.
+    void c5TheLastBatchOfTheEpochIsMissing() {
+        cluster = new LoopbackCluster(keys);
+        long last = 2; // The marker.
         cluster.lose((from, to, message) -> to == 0
                 && message instanceof Commit commit
                 && commit.sequenceNumber().equals(new SequenceNumber(last)));

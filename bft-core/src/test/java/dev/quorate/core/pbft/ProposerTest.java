@@ -16,7 +16,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
-import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.Batch;
@@ -115,20 +114,6 @@ class ProposerTest {
     }
 
     @Test
-    void c6ARejoinIsProposedOnceAndNullBatchesFollowUpToTheEndBelowLevel3() {
-        primary = Steps.of(0, ConfigAndKeys.of(Protocol.PBFT, 4, 4, LIMITS).atLevel(2));
-        Batch batch = Batches.of(rejoin);
-        assertThat(primary.on(rejoin).sent(PrePrepare.class)).containsExactly(prePrepare(0, 1, batch));
-        primary.drained().nothingElse();
-
-        assertThat(proposed(primary.commits(1, batch))).containsExactly(2L, 3L);
-
-        primary.commits(2, batch()).whatever().commits(3, batch()).whatever();
-        assertThat(primary.status().ordered()).isEqualTo(seq(4));
-        primary.on(primary.request(0, 1, "a")).drained().nothingElse();
-    }
-
-    @Test
     void c6ARejoinIsProposedOnceAndAMarkerEndsTheEpoch() {
         Batch batch = Batches.of(rejoin);
         assertThat(primary.on(rejoin).sent(PrePrepare.class)).containsExactly(prePrepare(0, 1, batch));
@@ -136,22 +121,6 @@ class ProposerTest {
         assertThat(primary.commits(1, batch).sent(PrePrepare.class)).containsExactly(prePrepare(0, 2, Batch.MARKER));
         assertThat(proposed(primary.commits(2, Batch.MARKER))).isEmpty();
         primary.on(primary.request(0, 1, "a")).drained().nothingElse();
-    }
-
-    @Test
-    void aReplicaThatStopsGetsNullBatchesUpToTheNextCheckpointBelowLevel3() {
-        primary = Steps.of(0, ConfigAndKeys.of(Protocol.PBFT, 4, 4, LIMITS).atLevel(2));
-        primary.on(stopsAt(3)).nothingElse();
-        primary.on(stopsAt(0)).nothingElse();
-
-        assertThat(proposed(primary.on(stopsAt(2)))).containsExactly(1L, 2L);
-
-        orderNothingUpTo(1, 4);
-        assertThat(primary.status().ordered()).isEqualTo(seq(4));
-        primary.on(stable(1, 4, ROOT)).whatever();
-        primary.afterTicks(9).on(stopsAt(5)).nothingElse();
-        primary.afterTicks(1).on(stopsAt(4)).nothingElse();
-        assertThat(proposed(primary.on(stopsAt(5)))).containsExactly(5L, 6L);
     }
 
     @Test

@@ -86,8 +86,20 @@ class TimerStepsTest {
                         !backup.on(TICK).step().sent(ReqViewChange.class).isEmpty());
     }
 
+    @Test
+    void noPulseIsProposedOrAwaitedUntilTheLevelIsRaised() {
+        ConfigAndKeys keys = ConfigAndKeys.pbft(4).atLevel(6);
+
+        assertThat(proposals(overdue(Steps.of(0, keys)).drained())).isEmpty();
+        assertThat(suspectsWithin(overdue(Steps.of(1, keys)), 8 * TIMEOUT_TICKS))
+                .isFalse();
+    }
+
     private static Steps overdue(int id, int timersPerBatch) {
-        Steps replica = Steps.replica(id, Limits.defaults().with(Limit.TIMERS_PER_BATCH, timersPerBatch));
+        return overdue(Steps.replica(id, Limits.defaults().with(Limit.TIMERS_PER_BATCH, timersPerBatch)));
+    }
+
+    private static Steps overdue(Steps replica) {
         return withTimer(replica.on(new Event.Started(Bytes.EMPTY, true)).whatever())
                 .clock(DEADLINE + SKEW);
     }
@@ -174,10 +186,9 @@ class TimerStepsTest {
                 .isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {3, 4})
-    void pulsesAndRequestsForReceiptsAreValidFromLevel4On(int level) {
-        ConfigAndKeys keys = ConfigAndKeys.pbft(4).atLevel(level);
+    @Test
+    void pulsesAndRequestsForReceiptsAreValid() {
+        ConfigAndKeys keys = ConfigAndKeys.pbft(4);
         MessageValidator validator = new MessageValidator(keys.config(), message -> Optional.empty());
         Request request = new Request(new RequestId(new ClientId(0), 1, 1), bytes("call"), Request.Kind.RECEIPT);
         for (Batch batch : List.of(pulse(1, 5), batch(keys.clientSealer(0).seal(request)))) {
@@ -186,7 +197,7 @@ class TimerStepsTest {
             assertThat(
                             validator.validate(sealed.frame(), new Peer.OfReplica(new ReplicaId(0)))
                                     instanceof Validation.Accepted)
-                    .isEqualTo(level == 4);
+                    .isTrue();
         }
     }
 

@@ -40,7 +40,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Store and USIG fit together after every start: no counter is used twice, and none is left without its message. */
@@ -196,7 +195,7 @@ class OwnUsigTest {
     }
 
     @ParameterizedTest
-    @MethodSource("dev.quorate.core.ConfigAndKeys#oldestAndNewestLevel")
+    @ValueSource(ints = {1, 7})
     void theCounterOutlivesTheRecordsThatShowedItButOnlyThose(int level) throws IOException {
         RealUsigs cluster = new RealUsigs(directory, "log");
         cluster.config = cluster.config.withVersions(new Versions(level, 0));

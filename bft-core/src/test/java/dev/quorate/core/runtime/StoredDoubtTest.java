@@ -35,8 +35,8 @@ class StoredDoubtTest {
     private Path directory;
 
     /** Starts, writes a record, and ends. Returns the cells at the start. */
-    private Map<String, Bytes> live(int level, StoreProvider store, boolean crashes) throws IOException {
-        ClusterConfig config = keys.atLevel(level).config();
+    private Map<String, Bytes> live(StoreProvider store, boolean crashes) throws IOException {
+        ClusterConfig config = keys.config();
         try (ReplicaLifecycle replica = new TestPlatform(TestUsigs.of(1)).open(config, keys.replica(1), store, true)) {
             SequenceNumber at = new SequenceNumber(1);
             Bytes record = keys.replicaSealer(1)
@@ -55,26 +55,19 @@ class StoredDoubtTest {
     void aCrashLeavesADoubtThatOutlastsAnOrderlyStop(Durability durability) throws IOException {
         StoreProvider store =
                 FileStore.in(directory, new FileStoreSettings(durability, FileStoreSettings.MIN_SEGMENT_BYTES));
-        live(4, store, false);
+        live(store, false);
 
-        assertThat(live(4, store, true)).doesNotContainKey("doubt").containsEntry("unsynced", Bytes.EMPTY);
-        assertThat(live(4, store, false)).containsEntry("doubt", SAMPLE).containsEntry("unsynced", Bytes.fromHex("01"));
-        assertThat(live(4, store, false)).containsEntry("doubt", SAMPLE);
-    }
-
-    @Test
-    void anEarlierLevelLeavesNone() throws IOException {
-        live(3, FileStore.in(directory), true);
-
-        assertThat(live(3, FileStore.in(directory), false)).doesNotContainKeys("doubt", "unsynced");
+        assertThat(live(store, true)).doesNotContainKey("doubt").containsEntry("unsynced", Bytes.EMPTY);
+        assertThat(live(store, false)).containsEntry("doubt", SAMPLE).containsEntry("unsynced", Bytes.fromHex("01"));
+        assertThat(live(store, false)).containsEntry("doubt", SAMPLE);
     }
 
     @Test
     void aCustomStoreGetsEachRecordToAppendAndLeavesNone() throws IOException {
         TestStore store = new TestStore();
-        live(4, store, true);
+        live(store, true);
 
         assertThat(store.records()).hasSize(1);
-        assertThat(live(4, store, false)).doesNotContainKeys("doubt", "unsynced");
+        assertThat(live(store, false)).doesNotContainKeys("doubt", "unsynced");
     }
 }

@@ -44,6 +44,7 @@ import org.slf4j.LoggerFactory;
 
 /** From level 3 on, a call that fails in the same way everywhere changes nothing, and its client gets the reason. */
 class ContainedCallsTest {
+    private static final CallRules LEVEL_1 = new CallRules(1, Limits.defaults());
     private static final SequenceNumber FIRST = new SequenceNumber(1);
     private static final Limits LIMITS = Limits.defaults()
             .with(Limit.MAX_CALL_READS, 100)
@@ -113,7 +114,7 @@ class ContainedCallsTest {
 
     private void fill(int entries, int valueBytes) {
         call(
-                CallRules.FIRST,
+                LEVEL_1,
                 doing(state ->
                         IntStream.range(0, entries).forEach(i -> state.put(key(i), Bytes.wrap(new byte[valueBytes])))));
     }
@@ -211,7 +212,7 @@ class ContainedCallsTest {
         };
 
         assertRefused("AssertionError", failing);
-        assertThatThrownBy(() -> call(CallRules.FIRST, failing)).hasMessage("differs between machines");
+        assertThatThrownBy(() -> call(LEVEL_1, failing)).hasMessage("differs between machines");
         assertThatThrownBy(() -> call(RULES, state -> {
                     throw new StackOverflowError();
                 }))

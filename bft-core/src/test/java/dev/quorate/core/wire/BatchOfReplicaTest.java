@@ -13,7 +13,6 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.TestUsigs;
-import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
@@ -39,8 +38,6 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** A replica that rejoins, and a certificate that says where streams begin, are ordered like requests. */
 class BatchOfReplicaTest {
@@ -166,43 +163,22 @@ class BatchOfReplicaTest {
                 .isEqualTo(RejectionReason.FORGED_REQUEST);
     }
 
-    @ParameterizedTest
-    @CsvSource({"CLOSE, 0, 4", "TIME, 0, 7", "OPERATION, 1, 7"})
-    void aNewKindOrFieldOfARequestNeedsItsLevel(Request.Kind kind, long deadline, int level) {
-        Request request = new Request(new RequestId(new ClientId(1), 7, 2), Bytes.EMPTY, kind, 0, deadline);
-        MessageValidator below = WireFixture.validator(CONFIG.withVersions(new Versions(level - 1, 0)));
-        MessageValidator atLevel = WireFixture.validator(CONFIG.withVersions(new Versions(level, 0)));
-
-        assertThat(WireFixture.rejected(below.validate(seal(request).frame(), fromReplica(0))))
-                .isEqualTo(RejectionReason.MALFORMED);
-        assertThat(WireFixture.accepted(atLevel.validate(seal(request).frame(), fromReplica(0))))
-                .isEqualTo(request);
-    }
-
     @Test
-    void aRequestHasASpanFromLevel6On() {
+    void aRequestHasASpan() {
         Request request = new Request(new RequestId(new ClientId(1), 7, 2), Bytes.EMPTY, Request.Kind.OPERATION, 300);
-        MessageValidator atLevel5 = WireFixture.validator(CONFIG.withVersions(new Versions(5, 0)));
-        MessageValidator atLevel6 = WireFixture.validator(CONFIG.withVersions(new Versions(6, 0)));
-
-        assertThat(WireFixture.rejected(atLevel5.validate(seal(request).frame(), fromReplica(0))))
-                .isEqualTo(RejectionReason.MALFORMED);
-        assertThat(WireFixture.accepted(atLevel6.validate(seal(request).frame(), fromReplica(0))))
+        MessageValidator validator = WireFixture.validator(CONFIG);
+        assertThat(WireFixture.accepted(validator.validate(seal(request).frame(), fromReplica(0))))
                 .isEqualTo(request);
     }
 
     @Test
-    void theMarkerIsABatchFromLevel3On() {
+    void theMarkerIsABatch() {
         Bytes marker = seal(new BatchBody(replica(0), new SequenceNumber(9), Batch.MARKER))
                 .frame();
-        MessageValidator atLevel2 = WireFixture.validator(CONFIG.withVersions(new Versions(2, 0)));
-        MessageValidator atLevel3 = WireFixture.validator(CONFIG.withVersions(new Versions(3, 0)));
-
-        assertThat(WireFixture.rejected(atLevel2.validate(marker, fromReplica(0))))
-                .isEqualTo(RejectionReason.MALFORMED);
+        MessageValidator validator = WireFixture.validator(CONFIG);
         for (Batch batch : List.of(Batch.MARKER, Batches.nullBatch())) {
             BatchBody body = new BatchBody(replica(0), new SequenceNumber(9), batch);
-            assertThat(WireFixture.accepted(atLevel3.validate(seal(body).frame(), fromReplica(0))))
+            assertThat(WireFixture.accepted(validator.validate(seal(body).frame(), fromReplica(0))))
                     .isEqualTo(body);
         }
     }

@@ -221,11 +221,10 @@ class BatchValidationTest {
         assertUnfit(one, new ProposedValues(-1, seed, Bytes.EMPTY), RejectionReason.MALFORMED);
         assertUnfit(one, new ProposedValues(Long.MAX_VALUE, seed, Bytes.EMPTY), RejectionReason.MALFORMED);
         assertUnfit(List.of(), new ProposedValues(5, Bytes.EMPTY, Bytes.EMPTY), RejectionReason.MALFORMED);
-        // From level 4 on, a seed without requests is a pulse.
+        // A seed without requests is a pulse.
         Bytes pulse = seal(proposal(0, 4, 9, encoded(List.of(), new ProposedValues(0, seed, Bytes.EMPTY))))
                 .frame();
         assertThat(accepted(pulse, fromReplica(0))).isInstanceOf(PrePrepare.class);
-        assertThat(rejected(WireLevel.FIRST.validate(pulse, fromReplica(0)))).isEqualTo(RejectionReason.MALFORMED);
         assertUnfit(List.of(), new ProposedValues(0, Bytes.EMPTY, seed), RejectionReason.MALFORMED);
     }
 

@@ -81,6 +81,7 @@ import org.junit.jupiter.api.Test;
  * lists messages that nothing depends on, so that an earlier release may drop them, and those that only members who ask for them get.
  */
 class LevelsTest {
+    private static final CallRules LEVEL_1 = new CallRules(1, Limits.defaults());
     private static final Path LEVELS = Path.of("src/test/resources/levels");
     private static final SequenceNumber AT = new SequenceNumber(64);
     private static final Versions LEVEL_5 = new Versions(5, 0);
@@ -304,7 +305,7 @@ class LevelsTest {
                 return new byte[0];
             }
         };
-        timed.execute(Operation.of(request.client(), AT, bytes, CallRules.FIRST));
+        timed.execute(Operation.of(request.client(), AT, bytes, LEVEL_1));
         List<String> facts = new ArrayList<>(List.of(
                 "request RECEIPT: " + Digest.sha256(seal(request).frame()).toHex(),
                 "statement: " + Answer.whole(stated).digest().toHex(),
@@ -435,10 +436,9 @@ class LevelsTest {
                 new TreeMap<>(Map.of(2, AT)),
                 Bytes.EMPTY);
 
-        ServiceRunner runner = new ServiceRunner(new Filling(), CallRules.FIRST, 0);
+        ServiceRunner runner = new ServiceRunner(new Filling(), LEVEL_1, 0);
         runner.execute(
-                new Effect.Execute(AT, List.of(Operation.of(new ClientId(1), AT, Bytes.EMPTY, CallRules.FIRST))),
-                first -> {});
+                new Effect.Execute(AT, List.of(Operation.of(new ClientId(1), AT, Bytes.EMPTY, LEVEL_1))), first -> {});
         ServiceRunner.PendingSnapshot snapshot =
                 runner.takeSnapshot(new Effect.TakeSnapshot(AT, Bookkeeping.of(head, sessions)));
         snapshot.storeMap();

@@ -92,23 +92,6 @@ class PrehashedMessagesTest {
                 .isFalse();
     }
 
-    @Test
-    void olderClientsVerifyAnAdoptedHandover() {
-        Verified<Handover> prehashed = external(2).seal(WireFixture.handover(CONFIGURATION));
-        accepted(validate(SIXTH, prehashed));
-        assertThat(rejected(validate(FIFTH, prehashed))).isEqualTo(RejectionReason.BAD_SIGNATURE);
-
-        assertThat(accepted(validate(FIFTH, SIXTH.replicaSealer(0).adopt(prehashed))))
-                .isEqualTo(new Handover(replica(0), prehashed.message().certificate(), CONFIGURATION));
-        assertThat(FIFTH.replicaSealer(0).adopt(prehashed)).isSameAs(prehashed);
-    }
-
-    @Test
-    void anAdoptedHandoverKeepsItsEpoch() {
-        Verified<Handover> later = WireFixture.RENEWED.replicaSealer(2).seal(WireFixture.handover(CONFIGURATION));
-        assertThat(SIXTH.replicaSealer(2).adopt(later).frame()).isEqualTo(later.frame());
-    }
-
     private static Checkpoint longCheckpoint(Optional<Digest> next) {
         StreamPosition.Left left =
                 new StreamPosition.Left(new View(1), new UniqueIdentifier(0, 1, Bytes.wrap(new byte[300])));

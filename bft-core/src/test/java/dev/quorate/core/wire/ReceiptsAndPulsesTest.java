@@ -36,8 +36,8 @@ import org.junit.jupiter.api.Test;
 class ReceiptsAndPulsesTest {
     private final Request forReceipt = new Request(REQUEST_ID, text("operation"), Request.Kind.RECEIPT);
 
-    private static Validation atLevel(int level, Message message) {
-        ConfigAndKeys cluster = CLUSTER.atLevel(level);
+    private static Validation validated(Message message) {
+        ConfigAndKeys cluster = CLUSTER;
         Sealer sealer = message instanceof ReplicaMessage said
                 ? cluster.replicaSealer(said.replica().value())
                 : cluster.clientSealer(REQUEST_ID.client().value());
@@ -62,9 +62,8 @@ class ReceiptsAndPulsesTest {
     }
 
     @Test
-    void aRequestForAReceiptNeedsLevel4() {
-        assertThat(rejected(atLevel(3, forReceipt))).isEqualTo(RejectionReason.MALFORMED);
-        assertThat(accepted(atLevel(4, forReceipt))).isEqualTo(forReceipt);
+    void aRequestForAReceiptIsValid() {
+        assertThat(accepted(validated(forReceipt))).isEqualTo(forReceipt);
     }
 
     @Test
@@ -80,29 +79,28 @@ class ReceiptsAndPulsesTest {
         int most = MAX_RESULT + Statement.MAX_EXTRA_BYTES;
         Reply largest = signedReply(most);
 
-        assertThat(accepted(atLevel(4, largest))).isEqualTo(largest);
-        assertThat(rejected(atLevel(4, signedReply(most + 1)))).isEqualTo(RejectionReason.OVERSIZE);
+        assertThat(accepted(validated(largest))).isEqualTo(largest);
+        assertThat(rejected(validated(signedReply(most + 1)))).isEqualTo(RejectionReason.OVERSIZE);
     }
 
     @Test
-    void aPulseNeedsLevel4() {
+    void aPulseIsValid() {
         PrePrepare pulse = proposal(0, 0, 1, Batches.pulse(new SequenceNumber(1), 5, Bytes.EMPTY));
 
-        assertThat(rejected(atLevel(3, pulse))).isEqualTo(RejectionReason.MALFORMED);
-        assertThat(accepted(atLevel(4, pulse))).isEqualTo(pulse);
+        assertThat(accepted(validated(pulse))).isEqualTo(pulse);
     }
 
     @Test
     void aPulseHasNoPrediction() {
         PrePrepare predicting = proposalOf(List.of(), new ProposedValues(5, DIGEST.toBytes(), text("p")));
 
-        assertThat(rejected(atLevel(4, predicting))).isEqualTo(RejectionReason.MALFORMED);
+        assertThat(rejected(validated(predicting))).isEqualTo(RejectionReason.MALFORMED);
     }
 
     @Test
     void requestsStillNeedValuesAtLevel4() {
         PrePrepare bare = proposalOf(List.of(seal(forReceipt).frame()), ProposedValues.NONE);
 
-        assertThat(rejected(atLevel(4, bare))).isEqualTo(RejectionReason.MALFORMED);
+        assertThat(rejected(validated(bare))).isEqualTo(RejectionReason.MALFORMED);
     }
 }

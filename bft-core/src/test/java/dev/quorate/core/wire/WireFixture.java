@@ -13,9 +13,11 @@ import dev.quorate.core.MapChanges;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
+import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.SupportedVersions;
 import dev.quorate.core.TestUsigs;
 import dev.quorate.core.View;
 import dev.quorate.core.map.NodeId;
@@ -286,7 +288,6 @@ final class WireFixture {
         return CLUSTER.replicaSealer(replica).seal(message).signed();
     }
 
-    @SuppressWarnings("deprecation") // The other components do not matter here.
     static ReplicaStatus status(int replica) {
         return new ReplicaStatus(
                 replica(replica),
@@ -301,7 +302,16 @@ final class WireFixture {
                 6,
                 7,
                 Optional.empty(),
-                Optional.of(Durability.SYNC));
+                Optional.of(Durability.SYNC),
+                List.of(),
+                false,
+                Optional.empty(),
+                0,
+                SupportedVersions.FIRST,
+                ReplicaHealth.READY,
+                List.of(),
+                Optional.empty(),
+                ReplicaStatus.Details.NONE);
     }
 
     static PrePrepare proposal(int primary, long view, long sequenceNumber, Batch batch) {

@@ -292,7 +292,6 @@ final class WireGenerators {
                 .filter(prepare -> !prepare.view().primary(N).equals(prepare.replica()));
     }
 
-    @SuppressWarnings("deprecation") // The other components do not matter here.
     private static Arbitrary<Inspection> inspections() {
         Arbitrary<Integer> counts = Arbitraries.integers().greaterOrEqual(0);
         Arbitrary<long[]> numbers = Arbitraries.longs()
@@ -344,7 +343,9 @@ final class WireGenerators {
                                 at[2],
                                 new SupportedVersions(1, Math.max(1, clients), pending / 2, pending),
                                 ReplicaHealth.ofCode(at[3] % 14),
-                                connected.subList(0, connected.size() / 2)),
+                                connected.subList(0, connected.size() / 2),
+                                Optional.empty(),
+                                ReplicaStatus.Details.NONE),
                         true));
     }
 

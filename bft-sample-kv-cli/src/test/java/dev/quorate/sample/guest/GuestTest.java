@@ -100,13 +100,10 @@ class GuestTest {
     void aReplicaAndAClientCanStartAgainAfterTheHeapWasFull() throws Exception {
         assertWorks(Application.class, List.of("-Xmx64m", "-Xlog:class+init:file=classes"), folder(), "fills-heap");
 
-        assertThat(temporary.resolve("classes"))
-                .content()
+        assertThat(List.of(Files.readString(temporary.resolve("classes")).split("'", -1)))
                 .as("the classes that a failure needs are initialised before the first call")
                 .containsSubsequence(
-                        "'org/slf4j/event/Level'",
-                        "'sun/security/ssl/Alert'",
-                        "'dev/quorate/transport/client/Watchdog'");
+                        "org/slf4j/event/Level", "sun/security/ssl/Alert", "dev/quorate/transport/client/Watchdog");
     }
 
     @Test

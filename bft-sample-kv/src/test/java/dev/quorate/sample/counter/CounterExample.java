@@ -57,7 +57,7 @@ public final class CounterExample {
                         Optional.empty(),
                         Administrators.NONE,
                         Epoch.FIRST,
-                        Versions.FIRST)
+                        Versions.newest())
                 .withVersions(Versions.newest());
         // end::cluster[]
 

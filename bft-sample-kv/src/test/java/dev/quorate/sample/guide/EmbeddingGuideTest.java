@@ -66,7 +66,7 @@ class EmbeddingGuideTest {
                         Optional.empty(),
                         Administrators.NONE,
                         Epoch.FIRST,
-                        Versions.FIRST)
+                        Versions.newest())
                 .withVersions(Versions.newest());
     }
 

@@ -48,12 +48,12 @@ class PageStampTest {
     private long at;
 
     @BeforeEach
-    void readTheEmptyStore() throws FormatException {
+    void readTheEmptyStore() throws Exception {
         checkPages();
     }
 
     @Test
-    void h5NoPageChangesAfterItsStamp() throws FormatException {
+    void h5NoPageChangesAfterItsStamp() throws Exception {
         for (int i = 0; i < 200; i++) {
             commit(random.nextBoolean() ? List.of(anyWrite()) : List.of(anyWrite(), anyWrite()));
         }
@@ -61,7 +61,7 @@ class PageStampTest {
 
     /** The entry that does not fit decides where the page ends, although it is not in it. */
     @Test
-    void h5NorDoesOneThatEndsAtTheByteLimitInAStoreThatMigrates() throws FormatException {
+    void h5NorDoesOneThatEndsAtTheByteLimitInAStoreThatMigrates() throws Exception {
         for (int key : new int[] {0, 3, 4}) {
             commit(List.of(new Put(Fill.key(key), LARGEST)));
         }
@@ -76,7 +76,7 @@ class PageStampTest {
     }
 
     @Test
-    void aPutBeyondTheEntryAfterAPageLeavesItsStamp() throws FormatException {
+    void aPutBeyondTheEntryAfterAPageLeavesItsStamp() throws Exception {
         commit(List.of(new Fill(0, KEYS, 0)));
         commit(List.of(new Put(Fill.key(4), Bytes.EMPTY)));
 
@@ -95,7 +95,7 @@ class PageStampTest {
         };
     }
 
-    private void commit(List<KvOperation> batch) throws FormatException {
+    private void commit(List<KvOperation> batch) throws Exception {
         at++;
         for (KvOperation write : batch) {
             onMap.execute(operation(write));
@@ -104,7 +104,7 @@ class PageStampTest {
         checkPages();
     }
 
-    private void checkPages() throws FormatException {
+    private void checkPages() throws Exception {
         for (Scan scan : SCANS) {
             ReadResult read = onMap.read(operation(scan));
             ReadResult other = moving.read(operation(scan));

@@ -32,8 +32,8 @@ import java.util.function.Predicate;
  *   <li>A replica is not ready while it rejoins or its service hangs, and not {@code stalled} while it keeps executing.
  *   <li>In a settled cluster, idle or busy, a replica is ready if a quorum works, and may stop if the other working replicas form
  *       a quorum.
- *   <li>From level 4 on, it may stop only if a quorum of the others can hear each other.
- *   <li>From level 5 on, nobody counts a replica whose clock goes wrong in an idle cluster.
+ *   <li>It may stop only if a quorum of the others can hear each other.
+ *   <li>Nobody counts a replica whose clock goes wrong in an idle cluster.
  * </ul>
  *
  * <p>Most runs are shorter than the grace period, so some end with an outage that outlasts it. Up to {@code f+1} ready replicas

@@ -1,7 +1,7 @@
 /**
  * Runs in which a call halts or splits the replicas, and their operators find the way out.
  *
- * <p>From level 4 on, the poison request often has an idempotency key. Clocks jump by half an hour or 60 hours while the parties apply
+ * <p>The poison request often has an idempotency key. Clocks jump by half an hour or 60 hours while the parties apply
  * one of three remedies:
  *
  * <ul>

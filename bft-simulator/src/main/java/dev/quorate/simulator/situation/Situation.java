@@ -186,6 +186,7 @@ public enum Situation {
     BACKUP_COMPLETED("client completes a backup"),
     CLIENT_CATCHES_LIAR("client finds a replica faulty"),
     CLIENT_CLOCK_SET_BACK("client opens a session with a lower id, because its clock was set back"),
+    CALL_AWAITS_RAISE("call is refused until the level is raised"),
     CLIENT_REMOVED("client was removed"),
 
     // --- events that only tests look up, in runs of their own

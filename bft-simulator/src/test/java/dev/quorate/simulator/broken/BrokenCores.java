@@ -389,20 +389,18 @@ public final class BrokenCores {
     }
 
     /** Clients that believe the first replica that answers. */
-    @SuppressWarnings("deprecation") // That constructor drops the limits that level 1 lacks.
     public static CoreFactory credulousClients() {
         return new CoreFactory() {
             @Override
             public ClientCore client(ClusterConfig config, Identity identity, long session) {
                 ClientCore right = ClientCore.create(config, identity, session);
                 // With three replicas PBFT tolerates no fault, so that a single reply is enough.
-                ClusterConfig small = new ClusterConfig(
-                        config.clusterId(),
-                        Protocol.PBFT,
-                        config.signatureScheme(),
-                        config.replicas().subList(0, 3),
-                        config.clients(),
-                        config.limits());
+                ClusterConfig small = config.toBuilder()
+                        .protocol(Protocol.PBFT)
+                        .usig(Optional.empty())
+                        .fastReads(false)
+                        .replicas(config.replicas().subList(0, 3))
+                        .build();
                 ClientId id = right.id();
                 return new ClientCore(
                         id, right.validator(), new ClientProtocol(small, id, session, right.sealer()), right.sealer());

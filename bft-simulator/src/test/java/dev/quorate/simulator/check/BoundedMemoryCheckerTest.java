@@ -150,7 +150,7 @@ class BoundedMemoryCheckerTest {
                         Optional.empty(),
                         Administrators.NONE,
                         Epoch.FIRST,
-                        Versions.FIRST)
+                        Versions.newest())
                 .withVersions(Versions.newest());
     }
 

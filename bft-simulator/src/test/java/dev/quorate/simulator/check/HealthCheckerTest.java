@@ -31,7 +31,6 @@ final class HealthCheckerTest {
             .config();
     private static final List<Peer> ALL = new Places(CONFIG).all();
 
-    @SuppressWarnings("deprecation") // The other components do not matter here.
     private static HealthChecker.Report report(ReplicaHealth health, int... working) {
         ReplicaId self = new ReplicaId(0);
         List<ReplicaId> peers = Arrays.stream(working).mapToObj(ReplicaId::new).toList();
@@ -56,7 +55,9 @@ final class HealthCheckerTest {
                 0,
                 new SupportedVersions(1, 1, 0, 0),
                 health,
-                peers);
+                peers,
+                Optional.empty(),
+                ReplicaStatus.Details.NONE);
         return new HealthChecker.Report(CONFIG, ALL, status);
     }
 

@@ -31,14 +31,14 @@ final class Observations {
 
     static Observation.Executed executed(int replica, long s, RequestId... requests) {
         List<Operation> operations = Arrays.stream(requests)
-                .map(r -> Operation.of(r.client(), new SequenceNumber(s), bytes(r.toString()), CallRules.FIRST))
+                .map(r -> Operation.of(r.client(), new SequenceNumber(s), bytes(r.toString()), CallRules.newest()))
                 .toList();
         return new Observation.Executed(
                 s, new ReplicaId(replica), new SequenceNumber(s), List.of(requests), OperationsDigest.of(operations));
     }
 
     static Observation.Executed executedOther(int replica, long s, String operation, RequestId request) {
-        Operation altered = Operation.of(request.client(), new SequenceNumber(s), bytes(operation), CallRules.FIRST);
+        Operation altered = Operation.of(request.client(), new SequenceNumber(s), bytes(operation), CallRules.newest());
         return new Observation.Executed(
                 s,
                 new ReplicaId(replica),

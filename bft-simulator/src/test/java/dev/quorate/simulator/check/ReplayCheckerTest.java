@@ -76,7 +76,7 @@ class ReplayCheckerTest {
     private ReplayCheckerTest executed(long at, String name, List<Result> results) {
         SequenceNumber position = new SequenceNumber(at);
         AgreedValues agreed = new AgreedValues(Instant.ofEpochSecond(at), Bytes.EMPTY, Bytes.EMPTY);
-        Operation operation = Operation.of(new ClientId(0), position, Observations.bytes(name), CallRules.FIRST)
+        Operation operation = Operation.of(new ClientId(0), position, Observations.bytes(name), CallRules.newest())
                 .inBatch(agreed, 0);
         List<Operation> given = List.of(operation);
         run.add(new Observation.Executed(

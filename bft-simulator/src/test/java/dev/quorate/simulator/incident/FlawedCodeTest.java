@@ -35,7 +35,7 @@ class FlawedCodeTest {
                 .orElseThrow();
 
         for (int at = 1; at <= 3; at++) {
-            timers.fire(Operation.of(Incident.CULPRIT, new SequenceNumber(at), Bytes.EMPTY, CallRules.FIRST));
+            timers.fire(Operation.of(Incident.CULPRIT, new SequenceNumber(at), Bytes.EMPTY, CallRules.newest()));
         }
 
         assertThat(calls).containsExactly("fire", "onRefused", "fire");

@@ -37,7 +37,7 @@ final class RevisedHistoryTest {
     private static final Result TOLD = Result.ok(Bytes.wrap("ok".getBytes(US_ASCII)));
 
     private static Observation.Executed batch(List<Result> results) {
-        List<Operation> given = List.of(Operation.of(CLIENT, AT, CALL, CallRules.FIRST));
+        List<Operation> given = List.of(Operation.of(CLIENT, AT, CALL, CallRules.newest()));
         return new Observation.Executed(
                 0, new ReplicaId(1), AT, List.of(REQUEST), OperationsDigest.of(given), given, results);
     }
@@ -51,7 +51,7 @@ final class RevisedHistoryTest {
         FlawedCode code =
                 new FlawedCode(new Incident(true, Incident.Remedy.RECOVER, false, false, 0), false, Optional.empty());
         Bytes poison = Bytes.wrap(FlawedCode.BAD_CALL.getBytes(US_ASCII));
-        code.deployed().execute(Operation.of(CLIENT, new SequenceNumber(struckAt), poison, CallRules.FIRST));
+        code.deployed().execute(Operation.of(CLIENT, new SequenceNumber(struckAt), poison, CallRules.newest()));
         RevisedHistory history = new RevisedHistory(code, config, Set.of(CLIENT));
         ReplicaId replica = new ReplicaId(1);
         history.observe(new Observation.Submitted(0, REQUEST, CALL));

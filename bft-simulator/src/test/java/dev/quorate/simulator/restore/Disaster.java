@@ -162,7 +162,7 @@ final class Disaster {
         public void restore(SnapshotReader in) throws IOException {
             service.restore(in);
             Bytes get = Bytes.wrap("get x".getBytes(StandardCharsets.US_ASCII));
-            byte[] sum = service.read(Operation.of(new ClientId(0), SequenceNumber.ZERO, get, CallRules.FIRST))
+            byte[] sum = service.read(Operation.of(new ClientId(0), SequenceNumber.ZERO, get, CallRules.newest()))
                     .value();
             atCheckpoint = Long.parseLong(new String(sum, StandardCharsets.US_ASCII));
         }

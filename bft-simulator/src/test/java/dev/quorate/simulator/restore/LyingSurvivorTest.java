@@ -259,7 +259,7 @@ class LyingSurvivorTest {
                 new ClientId(0),
                 SequenceNumber.ZERO,
                 Bytes.wrap("add y 1".getBytes(StandardCharsets.US_ASCII)),
-                CallRules.FIRST));
+                CallRules.newest()));
         try (Recovery recovery = Recovery.of(folder, backups, service, step -> {})) {
             recovery.propose(Decision.Terms.NONE);
             return recovery.checkpoint().value();

@@ -7,7 +7,6 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
-import dev.quorate.core.Versions;
 import dev.quorate.simulator.node.Ending;
 import java.time.Duration;
 import java.util.stream.Collectors;
@@ -23,11 +22,9 @@ final class HealthScenariosTest {
     private Scenario scenario;
     private int n;
 
-    private void start(Protocol protocol, int level) {
+    private void start(Protocol protocol) {
         n = protocol == Protocol.PBFT ? 4 : 3;
-        scenario = (protocol == Protocol.PBFT ? Scenario.pbft(n) : Scenario.minbft(n))
-                .versions(new Versions(level, 0))
-                .start();
+        scenario = (protocol == Protocol.PBFT ? Scenario.pbft(n) : Scenario.minbft(n)).start();
         IntStream.range(0, n).forEach(replica -> setClock(replica, 0));
         scenario.runFor(MOMENT);
         assertHealthy();
@@ -75,7 +72,7 @@ final class HealthScenariosTest {
     @ParameterizedTest
     @CsvSource({"PBFT, 2, 12", "PBFT, 0, -12", "MINBFT, 2, -12", "MINBFT, 0, 12"})
     void aWrongClockShowsInAnIdleCluster(Protocol protocol, int replica, int seconds) {
-        start(protocol, 5);
+        start(protocol);
         setClock(replica, seconds);
         scenario.runFor(MOMENT);
         assertLeftOut(replica, ReplicaHealth.WRONG_CLOCK);
@@ -85,22 +82,9 @@ final class HealthScenariosTest {
         assertHealthy();
     }
 
-    @ParameterizedTest
-    @CsvSource({"PBFT, 12", "PBFT, -12", "MINBFT, 12", "MINBFT, -12"})
-    void atLevel4TheRefusedProposalsShowIt(Protocol protocol, int seconds) {
-        start(protocol, 4);
-        setClock(2, seconds);
-        write(5);
-        assertLeftOut(2, ReplicaHealth.ABSTAINING);
-
-        setClock(2, 0);
-        write(4);
-        assertHealthy();
-    }
-
     @Test
     void driftShowsBeforeItMatters() {
-        start(Protocol.PBFT, 5);
+        start(Protocol.PBFT);
         setClock(2, -3);
         scenario.runFor(MOMENT);
         assertHealthy();
@@ -110,7 +94,7 @@ final class HealthScenariosTest {
 
     @Test
     void twoClocksThatDriftApartAreNoQuorum() {
-        start(Protocol.MINBFT, 5);
+        start(Protocol.MINBFT);
         setClock(0, -6);
         setClock(2, 6);
         scenario.runFor(MOMENT);
@@ -120,7 +104,7 @@ final class HealthScenariosTest {
 
     @Test
     void aDelayIsNoWrongClock() {
-        start(Protocol.PBFT, 5);
+        start(Protocol.PBFT);
         Valve late = scenario.hold(Flow.all().to(2));
         write(12);
         late.open();
@@ -133,7 +117,7 @@ final class HealthScenariosTest {
 
     @Test
     void aReplicaWhoseServiceHangsIsLeftOut() {
-        start(Protocol.MINBFT, 4);
+        start(Protocol.MINBFT);
         scenario.replica(2).hangService();
         write(8);
         assertLeftOut(2, ReplicaHealth.BLOCKED);
@@ -143,7 +127,7 @@ final class HealthScenariosTest {
     @ParameterizedTest
     @CsvSource({"PBFT, 12", "PBFT, -12", "MINBFT, 12", "MINBFT, -12"})
     void aReplicaThatBootsWithAWrongClockNeverCounts(Protocol protocol, int seconds) {
-        start(protocol, 5);
+        start(protocol);
         scenario.replica(2).crash(Ending.KILLED);
         scenario.runFor(MOMENT.multipliedBy(2));
         setClock(2, seconds);
@@ -157,7 +141,7 @@ final class HealthScenariosTest {
 
     @Test
     void aUsigWithoutReserveShowsInAnIdleCluster() {
-        start(Protocol.MINBFT, 5);
+        start(Protocol.MINBFT);
         scenario.budget(2).exhaust();
         scenario.runFor(MOMENT);
         assertLeftOut(2, ReplicaHealth.ABSTAINING);
@@ -169,7 +153,7 @@ final class HealthScenariosTest {
 
     @Test
     void replicasThatAbstainTogetherKeepNamingTheCause() {
-        start(Protocol.MINBFT, 5);
+        start(Protocol.MINBFT);
         IntStream.range(0, n).forEach(replica -> scenario.budget(replica).exhaust());
         for (int step = 0; step < 20; step++) {
             scenario.runFor(Duration.ofMillis(200));
@@ -180,7 +164,7 @@ final class HealthScenariosTest {
     /** A faulty primary can make a backup abstain, and then fall silent. The next primary has that backup's vote. */
     @Test
     void aPeerThatAbstainsDoesNotTakeTheOthersOutOfService() {
-        start(Protocol.PBFT, 4);
+        start(Protocol.PBFT);
         setClock(2, 12);
         write(12);
         setClock(2, 0);

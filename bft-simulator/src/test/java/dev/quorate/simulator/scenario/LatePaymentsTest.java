@@ -8,7 +8,6 @@ import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.StateMap;
-import dev.quorate.core.Versions;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.wire.Batches;
@@ -22,9 +21,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A keyed payment runs once, however late a copy arrives and however a faulty primary dates it. Level 6 shows that the attacks work. */
+/** A keyed payment runs once, however late a copy arrives and however a faulty primary dates it. */
 class LatePaymentsTest {
     private static final Duration RETENTION = Duration.ofMinutes(4);
     /** The longest pause that ages outcomes in full. It is also the lifetime of a request. */
@@ -58,9 +58,8 @@ class LatePaymentsTest {
 
     private Scenario scenario;
 
-    private void start(Scenario.Builder builder, int level) {
-        scenario = builder.versions(new Versions(level, 0))
-                .service(Bank::new)
+    private void start(Scenario.Builder builder) {
+        scenario = builder.service(Bank::new)
                 .clients(3)
                 .faultyClients(2)
                 .limit(Limit.KEYED_CALL_MIB, 1)
@@ -81,9 +80,9 @@ class LatePaymentsTest {
 
     @ParameterizedTest
     @FirstCasesInGate
-    @CsvSource({"PBFT, 7, 1", "MINBFT, 7, 1", "PBFT, 6, 2", "MINBFT, 6, 2"})
-    void aCopyThatArrivesAfterTheOutcomeHasExpiredDoesNotRun(Protocol protocol, int level, String payments) {
-        start(protocol == Protocol.PBFT ? Scenario.pbft(4) : Scenario.minbft(3), level);
+    @EnumSource
+    void aCopyThatArrivesAfterTheOutcomeHasExpiredDoesNotRun(Protocol protocol) {
+        start(protocol == Protocol.PBFT ? Scenario.pbft(4) : Scenario.minbft(3));
         ScriptedClient far = scenario.client(0);
         ScriptedClient near = scenario.secondSession(0);
         payments(far);
@@ -99,16 +98,15 @@ class LatePaymentsTest {
         link.open();
         scenario.runFor(STEP);
 
-        assertThat(payments(near)).isEqualTo(payments);
-        assertThat(payments(far)).isEqualTo(payments);
+        assertThat(payments(near)).isEqualTo("1");
+        assertThat(payments(far)).isEqualTo("1");
     }
 
     @ParameterizedTest
     @FirstCasesInGate
-    @CsvSource({"7, true, 1", "7, false, 1", "6, true, 2"})
-    void aFaultyPrimaryOfAnIdleClusterCannotAgeAnOutcomeBeforeThePromptRetry(
-            int level, boolean hasOldSession, String payments) {
-        start(Scenario.minbft(3).played(0), level);
+    @ValueSource(booleans = {true, false})
+    void aFaultyPrimaryOfAnIdleClusterCannotAgeAnOutcomeBeforeThePromptRetry(boolean hasOldSession) {
+        start(Scenario.minbft(3).played(0));
         Backdater primary = new Backdater();
         ScriptedClient payer = scenario.client(0);
         ScriptedClient first = hasOldSession ? payer : scenario.client(1);
@@ -127,7 +125,7 @@ class LatePaymentsTest {
         assertThat(resultOf(payer, ticket)).isEqualTo("1");
         assertThat(scenario.executed(1)).as("the backdated calls").hasSizeGreaterThan(25);
 
-        assertThat(resultOf(payer, payer.invoke(PAY))).isEqualTo(payments);
+        assertThat(resultOf(payer, payer.invoke(PAY))).isEqualTo("1");
     }
 
     /** The primary of view 0, which dates its batches from the cluster's start. The next view adopts those that backups refuse. */

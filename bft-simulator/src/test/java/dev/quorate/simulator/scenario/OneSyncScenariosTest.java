@@ -8,7 +8,6 @@ import dev.quorate.core.ClusterHealth;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.PrePrepare;
@@ -173,20 +172,6 @@ final class OneSyncScenariosTest {
         change(ClusterChange.of(scenario.config(0)).limit(Limit.PIPELINE_DEPTH, 2));
         scenario.replica(3).pause();
         write(MOMENT);
-    }
-
-    @Test
-    void c10ACrashBringsDoubtOnlyFromLevel4On() {
-        start(Scenario.pbft(4).clients(2).versions(new Versions(3, 0)));
-        powerCycle(0, 1, 2, 3);
-        write(TIMEOUT);
-        assertThat(count(Situation.RECORD_LOST) + count(Situation.PRIMARY_IN_DOUBT))
-                .isZero();
-
-        change(ClusterChange.of(scenario.config(0)).raiseLevel());
-        powerCycle(0, 1, 2, 3);
-        write(TIMEOUT);
-        assertThat(count(Situation.PRIMARY_IN_DOUBT)).isPositive();
     }
 
     private void change(ClusterChange change) {

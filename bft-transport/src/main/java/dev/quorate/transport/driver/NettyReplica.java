@@ -238,6 +238,9 @@ public final class NettyReplica implements ControlledReplica {
                     config.f(),
                     self.host(),
                     self.port());
+            if (config.versions().awaitsRaise()) {
+                LOG.warn("{}: {}", lifecycle.name(), config.versions().raiseAdvice());
+            }
             return network;
         }
 

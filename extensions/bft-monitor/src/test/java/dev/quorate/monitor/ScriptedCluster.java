@@ -60,7 +60,6 @@ final class ScriptedCluster implements BftClient {
         return answers;
     }
 
-    @SuppressWarnings("deprecation") // The other components do not matter here.
     private ReplicaStatus status(ReplicaId id, ReplicaHealth own) {
         SequenceNumber at = new SequenceNumber(own == ReplicaHealth.CATCHING_UP ? 400 * looks : 100_000 + 100 * looks);
         List<ReplicaId> peers =
@@ -86,7 +85,9 @@ final class ScriptedCluster implements BftClient {
                 config.epoch().code(),
                 SupportedVersions.FIRST,
                 own,
-                peers);
+                peers,
+                Optional.empty(),
+                ReplicaStatus.Details.NONE);
     }
 
     @Override

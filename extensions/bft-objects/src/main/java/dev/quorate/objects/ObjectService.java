@@ -141,7 +141,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     }
 
     /**
-     * Declares a setting that affects results, such as a quota from a file. From feature level 3 on, replicas with different
+     * Declares a setting that affects results, such as a quota from a file. Replicas with different
      * values refuse each other before they acknowledge anything. They compare the objects' methods and types in the same way.
      * Call only before the service starts.
      */

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * }</pre>
  *
  * <p>A timer stays set until its handler returns or it is cancelled, and never fires before its deadline. It may be late, so a method must still compare the agreed time with a
- * deadline that it enforces. Keys follow the rules of a {@link StoredMap}. Timers require feature level 4.
+ * deadline that it enforces. Keys follow the rules of a {@link StoredMap}.
  */
 public final class StoredTimers<K> extends StoredCollection<K, Instant> {
     /** The client on whose behalf a timer runs if a migration set it. Do not assign this id to a real client. */

@@ -162,6 +162,6 @@ class GuardedTest {
     }
 
     private Optional<String> methodOf(byte[] call) {
-        return service.methodOf(Operation.of(OWNER, SequenceNumber.ZERO, Bytes.wrap(call), CallRules.FIRST));
+        return service.methodOf(Operation.of(OWNER, SequenceNumber.ZERO, Bytes.wrap(call), CallRules.newest()));
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.quorate.core.CallRules;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.core.Limits;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -28,6 +29,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Ordinary Java that once broke clusters. {@link TwoReplicas} compares a replica that runs on with one that was restored. */
 class ObjectFaultsTest {
+    private static final CallRules LEVEL_1 = new CallRules(1, Limits.defaults());
+
     public interface Tags {
         /** Returns what the key has then. */
         String add(String key, String tag);
@@ -296,7 +299,7 @@ class ObjectFaultsTest {
 
     @Test
     void belowLevel5ASubclassArrivesAsTheDeclaredExceptionAndChangesNothing() {
-        Bank old = new TwoReplicas(() -> ObjectService.of(Bank.class, Vault::new), CallRules.FIRST).proxy(Bank.class);
+        Bank old = new TwoReplicas(() -> ObjectService.of(Bank.class, Vault::new), LEVEL_1).proxy(Bank.class);
         old.deposit("ann", 5);
         assertThatThrownBy(() -> old.close("ann"))
                 .isExactlyInstanceOf(Refusal.class)

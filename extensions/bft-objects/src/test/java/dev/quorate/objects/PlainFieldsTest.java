@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.CallRules;
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.Limits;
 import dev.quorate.objects.codec.NotRolledBack;
 import dev.quorate.objects.codec.UnfitException;
 import java.util.ArrayList;
@@ -33,6 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What happens to plain fields at the start, and at the end of a call. */
 class PlainFieldsTest {
+    private static final CallRules LEVEL_1 = new CallRules(1, Limits.defaults());
+
     interface Task {
         String run(String text);
     }
@@ -227,7 +230,7 @@ class PlainFieldsTest {
     /** Orders reads, as a cluster at level 1 does, and restores the object before each call if asked to. */
     private static Supplier<Visits> visits(boolean restores) {
         ObjectService service = ObjectService.of(Visits.class, Careless::new);
-        Visits visits = ObjectClient.of(Visits.class, LocalClient.of(service, CallRules.FIRST));
+        Visits visits = ObjectClient.of(Visits.class, LocalClient.of(service, LEVEL_1));
         return () -> {
             if (restores) {
                 TwoReplicas.restore(service, TwoReplicas.state(service));

@@ -101,7 +101,7 @@ class SinceVersionTest {
     }
 
     private static Operation operation(byte[] bytes) {
-        return Operation.of(new ClientId(0), new SequenceNumber(1), Bytes.wrap(bytes), CallRules.FIRST);
+        return Operation.of(new ClientId(0), new SequenceNumber(1), Bytes.wrap(bytes), CallRules.newest());
     }
 
     private static Bytes state(ObjectService service, int version) throws IOException {

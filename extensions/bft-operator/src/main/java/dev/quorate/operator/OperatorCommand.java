@@ -40,7 +40,6 @@ import dev.quorate.operator.status.TopCommand;
 import dev.quorate.operator.usig.UsigCommand;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -112,15 +111,6 @@ import picocli.CommandLine.Spec;
             "2:invalid arguments or input file"
         })
 public final class OperatorCommand implements Runnable {
-    /** Programs that predate these commands may already use their names. */
-    private static final Set<Class<?>> OFFERED = Set.of(
-            DumpBackupCommand.class,
-            CheckReceiptCommand.class,
-            CheckProofCommand.class,
-            ExportJournalCommand.class,
-            RedactJournalCommand.class,
-            CheckJournalCommand.class);
-
     @Spec
     private CommandSpec spec;
 
@@ -182,12 +172,7 @@ public final class OperatorCommand implements Runnable {
     private static CommandLine commandLine(IFactory factory, List<?> more) {
         CommandLine program = new CommandLine(new OperatorCommand(), factory);
         for (Object command : more) {
-            CommandLine own = command instanceof CommandLine made ? made : new CommandLine(command, factory);
-            CommandLine taken = program.getSubcommands().get(own.getCommandName());
-            if (taken != null && OFFERED.contains(taken.getCommand().getClass())) {
-                program.getCommandSpec().removeSubcommand(own.getCommandName());
-            }
-            program.addSubcommand(own);
+            program.addSubcommand(command instanceof CommandLine made ? made : new CommandLine(command, factory));
         }
         CommandGroups.in(program, CommandGroups.OF_OPERATORS);
         // The name of a directory may begin with @.
@@ -216,31 +201,17 @@ public final class OperatorCommand implements Runnable {
     private static CommandLine addAll(CommandLine program, IFactory factory) {
         for (Class<?> command :
                 OperatorCommand.class.getAnnotation(Command.class).subcommands()) {
-            if (OFFERED.contains(command)) {
-                offer(program, command, factory);
-            } else if (lacks(program, command)) {
-                program.addSubcommand(command);
-            }
+            offer(program, command, factory);
         }
         return CommandGroups.in(program, CommandGroups.OF_OPERATORS);
     }
 
-    private static boolean lacks(CommandLine program, Class<?> command) {
-        return !program.getSubcommands()
-                .containsKey(command.getAnnotation(Command.class).name());
-    }
-
-    /** Adds a command only when the arguments are parsed: until then, the program may add its own command of that name. */
-    private static CommandLine offer(CommandLine program, Class<?> offered, IFactory factory) {
-        CommandLine.IParameterPreprocessor own = program.getCommandSpec().preprocessor();
-        program.getCommandSpec().preprocessor((args, command, argument, info) -> {
-            if (lacks(program, offered)) {
-                program.addSubcommand(new CommandLine(offered, factory)
-                        .setOut(program.getOut())
-                        .setErr(program.getErr()));
-            }
-            return own.preprocess(args, command, argument, info);
-        });
+    /** Adds a command unless the program has its own of that name. */
+    private static CommandLine offer(CommandLine program, Class<?> command, IFactory factory) {
+        if (!program.getSubcommands()
+                .containsKey(command.getAnnotation(Command.class).name())) {
+            program.addSubcommand(new CommandLine(command, factory));
+        }
         return program;
     }
 

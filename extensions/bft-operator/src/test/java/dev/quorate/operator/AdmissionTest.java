@@ -7,7 +7,6 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
-import dev.quorate.core.Versions;
 import dev.quorate.junit.Ports;
 import dev.quorate.junit.TestCluster;
 import java.io.IOException;
@@ -80,7 +79,6 @@ class AdmissionTest {
                 .clients(1)
                 .manualStart()
                 .open()) {
-            cluster.folder().setVersions(Versions.newest());
             cluster.start(0);
             String dir = cluster.folder().path().toString();
             String user = temporary.resolve("user").toString();

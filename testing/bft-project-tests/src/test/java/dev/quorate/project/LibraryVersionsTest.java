@@ -169,7 +169,7 @@ class LibraryVersionsTest {
                 ClusterFolder.Choices.of(Protocol.PBFT).withLimits(Patience.limits()),
                 List.of(Ports.address()),
                 1,
-                Versions.FIRST);
+                Versions.newest());
         List<String> all = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1"));
         all.addAll(List.of(options));
         String jars = classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));

@@ -258,6 +258,11 @@ public final class Execution {
         return epochEnd.isBelow(scheduled.next());
     }
 
+    /** Whether the protocol's state allows the epoch to end without further batches, as a recovery needs. */
+    public boolean mayEndNow() {
+        return protocolState.earliestEnd(scheduled).equals(scheduled);
+    }
+
     private void schedule(SequenceNumber at, Batch batch) {
         List<Request> fresh = new ArrayList<>();
         NavigableMap<Integer, Result> answered = new TreeMap<>();

@@ -2,11 +2,16 @@ package dev.quorate.core.smr.query;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.FetchProof;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Read;
+import dev.quorate.core.message.ReadReply;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Watch;
+import dev.quorate.core.message.WatchReply;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Mode;
@@ -16,10 +21,15 @@ import dev.quorate.core.smr.request.Replies;
 import dev.quorate.core.smr.request.Uploads;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** What clients ask without having it ordered: fast and local reads, key changes, backups and watches. None of it changes the replicated state. */
 public final class Queries {
+    private final Optional<Result> refusal;
+    private final ReplicaId self;
+    private final Uploads uploads;
+    private final Execution execution;
     private final FastReads reads;
     private final LocalAnswers local;
     private final KeyChangeSource keyChanges;
@@ -37,6 +47,10 @@ public final class Queries {
             Checkpoints checkpoints,
             Effects effects,
             Supplier<Mode> mode) {
+        this.refusal = Result.untilRaised(config.versions());
+        this.self = self;
+        this.uploads = uploads;
+        this.execution = execution;
         this.local = local;
         reads = new FastReads(config, replies, local, execution, effects, mode);
         keyChanges = new KeyChangeSource(config, self, uploads, effects);
@@ -47,7 +61,7 @@ public final class Queries {
     /** Handles a message if it is a query. Returns whether it was one. */
     public boolean receive(Verified<? extends Message> received) {
         switch (received.message().type()) {
-            case READ -> reads.onRead(received.as(Read.class));
+            case READ -> onRead(received.as(Read.class));
             case FETCH_PROOF -> keyChanges.onFetch(received.as(FetchProof.class));
             case FETCH_BACKUP -> backups.onFetch(received.as(FetchBackup.class));
             case WATCH -> onWatch(received.as(Watch.class));
@@ -58,9 +72,26 @@ public final class Queries {
         return true;
     }
 
+    private void onRead(Verified<Read> received) {
+        RequestId id = received.message().id();
+        if (refusal.isPresent()) {
+            uploads.send(id, new ReadReply(self, id, execution.executed(), Answer.whole(refusal.get())));
+        } else {
+            reads.onRead(received);
+        }
+    }
+
     private void onWatch(Verified<Watch> received) {
         Watch watch = received.message();
-        if (!Read.isLocal(watch.id()) || local.admits(watch.id(), watch.after().value())) {
+        if (refusal.isPresent()) {
+            uploads.send(
+                    watch.id(),
+                    new WatchReply(
+                            self,
+                            watch.id(),
+                            new WatchReply.Refusal(refusal.get().value())));
+        } else if (!Read.isLocal(watch.id())
+                || local.admits(watch.id(), watch.after().value())) {
             watches.onWatch(received);
         }
     }

@@ -94,15 +94,6 @@ class ComplaintsTest {
     }
 
     @Test
-    void quickCallsCostNoMessageBelowLevel4() {
-        client = ClientSteps.atLevel(3);
-        calls(20, 50);
-
-        assertThat(probes).isEmpty();
-        assertThat(reports).isEmpty();
-    }
-
-    @Test
     void quickCallsAreComparedButCauseNoComplaint() {
         calls(20, 50);
         assertThat(reports).isNotEmpty().allMatch(Complaint::isComparison);
@@ -120,13 +111,6 @@ class ComplaintsTest {
         complaints.clear();
         calls(20, 40);
         assertThat(complaints).isEmpty();
-    }
-
-    @Test
-    void slowCallsCauseComplaintsButNoComparisonsBelowLevel4() {
-        client = ClientSteps.atLevel(3);
-        calls(20, 80);
-        assertThat(reports).isNotEmpty().noneMatch(Complaint::isComparison);
     }
 
     @Test

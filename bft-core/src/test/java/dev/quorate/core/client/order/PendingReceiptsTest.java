@@ -102,13 +102,6 @@ class PendingReceiptsTest {
         assertThat(signersIn(offers(2))).containsExactly(1, 2);
     }
 
-    @Test
-    void anEarlierLevelRefusesWithoutSendingTheCall() {
-        List<ClientEffect> effects = ClientSteps.atLevel(3).on(INVOKE).take();
-        assertThat(effects).contains(new ClientEffect.Complete(1, PendingReceipts.LEVEL_TOO_LOW));
-        assertThat(ClientSteps.messagesIn(effects, Request.class)).isEmpty();
-    }
-
     private static List<FetchProof> questionsOf(ClientSteps step) {
         return ClientSteps.messagesIn(step.take(), FetchProof.class);
     }

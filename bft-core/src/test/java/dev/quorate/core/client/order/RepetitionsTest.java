@@ -74,22 +74,18 @@ class RepetitionsTest {
                 .completes(1, evicted);
     }
 
-    @ParameterizedTest
-    @CsvSource({"2, 0", "3, 1"})
-    void aCallWithAKeyIsRepeatedOnlyIfTheClusterKnowsKeys(int level, int repetitions) {
-        ClientSteps keyed = ClientSteps.atLevel(level);
-        keyed.on(new ClientEvent.Invoke(1, KEYED)).whatever();
+    @Test
+    void aCallWithAKeyIsRepeated() {
+        client.on(new ClientEvent.Invoke(1, KEYED)).whatever();
+        client.repliesTo(0, 0, FIRST, FORGOTTEN).repliesTo(1, 0, FIRST, FORGOTTEN);
 
-        keyed.repliesTo(0, 0, FIRST, FORGOTTEN).repliesTo(1, 0, FIRST, FORGOTTEN);
-
-        assertThat(ClientSteps.messagesIn(keyed.take(), Request.class)).hasSize(repetitions);
+        assertThat(ClientSteps.messagesIn(client.take(), Request.class)).hasSize(1);
     }
 
     @ParameterizedTest
-    @CsvSource({"6, 40, false", "6, 41, true", "7, 130, false", "7, 131, true"})
-    void aCallWithAKeyIsRepeatedOnlyIfItsOutcomeOutlastsTheTimeoutAndThreeSkewsOrLifetimes(
-            int level, int keptSeconds, boolean repeats) {
-        ClusterConfig config = ClusterChange.of(client.cluster().atLevel(level).config())
+    @CsvSource({"130, false", "131, true"})
+    void aCallWithAKeyIsRepeatedOnlyIfItsOutcomeOutlastsTheTimeoutAndThreeLifetimes(int keptSeconds, boolean repeats) {
+        ClusterConfig config = ClusterChange.of(client.cluster().config())
                 .limit(Limit.MAX_CLOCK_SKEW, 10_000)
                 .limit(Limit.KEYED_CALL_SECONDS, keptSeconds)
                 .next();

@@ -11,7 +11,6 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.Limit;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.Versions;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.client.ClientSteps;
 import dev.quorate.core.message.Request;
@@ -84,12 +83,6 @@ class SessionDeadlineTest {
         assertThat(ClientSteps.messagesIn(client.invokes(1, "a").take(), Request.class))
                 .extracting(Request::deadline)
                 .containsExactly(DEADLINE);
-    }
-
-    @Test
-    void belowLevel7ItHasNoDeadline() {
-        client = ClientSteps.atLevel(6);
-        assertThat(invoke(1, "a")).containsExactly("1 a");
     }
 
     @ParameterizedTest
@@ -275,15 +268,6 @@ class SessionDeadlineTest {
                         .recoveries(next.recoveries().with(0, new SequenceNumber(64)))
                         .build()))
                 .containsExactly("1 a long past");
-    }
-
-    @Test
-    void aRequestFromBeforeTheRaiseExpiresAndItsCallIsRepeated() {
-        client = ClientSteps.atLevel(6);
-        invoke(1, "a");
-        assertThat(follow(client.client().config().withVersions(new Versions(7, 0))))
-                .containsExactly("1 a long past");
-        assertThat(expire(1, 0)).containsExactly("2 a until 1 h");
     }
 
     @Test

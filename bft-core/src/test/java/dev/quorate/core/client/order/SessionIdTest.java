@@ -176,14 +176,13 @@ class SessionIdTest {
     @Test
     void aClientClosesAtOnceIfItCannotFreeAnything() {
         ClientSteps unused = ClientSteps.atLevel(Versions.newestLevel());
-        ClientSteps earlier = ClientSteps.atLevel(3).invokes(1, "a").whatever();
         ClientSteps cutOff = ClientSteps.atLevel(Versions.newestLevel())
                 .invokes(1, "a")
                 .whatever()
                 .loses(1)
                 .loses(2);
 
-        for (ClientSteps client : List.of(unused, earlier, cutOff)) {
+        for (ClientSteps client : List.of(unused, cutOff)) {
             client.on(new ClientEvent.Close(2))
                     .fails(2, InvocationException.Reason.CLOSED)
                     .nothingElse();

@@ -29,15 +29,13 @@ class ClientProtocolTest {
     private final ClientSteps client = ClientSteps.ofFourReplicas();
 
     @Test
-    void fromLevel6OnARequestSaysHowManyResultsAreStillNeeded() {
+    void aRequestSaysHowManyResultsAreStillNeeded() {
         ClientSteps deep = ClientSteps.withManyOutstanding().invokesAll(1, "a", "b", "c");
         assertThat(spans(deep)).containsExactly(1, 2, 3);
         deep.replies(1, 2, "B").replies(2, 2, "B").whatever();
         assertThat(spans(deep.invokes(4, "d"))).containsExactly(4);
         deep.replies(1, 1, "A").replies(2, 1, "A").whatever();
         assertThat(spans(deep.invokes(5, "e"))).containsExactly(3);
-
-        assertThat(spans(ClientSteps.atLevel(5).invokes(1, "a"))).containsExactly(0);
     }
 
     private static List<Integer> spans(ClientSteps steps) {

@@ -3,9 +3,11 @@ package dev.quorate.core.client.protocol;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.ProofQuery;
+import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.SupportedVersions;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.AnswerPart;
@@ -143,9 +145,29 @@ final class SomeMessage {
         };
     }
 
-    @SuppressWarnings("deprecation") // The other components do not matter here.
     private static ReplicaStatus status() {
         return new ReplicaStatus(
-                REPLICA, View.ZERO, REPLICA, ONE, ONE, ONE, 0, List.of(), 0, 0, 0, Optional.empty(), Optional.empty());
+                REPLICA,
+                View.ZERO,
+                REPLICA,
+                ONE,
+                ONE,
+                ONE,
+                0,
+                List.of(),
+                0,
+                0,
+                0,
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                false,
+                Optional.empty(),
+                0,
+                SupportedVersions.FIRST,
+                ReplicaHealth.READY,
+                List.of(),
+                Optional.empty(),
+                ReplicaStatus.Details.NONE);
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.InvocationException;
-import dev.quorate.core.Versions;
 import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientParts;
 import dev.quorate.core.client.ClientSteps;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads that are not ordered, at the client: n = 4, f = 1, r = w = 3. */
 class FastReadTest {
@@ -142,13 +140,6 @@ class FastReadTest {
         client.replies(2, 1, "new").stopsTimer(-1).completes(11, "new").nothingElse();
     }
 
-    @Test
-    void belowLevel3AReadThatTooFewHaveAnsweredIsOrdered() {
-        ClientSteps old = ClientSteps.withFastReadsAtLevel(2);
-        old.reads(11, "get").whatever().repliesToRead(0, 1, 20, "new").repliesToRead(1, 1, 10, "old");
-        old.readTimerFires(1).stopsReadTimer(1).sends(0, 1, "get").nothingElse();
-    }
-
     /** Three replicas answer and only two agree, so the read is ordered when its timer fires. */
     private ClientSteps disagreeOn(long read) {
         return client.repliesToRead(0, read, 20, "new")
@@ -156,10 +147,9 @@ class FastReadTest {
                 .repliesToRead(3, read, 20, "new");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void fromLevel3OnAReadThatTooFewHaveAnsweredIsRepeatedUntilItsDeadline(boolean isNewest) {
-        ClientSteps repeating = ClientSteps.withFastReadsAtLevel(isNewest ? Versions.newestLevel() : 3);
+    @Test
+    void aReadThatTooFewHaveAnsweredIsRepeatedUntilItsDeadline() {
+        ClientSteps repeating = ClientSteps.withFastReads();
         repeating.reads(11, "get").whatever().repliesToRead(0, 1, 20, "new").repliesToRead(1, 1, 20, "new");
 
         repeating

@@ -36,10 +36,10 @@ class CheckpointReasonsTest extends TestParts {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, 22, 1", "2, 23, 2", "2, 110, 5", "3, 22, 1", "3, 110, 3"})
-    void theRestBeginsWhenTheCheckpointIsStableAndGrowsWithThePadding(int level, int interval, int restTicks) {
+    @CsvSource({"22, 1", "23, 2", "110, 3"})
+    void theRestBeginsWhenTheCheckpointIsStableAndGrowsWithThePadding(int interval, int restTicks) {
         Limits limits = SMALL.with(Limit.WINDOW, 2 * interval).with(Limit.CHECKPOINT_INTERVAL, interval);
-        use(ConfigAndKeys.of(Protocol.PBFT, 4, 1, limits).atLevel(level), new CommonParts());
+        use(ConfigAndKeys.of(Protocol.PBFT, 4, 1, limits), new CommonParts());
         assertThat(grants(interval)).isTrue();
         pass(10);
         stable(interval);
@@ -51,9 +51,9 @@ class CheckpointReasonsTest extends TestParts {
     }
 
     @ParameterizedTest
-    @CsvSource({"MINBFT, 3, 8", "MINBFT, 2, 0", "PBFT, 3, 0"})
-    void onlyMinBftWithMarkersHeadsForACheckpointAfterARenewal(Protocol protocol, int level, long checkpoint) {
-        use(ConfigAndKeys.of(protocol, 4, 1, SMALL).atLevel(level).renewedAt(seq(4)), new CommonParts());
+    @CsvSource({"MINBFT, 8", "PBFT, 0"})
+    void onlyMinBftHeadsForACheckpointAfterARenewal(Protocol protocol, long checkpoint) {
+        use(ConfigAndKeys.of(protocol, 4, 1, SMALL).renewedAt(seq(4)), new CommonParts());
         parts.checkpointPolicy.requestWhatIsDue();
         assertThat(target()).isEqualTo(seq(checkpoint));
     }

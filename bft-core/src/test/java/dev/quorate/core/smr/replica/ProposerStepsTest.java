@@ -24,7 +24,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** What a primary proposes when bytes or UIs are scarce, or its protocol has a batch of its own. */
 class ProposerStepsTest extends TestParts {
@@ -70,14 +69,13 @@ class ProposerStepsTest extends TestParts {
         assertThat(requestsInEachProposal()).containsExactly(0, 1);
     }
 
-    @ParameterizedTest
-    @MethodSource("dev.quorate.core.ConfigAndKeys#oldestAndNewestLevel")
-    void x4ASectionWhoseBytesAreUsedUpIsFilledWithEmptyBatches(int level) {
-        lead(keys.atLevel(level));
+    @Test
+    void x4ASectionWhoseBytesAreUsedUpIsFilledWithAMarker() {
+        lead(keys);
         bytes.add(View.ZERO, seq(1), (int) SMALL.sectionBytes());
 
-        assertThat(requestsInEachProposal()).isEqualTo(level < 3 ? List.of(0, 0, 0, 0, 1) : List.of(0, 1));
-        assertThat(proposed.get(0).isMarker()).isEqualTo(level >= 3);
+        assertThat(requestsInEachProposal()).isEqualTo(List.of(0, 1));
+        assertThat(proposed.get(0).isMarker()).isTrue();
     }
 
     @Test

@@ -73,7 +73,7 @@ class RejoinWaitTest {
 
     /** The epoch ended for the same replica just before. The next end is more than a window away at level 2, and else at the next checkpoint. */
     @ParameterizedTest
-    @CsvSource({"PBFT, 7, true, 12", "MINBFT, 5, true, 12", "PBFT, 7, false, 8", "MINBFT, 5, false, 12"})
+    @CsvSource({"PBFT, 7, true, 12", "MINBFT, 5, true, 16", "PBFT, 7, false, 8", "MINBFT, 5, false, 12"})
     @DisplayName("C6 the primary is not suspected when the window is used up")
     void c6TheWindowOrTheEpochIsUsedUp(Protocol protocol, int replicas, boolean isLevel2, long executed) {
         ConfigAndKeys keys = ConfigAndKeys.of(

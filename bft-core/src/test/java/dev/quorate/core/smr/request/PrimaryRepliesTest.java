@@ -35,9 +35,9 @@ class PrimaryRepliesTest extends TestParts {
     }
 
     @ParameterizedTest
-    @CsvSource({"PBFT, 4, false, 0", "PBFT, 3, false, 1", "PBFT, 4, true, 1", "MINBFT, 4, false, 1"})
-    void onlyPbftAtLevel4WithoutFastReadsSparesReplies(Protocol protocol, int level, boolean fastReads, int sent) {
-        use(ConfigAndKeys.of(protocol, 4, 1, SMALL, fastReads).atLevel(level), new CommonParts());
+    @CsvSource({"PBFT, false, 0", "PBFT, true, 1", "MINBFT, false, 1"})
+    void onlyPbftWithoutFastReadsSparesReplies(Protocol protocol, boolean fastReads, int sent) {
+        use(ConfigAndKeys.of(protocol, 4, 1, SMALL, fastReads), new CommonParts());
         assertThat(replies(2, OK)).hasSize(sent);
     }
 

@@ -101,15 +101,14 @@ class RepliesTest {
     }
 
     @Test
-    void fromLevel5OnSessionsThatShareAReplicaSpreadOutInTheNextRound() {
-        assertThat(chosen(4, 5)).containsOnly(1);
-        assertThat(chosen(5, 1)).containsOnly(1);
-        assertThat(chosen(5, 5)).containsOnly(0, 1, 2, 3);
+    void sessionsThatShareAReplicaSpreadOutInTheNextRound() {
+        assertThat(chosen(1)).containsOnly(1);
+        assertThat(chosen(5)).containsOnly(0, 1, 2, 3);
     }
 
     /** For a request of 32 sessions, whose ids come from a clock that counts milliseconds. */
-    private static List<Integer> chosen(int level, long number) {
-        ClusterConfig config = ConfigAndKeys.pbft(4).atLevel(level).config();
+    private static List<Integer> chosen(long number) {
+        ClusterConfig config = ConfigAndKeys.pbft(4).config();
         return LongStream.rangeClosed(1, 32)
                 .mapToObj(millis -> Reply.chosen(new RequestId(new ClientId(0), 1_000 * millis, number), config)
                         .value())

@@ -197,11 +197,8 @@ class TrialsTest extends TestParts {
     }
 
     @Test
-    void operatorsCanTurnItOffAndEarlierLevelsLackIt() {
+    void operatorsCanTurnItOff() {
         configure(0);
-        assertThat(reasons(100, 1)).isEmpty();
-
-        use(keys.in(keys.config().withLimits(SMALL)).atLevel(3), new CommonParts());
         assertThat(reasons(100, 1)).isEmpty();
     }
 

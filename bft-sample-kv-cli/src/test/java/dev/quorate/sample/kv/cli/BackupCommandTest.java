@@ -8,7 +8,6 @@ import dev.quorate.core.Fingerprint;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.Versions;
 import dev.quorate.core.backup.BackupHead;
 import dev.quorate.core.backup.BackupWriter;
 import dev.quorate.core.message.StableCertificate;
@@ -52,7 +51,6 @@ class BackupCommandTest {
         ClusterFolder.Choices choices = ClusterFolder.Choices.of(Protocol.PBFT)
                 .withLimits(Patience.limits().with(Limit.CHECKPOINT_INTERVAL, 8).with(Limit.WINDOW, 32));
         folder = KvFolder.create(home.resolve("cluster"), choices, Ports.next(4), 3);
-        new ClusterFolder(folder.path()).setVersions(Versions.newest(folder.store()));
         dir = folder.path().toString();
         cluster = TestCluster.of(KeyValueStore::new)
                 .folder(folder.path())

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.Versions;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import java.nio.file.Files;
@@ -34,7 +33,6 @@ class ChangingGuideTest {
         Experiment.keepIfAsked(cluster);
         folder = cluster.folder().path();
         new ClusterFolder(folder).addAdministrators(1, 1);
-        new ClusterFolder(folder).setVersions(Versions.newest());
         terminal.define("DIR", folder);
         List.of("NEW", "USER", "ADMIN").forEach(party -> terminal.define(party, parties.resolve(party)));
         cluster.start();

@@ -2,7 +2,7 @@ package dev.quorate.sample.kv.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.CallKey;
 import dev.quorate.core.ClientId;
@@ -13,6 +13,7 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.Versions;
+import dev.quorate.core.runtime.ControlledReplica;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.Ports;
@@ -101,12 +102,10 @@ class EarlierReleasesTest {
                 "4e7a5d6-minbft-rejoined",
                 "5c8be03-pbft",
                 "5c8be03-minbft",
-                "e8522c4-minbft",
                 "58424897-minbft-synced",
                 "f9dd009b-pbft",
                 "f9dd009b-minbft-synced",
                 "c7b98b14-pbft-map",
-                "8af98cb2-minbft-level-2",
                 "4b9e4098-pbft",
                 "4b9e4098-minbft",
                 "dcca7163-pbft",
@@ -123,12 +122,21 @@ class EarlierReleasesTest {
                 "0aec9265-minbft"
             })
     @FirstCasesInGate(3)
-    void allIsThereAndTheClusterGoesOn(String release) throws Exception {
+    void allIsThereAtTheNewestLevelAndAfterAKill(String release) throws Exception {
         KvFolder folder = unpack(release);
         Epoch stored = folder.config().epoch();
         start(folder);
+        if (!release.startsWith("5c8be03")) {
+            // A replica that had not understood its store would rejoin, and so end the epoch.
+            Patience.eventually()
+                    .until(() -> running.stream()
+                            .allMatch(replica -> replica.status().health().isReady()));
+            assertThat(running).map(replica -> replica.cluster().epoch()).containsOnly(stored);
+        }
+        raiseIfAwaited(folder);
         try (KvClient kv = connect(folder)) {
             requireAllThatWasWritten(kv);
+            output("upgrade", "level", directory.toString(), "8");
             for (int i = 0; i < 20; i++) { // Beyond the next checkpoints.
                 await(kv.put(bytes("new-" + i), bytes("new value " + i)));
             }
@@ -136,58 +144,91 @@ class EarlierReleasesTest {
         // A replica that had not understood its engine's files would repair itself from the others.
         assertThat(stores)
                 .allMatch(store -> store.serviceMap().store().statistics().damages() == 0);
-        stop();
+        killAll();
 
-        start(folder);
+        restart(folder);
         try (KvClient kv = connect(folder)) {
             requireAllThatWasWritten(kv);
             for (int i = 0; i < 20; i++) {
                 assertThat(await(kv.get(bytes("new-" + i)))).contains(bytes("new value " + i));
             }
             assertThat(await(kv.size())).isEqualTo(40);
-        }
-        if (!release.startsWith("5c8be03") && !release.startsWith("e8522c4")) {
-            // A replica that had not understood its store would rejoin, and so end the epoch.
-            assertThat(running).allSatisfy(replica -> {
-                assertThat(replica.status().rejoining()).isEmpty();
-                assertThat(replica.cluster().epoch()).isEqualTo(stored);
-            });
+            assertThat(kv.bft().cluster().versions().level()).isEqualTo(Versions.newestLevel());
         }
     }
 
+    /** The samples lack their administrators' keys. */
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"e8522c4-minbft", "8af98cb2-minbft-level-2"})
+    void aClusterThatCannotBeRaisedIsRestored(String release) throws Exception {
+        start(unpack(release));
+        assertThat(Cli.run("upgrade", "level", directory.toString(), "7").err())
+                .contains("restore the cluster from 'backup --stores'");
+        stop();
+
+        KvFolder restored = restoreFromStores(release);
+        killAll();
+        restart(restored);
+        try (KvClient kv = connect(restored)) {
+            requireAllThatWasWritten(kv);
+        }
+    }
+
+    /** Its log has not ordered the starts of the streams, which the next epoch would need. */
+    @Tag("long")
+    @Test
+    void aLongMinBftLogOfTheFirstReleaseIsNotRecovered() throws Exception {
+        KvFolder folder = unpack("4e7a5d6-minbft-long");
+        String backup = directory.resolve("stores.backup").toString();
+        output("backup", directory.toString(), backup, "--stores");
+
+        assertThat(Cli.run("recover", directory.toString(), backup).err())
+                .contains("nothing has been changed", "Restore it from the same backups");
+
+        startServing(folder);
+        try (KvClient kv = connect(folder)) {
+            requireAllThatWasWritten(kv);
+        }
+    }
+
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "dcca7163-pbft",
-                "dcca7163-minbft",
+                "4e7a5d6-pbft",
+                "4e7a5d6-minbft",
+                "5c8be03-minbft",
+                "58424897-minbft",
                 "3ca4e206-pbft",
-                "3ca4e206-minbft",
-                "84570080-pbft",
-                "84570080-minbft",
-                "406e7bef-pbft",
-                "406e7bef-minbft",
-                "level-7-pbft",
-                "level-7-minbft",
-                "0aec9265-pbft",
-                "0aec9265-minbft"
+                "dcca7163-minbft",
+                "52317ae7-pbft",
+                "406e7bef-minbft"
             })
-    @FirstCasesInGate
-    void theLevelIsRaisedRightAfterTheUpgrade(String release) throws Exception {
+    void aPendingDecisionTakesEffectBeforeTheRaise(String release) throws Exception {
         KvFolder folder = unpack(release);
-        int next = folder.config().versions().level() + 1;
-        assumeTrue(next <= Versions.newestLevel(), "the sample is at the newest level");
-        start(folder);
-        try (KvClient kv = connect(folder)) {
-            await(kv.size());
-            Cli.Ended raised = Cli.run("upgrade", "level", directory.toString(), String.valueOf(next));
-            assertThat(raised.exitCode()).as("%s", raised).isZero();
-            await(kv.put(bytes("new"), bytes("at the next level")));
-        }
+        String backup = directory.resolve("stores.backup").toString();
+        output("backup", directory.toString(), backup, "--stores");
+        output("recover", directory.toString(), backup);
 
-        restart(folder);
+        startServing(folder);
+
         try (KvClient kv = connect(folder)) {
             requireAllThatWasWritten(kv);
-            assertThat(await(kv.get(bytes("new")))).contains(bytes("at the next level"));
+        }
+    }
+
+    private void startServing(KvFolder folder) throws IOException {
+        start(folder);
+        raiseIfAwaited(folder);
+    }
+
+    private static void raiseIfAwaited(KvFolder folder) throws IOException {
+        if (folder.config().versions().awaitsRaise()) {
+            try (KvClient kv = connect(folder)) {
+                assertThatThrownBy(() -> await(kv.size())).hasMessageContaining("run 'upgrade level DIR 7'");
+            }
+            output("upgrade", "level", folder.path().toString(), "7");
         }
     }
 
@@ -202,7 +243,7 @@ class EarlierReleasesTest {
         assertThat(folder.config().limits().get(Limit.QUOTA_MIB)).isEqualTo(64);
         assertThat(folder.config().revokedClients()).hasToString("1");
 
-        start(folder);
+        startServing(folder);
         try (KvClient kv = connect(folder)) {
             requireAllThatWasWritten(kv);
             assertThat(await(new CallKey("first").outcome(kv.bft())))
@@ -259,7 +300,13 @@ class EarlierReleasesTest {
     @ParameterizedTest
     @ValueSource(strings = "58424897-minbft")
     void theStoresAreRestoredWithoutAStart(String release) throws Exception {
-        Path old = unpack(release).path();
+        unpack(release);
+        restoreFromStores(release);
+    }
+
+    /** Returns the restored cluster, which runs and has all entries. */
+    private KvFolder restoreFromStores(String release) throws Exception {
+        Path old = directory;
         String backup = old.resolve("backup").toString();
         KvFolder restored = new KvFolder(old.resolve("restored"));
 
@@ -274,11 +321,12 @@ class EarlierReleasesTest {
         Cli.Ended ended = Cli.run(restore.toArray(String[]::new));
         assertThat(ended.exitCode()).as("%s", ended).isZero();
 
-        assertThat(restored.config().versions()).isEqualTo(Versions.FIRST);
+        assertThat(restored.config().versions()).isEqualTo(Versions.newest());
         start(restored);
         try (KvClient kv = connect(restored)) {
             requireAllThatWasWritten(kv);
         }
+        return restored;
     }
 
     @Tag("long")
@@ -310,7 +358,6 @@ class EarlierReleasesTest {
         KvFolder folder = unpack(release);
         start(folder);
         try (KvClient kv = connect(folder)) {
-            await(kv.size());
             Cli.Ended admins = Cli.run("admins", directory.toString(), "--admins", "1");
             assertThat(admins.exitCode()).as("%s", admins).isZero();
             Cli.Ended limits = Cli.run("limits", "set", directory.toString(), "pipelineDepth=4");
@@ -318,6 +365,7 @@ class EarlierReleasesTest {
 
             assertThat(folder.config().administrators().keys()).hasSize(1);
             assertThat(folder.config().limits().get(Limit.PIPELINE_DEPTH)).isEqualTo(4);
+            output("upgrade", "level", directory.toString(), "7");
             requireAllThatWasWritten(kv);
         }
     }
@@ -328,7 +376,7 @@ class EarlierReleasesTest {
     void theStoreMigratesAcrossRestarts(String release) throws Exception {
         KvFolder folder = unpack(release);
         folder.permitFill();
-        start(folder);
+        startServing(folder);
         try (KvClient kv = connect(folder)) {
             requireAllThatWasWritten(kv);
             await(kv.fill(0, FILLED, FILLED_BYTES));
@@ -373,6 +421,10 @@ class EarlierReleasesTest {
         theStoreMigratesAcrossRestarts(release);
     }
 
+    private void killAll() {
+        running.forEach(replica -> ((ControlledReplica) replica).kill());
+    }
+
     private void restart(KvFolder folder) throws IOException {
         stop();
         start(folder);
@@ -385,7 +437,10 @@ class EarlierReleasesTest {
         String backup = directory.resolve("stores.backup").toString();
         assertThat(Cli.run("backup", folder, backup, "--stores").exitCode()).isZero();
 
-        Cli.Ended recovered = Cli.run("recover", folder, backup, "src/test/resources/clusters/dcca7163-pbft.decision");
+        Path decision = Path.of(
+                getClass().getResource("/clusters/dcca7163-pbft.decision").toURI());
+
+        Cli.Ended recovered = Cli.run("recover", folder, backup, decision.toString());
 
         assertThat(recovered.exitCode()).as("%s", recovered).isZero();
         assertThat(recovered.toString()).contains("The decision is carried out");

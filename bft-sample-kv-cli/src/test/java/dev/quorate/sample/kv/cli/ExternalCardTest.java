@@ -11,7 +11,6 @@ import dev.quorate.crypto.SignerException;
 import dev.quorate.junit.Ports;
 import dev.quorate.testing.SshAgent;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -36,23 +35,6 @@ class ExternalCardTest {
 
             agent.restart();
             assertThat(card.create(home.resolve("ann")).cardFile()).exists();
-        }
-    }
-
-    @Test
-    void aPartyDoesNotJoinBelowLevel6AndKeepsItsCard() throws IOException {
-        try (SshAgent agent = SshAgent.start(home);
-                GuideTerminal terminal = new GuideTerminal()) {
-            terminal.define("DIR", home.resolve("ann"));
-            terminal.type(0, "kv card DIR ann 10.0.0.1:17000 --external replica=" + agent.newKey("replica"));
-            terminal.type(0, "kv found --force DIR DIR/ann.card --level 5");
-            assertThat(Cli.run(terminal.arguments("kv join --force DIR --fingerprint FINGERPRINT"))
-                            .err())
-                    .contains("needs level 6");
-
-            Files.delete(home.resolve("ann/cluster.yaml"));
-            terminal.type(0, "kv found --force DIR DIR/ann.card");
-            terminal.type(0, "kv join --force DIR --fingerprint FINGERPRINT");
         }
     }
 

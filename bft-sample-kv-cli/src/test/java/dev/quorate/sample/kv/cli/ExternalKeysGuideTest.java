@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.Versions;
 import dev.quorate.crypto.ExternalKey;
 import dev.quorate.crypto.KeyFiles;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
@@ -56,7 +55,6 @@ class ExternalKeysGuideTest {
         cluster = LocalCluster.create("kv-external-", Protocol.PBFT, 4, 2, ReplicaProcess.QUICK_START);
         folder = cluster.folder().files();
         folder.addAdministrators(1, 1);
-        folder.setVersions(Versions.newest());
         terminal.define("DIR", folder.path());
 
         List<String> blocks = GuideTerminal.blocks("external-keys.md", "sh");
@@ -106,15 +104,6 @@ class ExternalKeysGuideTest {
             awaitKey(/* isExternal= */ true, writers);
             writers.stopAndCheck();
         }
-    }
-
-    @Test
-    void anExternalKeyIsRefusedBelowLevel6() throws IOException {
-        folder.setVersions(new Versions(5, 0));
-        try (SshAgent agent = SshAgent.start(home)) {
-            assertRefused("kv keys new DIR/replica-1.key.next --external " + agent.newKey("replica-1"), "need level 6");
-        }
-        assertThat(ClusterFolder.next(folder.replicaKey(1))).doesNotExist();
     }
 
     private void moveAdministrator() throws IOException {

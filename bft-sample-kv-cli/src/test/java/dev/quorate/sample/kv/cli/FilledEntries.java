@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
+import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.sample.kv.FormatException;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.KvLimits;
@@ -38,7 +39,7 @@ record FilledEntries(int mib) {
     }
 
     /** Has the replicas read all entries, and compares them with those of a local store. */
-    void check(KvClient client) throws InterruptedException, FormatException {
+    void check(KvClient client) throws Exception {
         for (long first = 0; first < bytes() / VALUE_BYTES; first += RUN) {
             KeyValueStore local =
                     KeyValueStore.onMap(KvLimits.DEFAULT_STORE_BYTES).permittingFill();
@@ -49,9 +50,12 @@ record FilledEntries(int mib) {
         }
     }
 
-    private static KvResult execute(KeyValueStore store, KvOperation operation) throws FormatException {
+    private static KvResult execute(KeyValueStore store, KvOperation operation) throws Exception {
         Bytes bytes = Bytes.wrap(OperationFormat.encode(operation));
-        return ResultFormat.decode(Bytes.wrap(
-                store.execute(Operation.of(new ClientId(0), new SequenceNumber(1), bytes, CallRules.FIRST))));
+        return ResultFormat.decode(Bytes.wrap(store.execute(Operation.of(
+                new ClientId(0),
+                new SequenceNumber(1),
+                bytes,
+                new CallRules(Versions.newestLevel(), Limits.defaults())))));
     }
 }

@@ -25,7 +25,7 @@ class WrongAnswersTest {
     private record Store(KeyValueStore store, boolean isFaulty, Map<SequenceNumber, CountDownLatch> lies)
             implements ReplicatedService {
         @Override
-        public byte[] execute(Operation operation) throws InterruptedException {
+        public byte[] execute(Operation operation) throws Exception {
             byte[] result = store.execute(operation);
             CountDownLatch lie = lies.computeIfAbsent(operation.sequenceNumber(), number -> new CountDownLatch(1));
             if (isFaulty) {

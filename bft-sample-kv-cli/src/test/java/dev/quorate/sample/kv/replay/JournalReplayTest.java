@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.Limit;
+import dev.quorate.core.Operation;
+import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
+import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.JournalReplay;
 import dev.quorate.objects.LocalClient;
@@ -197,12 +201,27 @@ class JournalReplayTest {
                         .hasMessageContaining(cause));
     }
 
+    /** Writes the journal as level 5 did, until the level is raised. */
+    private static final class UnchainedAtLevel7 extends ForwardingService {
+        UnchainedAtLevel7(ReplicatedService service) {
+            super(service);
+        }
+
+        @Override
+        public byte[] execute(Operation call) throws Exception {
+            return super.execute(
+                    call.rules().level() == 7
+                            ? call.withRules(new CallRules(5, call.rules().limits()))
+                            : call);
+        }
+    }
+
     @Test
     @Tag("long")
     void entriesFromBeforeLevel6AndOfAnotherClusterAreRefused() throws Exception {
-        try (TestCluster cluster = TestCluster.of(() -> Bank.service(false))
+        try (TestCluster cluster = TestCluster.of(() -> new UnchainedAtLevel7(Bank.service(false)))
                 .replicas(1)
-                .versions(new Versions(5, 0))
+                .versions(new Versions(7, 0))
                 .open()) {
             Production production = new Production(cluster.folder(), cluster.client(0));
             Path early = production.backUp(directory.resolve("early"));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
+import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReadResult;
 import dev.quorate.core.SequenceNumber;
@@ -14,7 +15,6 @@ import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import dev.quorate.sample.kv.FormatException;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.sample.kv.KvLimits;
 import dev.quorate.sample.kv.KvOperation;
@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store moves to the map in steps, and clients cannot tell. */
 class MigrationTest {
+    private static final CallRules LEVEL_1 = new CallRules(1, Limits.defaults());
     private static final int KEYS = 60;
 
     /** Three steps' worth, and less than the random operations want. */
@@ -166,8 +167,8 @@ class MigrationTest {
             })
     void aNewCodeAloneIsStillInvalid(String hex) throws Exception {
         KeyValueStore store = new KeyValueStore();
-        byte[] result = store.execute(
-                Operation.of(new ClientId(0), new SequenceNumber(1), Bytes.fromHex(hex), CallRules.FIRST));
+        byte[] result =
+                store.execute(Operation.of(new ClientId(0), new SequenceNumber(1), Bytes.fromHex(hex), LEVEL_1));
 
         assertThat(ResultFormat.decode(Bytes.wrap(result)))
                 .isEqualTo(new KvResult.Refused(KvResult.Reason.INVALID_OPERATION));
@@ -196,17 +197,14 @@ class MigrationTest {
 
     private Operation operation(KvOperation operation) {
         return Operation.of(
-                new ClientId(0),
-                new SequenceNumber(at),
-                Bytes.wrap(OperationFormat.encode(operation)),
-                CallRules.FIRST);
+                new ClientId(0), new SequenceNumber(at), Bytes.wrap(OperationFormat.encode(operation)), LEVEL_1);
     }
 
-    private KvResult execute(KeyValueStore store, KvOperation operation) throws FormatException {
+    private KvResult execute(KeyValueStore store, KvOperation operation) throws Exception {
         return ResultFormat.decode(Bytes.wrap(store.execute(operation(operation))));
     }
 
-    private List<Object> read(KeyValueStore store, Bytes key) throws FormatException {
+    private List<Object> read(KeyValueStore store, Bytes key) throws Exception {
         ReadResult read = store.read(operation(new KvOperation.Get(key)));
         return List.of(Bytes.wrap(read.value()), read.lastChanged());
     }

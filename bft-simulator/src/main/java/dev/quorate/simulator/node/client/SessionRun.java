@@ -351,7 +351,11 @@ public final class SessionRun {
 
         @Override
         public void deliver(ClientEffect outcome) {
-            if (outcome instanceof ClientEffect.Complete complete) {
+            if (outcome instanceof ClientEffect.Complete complete && advisesRaise(complete.result())) {
+                world.situations().reached(Situation.CALL_AWAITS_RAISE);
+                giveUp(complete.ticket());
+                listener.failed(complete.ticket(), InvocationException.Reason.REFUSED);
+            } else if (outcome instanceof ClientEffect.Complete complete) {
                 completed(complete.ticket(), complete.result());
             } else if (outcome instanceof ClientEffect.Receipted done) {
                 receipted(done);
@@ -370,6 +374,10 @@ public final class SessionRun {
             } else if (outcome instanceof ClientEffect.Contradicted contradicted) {
                 world.note(Situation.CLIENT_CATCHES_LIAR, client, "finds " + contradicted.replica() + " faulty");
             }
+        }
+
+        private boolean advisesRaise(Result result) {
+            return Result.untilRaised(config().versions()).equals(Optional.of(result));
         }
 
         @Override

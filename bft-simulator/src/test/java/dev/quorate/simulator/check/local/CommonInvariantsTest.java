@@ -243,7 +243,7 @@ final class CommonInvariantsTest {
         replica.executes(at, batch)
                 .applies(new Effect.Execute(
                         at(at),
-                        List.of(Operation.of(Script.CLIENT, at(at), Bytes.EMPTY, CallRules.FIRST)
+                        List.of(Operation.of(Script.CLIENT, at(at), Bytes.EMPTY, CallRules.newest())
                                 .inBatch(agreed, 0))));
     }
 

@@ -26,7 +26,7 @@ final class OutcomeQuota {
                             mib);
         } else if (requiresKeys) {
             throw CliException.mistake("no write could succeed, because the gateway requires idempotency keys and the"
-                    + " limit keyedCallMib is 0. Raise it with 'limits set', which needs feature level 3, or make all"
+                    + " limit keyedCallMib is 0. Raise it with 'limits set', or make all"
                     + " tokens read-only. With --no-require-idempotency-key, a retried write can run twice");
         }
     }

@@ -2,6 +2,7 @@ package dev.quorate.objects.hosting;
 
 import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
+import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.StateMap;
@@ -26,6 +27,8 @@ import java.util.function.Predicate;
  * new versions like any other. {@link MapTimers} orders the keys of all these entries by time.
  */
 public final class ObjectTimers implements TimerSource, Schedule {
+    private static final CallRules NO_BUDGET = new CallRules(Versions.newestLevel(), Limits.defaults());
+
     private final ObjectService service;
     private final HostedObjects objects;
     private final MapTimers schedule;
@@ -127,8 +130,7 @@ public final class ObjectTimers implements TimerSource, Schedule {
 
     /** A transaction, so that watches see it, and under rules without a budget, so that it cannot fail. */
     private void changeField(Operation timer, Consumer<Table<?, Instant>> change) throws Exception {
-        service.serviceMap()
-                .transact(timer.withRules(CallRules.FIRST), state -> objects.changeTimers(timer, state, change));
+        service.serviceMap().transact(timer.withRules(NO_BUDGET), state -> objects.changeTimers(timer, state, change));
     }
 
     @Override

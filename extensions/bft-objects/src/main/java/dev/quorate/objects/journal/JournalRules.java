@@ -48,7 +48,7 @@ public final class JournalRules {
     }
 
     /**
-     * Returns these rules as they apply after earlier ones, from feature level 5 on: a bound that they do not set explicitly
+     * Returns these rules as they apply after earlier ones: a bound that they do not set explicitly
      * never shrinks.
      */
     public JournalRules after(JournalRules earlier) {

@@ -52,7 +52,7 @@ public final class LocalHost {
         this.service = service;
         this.rules = rules;
         this.backup = backup;
-        timers = service.timerSource().filter(any -> rules.has(Versions.Feature.TIMERS));
+        timers = service.timerSource();
         version = backup.map(file -> file.config().versions().service()).orElseGet(service::newestServiceVersion);
         position = backup.map(OpenedBackup::position).orElse(SequenceNumber.ZERO);
         now = backup.map(OpenedBackup::time).orElse(START);

@@ -201,7 +201,7 @@ public record PageRead(KeyRange range, Bytes cursor, int limit) {
     private static <T> CompletableFuture<T> explained(Throwable failure) {
         return says(failure, Methods.NO_SUCH_METHOD) || says(failure, Methods.NOT_READ)
                 ? refused(
-                        "Reading or proving entries needs feature level 4 and the limit maxPageEntries: have the administrators run 'limits set DIR maxPageEntries=10000'")
+                        "Reading or proving entries needs the limit maxPageEntries: have the administrators run 'limits set DIR maxPageEntries=10000'")
                 : CompletableFuture.failedFuture(failure);
     }
 

@@ -121,8 +121,8 @@ public final class ClientsCommand implements Callable<Integer> {
     /** {@code clients name}. */
     @Command(name = "name", description = "Name a client, giving it the rights that the service grants to that name.")
     static final class Name implements Callable<Integer> {
-        static final String DESCRIPTION = "The client's name in the service and in receipts: 1 to 64"
-                + " characters from a-z, 0-9 and hyphens. Requires feature level 4.";
+        static final String DESCRIPTION =
+                "The client's name in the service and in receipts: 1 to 64" + " characters from a-z, 0-9 and hyphens.";
 
         @Mixin
         private ChangeOptions options;

@@ -198,7 +198,10 @@ final class Reconfiguration {
                     + signed.signatures().size()
                     + " of the " + SignedChange.needed(current)
                     + " signatures that are needed; others add theirs with '"
-                    + program + " sign DIR FILE', and '" + program + " apply DIR FILE' submits it");
+                    + program + " sign DIR FILE', and '" + program + " apply DIR FILE' submits it"
+                    + (current.versions().awaitsRaise()
+                            ? ". If the keys are lost, restore the cluster from 'backup --stores': see docs/operate/earlier-versions.md"
+                            : ""));
         }
     }
 

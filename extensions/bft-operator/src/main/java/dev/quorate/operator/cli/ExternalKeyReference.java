@@ -11,7 +11,7 @@ import java.util.Optional;
 /** The argument of {@code --external}. */
 public final class ExternalKeyReference {
     public static final String DESCRIPTION =
-            "KEY is ssh-agent:SOCKET#NAME, where NAME is a comment or fingerprint from 'ssh-add -l', or PLUGIN:LOCATION. Requires level 6.";
+            "KEY is ssh-agent:SOCKET#NAME, where NAME is a comment or fingerprint from 'ssh-add -l', or PLUGIN:LOCATION.";
 
     private ExternalKeyReference() {}
 

@@ -119,11 +119,17 @@ public final class StatusCommand implements Callable<Integer> {
 
     /** Corrections that change results wait for a level, so a lower one keeps known faults. */
     private Optional<String> raiseHint(ClusterConfig config) {
-        int level = config.versions().level();
-        return level < Versions.newestLevel()
-                ? Optional.of("a raise is due, because level " + level + " lacks corrections of level "
-                        + Versions.newestLevel() + ". Once all replicas run this release, run: "
-                        + Program.of(spec).startedAs() + " upgrade level " + Text.quote(key.path()) + " " + (level + 1))
+        Versions versions = config.versions();
+        String command = Program.of(spec).startedAs() + " upgrade level " + Text.quote(key.path()) + " "
+                + versions.withNextLevel().level();
+        if (versions.awaitsRaise()) {
+            return Optional.of(
+                    "calls are refused at level " + versions.level() + ". To serve them, run: " + command
+                            + "\nIf the replicas cannot resume, restore the cluster instead: see docs/operate/earlier-versions.md");
+        }
+        return versions.level() < Versions.newestLevel()
+                ? Optional.of("a raise is due, because level " + versions.level() + " lacks corrections of level "
+                        + Versions.newestLevel() + ". Once all replicas run this release, run: " + command)
                 : Optional.empty();
     }
 

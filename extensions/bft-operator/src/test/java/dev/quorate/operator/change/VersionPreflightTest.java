@@ -10,8 +10,10 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.SupportedVersions;
 import dev.quorate.core.UsigConfig;
 import dev.quorate.core.Versions;
 import dev.quorate.core.View;
@@ -59,7 +61,6 @@ class VersionPreflightTest {
                 .hasMessageContainingAll("replica 2 runs up to level 1", "new code first");
     }
 
-    @SuppressWarnings("deprecation") // The other components do not matter here.
     private static ReplicaStatus ofTheFirstRelease(ReplicaId id) {
         return new ReplicaStatus(
                 id,
@@ -75,6 +76,14 @@ class VersionPreflightTest {
                 0,
                 Optional.empty(),
                 Optional.empty(),
-                List.of());
+                List.of(),
+                false,
+                Optional.empty(),
+                0,
+                SupportedVersions.FIRST,
+                ReplicaHealth.READY,
+                List.of(),
+                Optional.empty(),
+                ReplicaStatus.Details.NONE);
     }
 }

@@ -4,8 +4,10 @@ import static dev.quorate.core.SequenceNumber.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.BftClient;
+import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
+import dev.quorate.core.SupportedVersions;
 import dev.quorate.core.View;
 import dev.quorate.testing.ClusterKeys;
 import dev.quorate.testing.Patience;
@@ -21,7 +23,6 @@ import org.junit.jupiter.api.Test;
 class StatusProbeTest {
     private static final ReplicaId FAR = new ReplicaId(0);
 
-    @SuppressWarnings("deprecation") // The other components do not matter here.
     private static final ReplicaStatus STATUS = new ReplicaStatus(
             FAR,
             View.ZERO,
@@ -36,7 +37,15 @@ class StatusProbeTest {
             0,
             Optional.empty(),
             Optional.empty(),
-            List.of());
+            List.of(),
+            false,
+            Optional.empty(),
+            0,
+            SupportedVersions.FIRST,
+            ReplicaHealth.READY,
+            List.of(),
+            Optional.empty(),
+            ReplicaStatus.Details.NONE);
 
     /** Its replica answers each query only when the next one is sent. */
     private static class OneRoundLate implements BftClient {

@@ -82,7 +82,6 @@ class ChoiceTest {
         assertThat(keyedCallMib("disk", Limits.defaults(), Versions.newest())).isEqualTo(2048);
         assertThat(keyedCallMib("chosen", Limits.defaults().with(Limit.KEYED_CALL_MIB, 256), Versions.newest()))
                 .isEqualTo(256);
-        assertThat(keyedCallMib("old", Limits.defaults(), Versions.FIRST)).isZero();
         System.setProperty("quorate.rocksdb", "false");
         try {
             assertThat(keyedCallMib("heap", Limits.defaults(), Versions.newest()))

@@ -17,8 +17,8 @@ import static dev.quorate.simulator.fault.Feature.FULL_RESTARTS;
 import static dev.quorate.simulator.fault.Feature.LATE_REQUESTS;
 import static dev.quorate.simulator.fault.Feature.MAP;
 import static dev.quorate.simulator.fault.Feature.MAP_TRANSFERS;
-import static dev.quorate.simulator.fault.Feature.OLD_LEVEL;
 import static dev.quorate.simulator.fault.Feature.PREDICTIONS;
+import static dev.quorate.simulator.fault.Feature.PREVIOUS_LEVEL;
 import static dev.quorate.simulator.fault.Feature.RANDOM_FAULTS;
 
 import dev.quorate.core.Protocol;
@@ -68,7 +68,7 @@ final class LocalFaults {
                     Invariant.KEEPS_ITS_WORD,
                     "a restart ignores the stored votes",
                     new Edit("pbft/Restart", "[[resume(view);]]", ""),
-                    pbft(FULL_RESTARTS, OLD_LEVEL)),
+                    pbft(FULL_RESTARTS, PREVIOUS_LEVEL)),
             new PlantedFault(
                     Invariant.DURABLE_FIRST,
                     "the log is not synced",
