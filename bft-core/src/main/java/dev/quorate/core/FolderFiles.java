@@ -157,8 +157,10 @@ record FolderFiles(ClusterFolder folder, int replica) implements ReplicaFiles {
                     folder, before.epoch().number(), Bytes.wrap(before.toYaml().getBytes(StandardCharsets.UTF_8)));
         }
         // Read again, because another process may have written a later epoch while the copy was synced.
-        boolean isOlder =
-                Epoch.isBefore(folder.config().epoch().code(), inForce.epoch().code());
+        ClusterConfig latest = folder.config();
+        boolean isOlder = Epoch.isBefore(latest.epoch().code(), inForce.epoch().code())
+                || (!inForce.epoch().isFirst()
+                        && !latest.withNewerUsigsOf(inForce).equals(latest));
         if (isOlder) {
             DurableWrite.FOLDER_FILE.replace(folder.configFile(), yaml);
         }

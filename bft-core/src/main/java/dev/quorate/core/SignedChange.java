@@ -80,7 +80,7 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
                 inForce, Bytes.wrap(administrator.sign(bytesToSign(inForce).toArray())));
     }
 
-    /** Returns the bytes that an administrator must sign, without hashing them first. There are at most 1,024. */
+    /** Returns the bytes that an administrator must sign, without hashing them first. There are at most 1,024, unless the cluster is below level 6. */
     public Bytes bytesToSign(ClusterConfig inForce) {
         byte[] content = signed(inForce, configuration);
         return Bytes.wrap(

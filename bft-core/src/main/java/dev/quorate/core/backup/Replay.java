@@ -275,10 +275,10 @@ final class Replay {
 
     /** After {@link #run}: the state with which this epoch ends at a later checkpoint, as if only null batches had led there. */
     StateImage stateEndingWith(Bookkeeping.End end) throws IOException {
-        if (!parts.execution().mayEndNow()) {
+        if (config.versions().awaitsRaise() && !parts.execution().mayEndNow()) {
             throw new ConfigException(
                     "this cluster has run only MinBFT of release 0.1, whose log lacks what a next epoch needs, so nothing"
-                            + " has been changed. Restore it from the same backups, or start its replicas and raise the level:"
+                            + " has been changed. Restore it from the same backups, or first start its replicas with this release:"
                             + " see docs/operate/earlier-versions.md");
         }
         return snapshot(

@@ -66,17 +66,6 @@ public final class EarlierUsigs {
         return given.withUsigs(new UsigConfig(usigs.provider(), usigs.settings(), newest));
     }
 
-    /**
-     * Gives a file the newer USIGs of the agreed configuration of its epoch. A client never learns of these rejoins, so the files that it
-     * writes for later epochs name the first USIGs.
-     */
-    public static ClusterConfig amend(ClusterConfig file, ClusterConfig agreed) {
-        if (file.epoch().code() != agreed.epoch().code() || file.usig().isEmpty()) {
-            return file;
-        }
-        return file.toBuilder().usig(file.usigsAfter(agreed)).build();
-    }
-
     /** What all replicas have in common: in such a first epoch, one of them may not know another's newest USIG yet. */
     public static ClusterConfig commonPartOf(ClusterConfig config) {
         return config.epoch().isFirst()

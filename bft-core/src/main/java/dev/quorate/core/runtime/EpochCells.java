@@ -6,7 +6,6 @@ import dev.quorate.core.ConfigException;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.legacy.EarlierUsigs;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Renewal;
 import dev.quorate.core.storage.LogEntry;
@@ -67,7 +66,7 @@ final class EpochCells {
         }
         // Without that HANDOVER, the stored configuration is only a copy of an earlier file, which may be wrong.
         if (handovers.hasChangeTo(stored.epoch())) {
-            given = EarlierUsigs.amend(given, stored);
+            given = given.withNewerUsigsOf(stored);
             requireUnedited(given, stored);
         }
         return new Membership(given, id, false, handovers).in(later(given, stored));

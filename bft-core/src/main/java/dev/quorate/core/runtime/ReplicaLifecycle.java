@@ -316,7 +316,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
             core = core.with(platform.afterDecision(new DecidedEnd(config(), core.id(), core.sealer(), decided.get())));
         }
         current = new Current(membership, identity, core);
-        deferredLog = store.deferredLog(config());
+        deferredLog = store.deferredLog();
         writtenCounter = Optional.empty();
     }
 

@@ -158,7 +158,7 @@ class EpochEndTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 7})
+    @ValueSource(ints = {1, 8})
     void theEpochEndsWithACertificateThatNamesTheNextConfiguration(int level) {
         useLevel(level);
         order(1, batch(change(1))).whatever();

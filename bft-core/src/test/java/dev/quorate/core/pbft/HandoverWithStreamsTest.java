@@ -110,7 +110,7 @@ final class HandoverWithStreamsTest {
 
     /** Replica 2 is late, too, and replica 1 begins a view with it and the faulty one. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 7})
+    @ValueSource(ints = {1, 8})
     void aPrimaryGoesOnFromAStoreInWhichItsNewViewQuotesTheCertificate(int atLevel) {
         level = atLevel;
         Verified<Stable> kept = stableOf(endEpoch(Protocol.PBFT, 4));

@@ -195,7 +195,7 @@ class OwnUsigTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 7})
+    @ValueSource(ints = {1, 8})
     void theCounterOutlivesTheRecordsThatShowedItButOnlyThose(int level) throws IOException {
         RealUsigs cluster = new RealUsigs(directory, "log");
         cluster.config = cluster.config.withVersions(new Versions(level, 0));

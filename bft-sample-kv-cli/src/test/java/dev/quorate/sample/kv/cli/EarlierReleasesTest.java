@@ -155,6 +155,10 @@ class EarlierReleasesTest {
             assertThat(await(kv.size())).isEqualTo(40);
             assertThat(kv.bft().cluster().versions().level()).isEqualTo(Versions.newestLevel());
         }
+        assertThat(running)
+                .allSatisfy(replica -> assertThat(replica.cluster().epoch().renewals())
+                        .as("rejoins")
+                        .isZero());
     }
 
     /** The samples lack their administrators' keys. */
@@ -216,6 +220,41 @@ class EarlierReleasesTest {
         try (KvClient kv = connect(folder)) {
             requireAllThatWasWritten(kv);
         }
+    }
+
+    @Tag("long")
+    @Test
+    void aCardIsAdmittedBeforeTheRaise() throws Exception {
+        start(unpack("4e7a5d6-pbft"));
+        String user = directory.resolve("user").toString();
+        output("card", user, "user", "--roles", "client", "--signatures", "ed25519-bc");
+
+        assertThat(output("clients", "add", directory.toString(), "--card", user + "/user.card"))
+                .contains("in force");
+    }
+
+    /** Only the replicas know the USIG with which one of them rejoined before there were epochs. */
+    @Tag("long")
+    @Test
+    void replicasCorrectTheFileThatTheRaiseHasWritten() throws Exception {
+        KvFolder folder = unpack("4e7a5d6-minbft-rejoined");
+        startServing(folder);
+        Patience.eventually()
+                .until(() -> running.stream()
+                        .noneMatch(replica -> replica.cluster().epoch().isFirst()));
+        stop();
+        for (int id = 0; id < 3; id++) {
+            running.add(folder.files().start(id, folder.store()));
+        }
+        Patience.eventually()
+                .until(() -> folder.config().agreesWith(running.get(0).cluster()));
+
+        output("clients", "backup", directory.toString(), "0");
+        assertThat(output(
+                        "backup",
+                        directory.toString(),
+                        directory.resolve("live.backup").toString()))
+                .contains("fingerprint");
     }
 
     private void startServing(KvFolder folder) throws IOException {
