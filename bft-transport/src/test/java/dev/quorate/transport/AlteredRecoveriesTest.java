@@ -8,11 +8,11 @@ import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Decision;
 import dev.quorate.core.Recovery;
-import dev.quorate.core.Versions;
 import dev.quorate.core.backup.StoreBackup;
 import dev.quorate.core.receipt.Recoveries;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
+import dev.quorate.testing.OldLevels;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,8 +30,7 @@ class AlteredRecoveriesTest {
     @TempDir
     private Path directory;
 
-    private final TestCluster cluster =
-            TestCluster.of(Counter::new).versions(new Versions(5, 0)).open();
+    private final TestCluster cluster = OldLevels.open(TestCluster.of(Counter::new), 5);
     private ClusterConfig stripped;
 
     @BeforeEach

@@ -19,6 +19,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
 import dev.quorate.testing.FirstCasesInGate;
+import dev.quorate.testing.OldLevels;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -168,13 +169,10 @@ class BackupTest {
     }
 
     @Test
-    void level1IsNamedAsTheObstacle() {
-        try (TestCluster cluster = TestCluster.of(Counter::new)
-                .replicas(1)
-                .versions(Versions.FIRST)
-                .open()) {
+    void anOldLevelIsNamedAsTheObstacle() {
+        try (TestCluster cluster = OldLevels.open(TestCluster.of(Counter::new).replicas(1), 1)) {
             assertThatThrownBy(() -> cluster.client(0).backUp(folder.resolve("a")))
-                    .hasMessageContaining("needs level 2");
+                    .hasMessageContaining(Versions.FIRST.raiseAdvice());
             assertThat(folder).isEmptyDirectory();
         }
     }

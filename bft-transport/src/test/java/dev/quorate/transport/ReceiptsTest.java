@@ -17,7 +17,6 @@ import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.StateMap;
-import dev.quorate.core.Versions;
 import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.core.receipt.Receipt;
@@ -26,6 +25,7 @@ import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.FirstCasesInGate;
+import dev.quorate.testing.OldLevels;
 import dev.quorate.testing.Python;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -124,29 +124,24 @@ class ReceiptsTest {
     void aReceiptIsCheckedWithTheFirstConfigurationAfterAllKeysHaveChanged(Protocol protocol) throws Exception {
         try (TestCluster cluster = openAtLevel4(protocol)) {
             ClusterConfig first = cluster.config();
+            cluster.change(change -> change.limit(Limit.PIPELINE_DEPTH, 4));
+            rotate(cluster, first.replicas().get(0));
+            cluster.change(ClusterChange::raiseLevel); // So the receipt has whole configurations and excerpts.
             Receipt early = receipt(cluster.client(0), "early");
             ClusterConfig sameKeys = cluster.change(change -> change.limit(Limit.PIPELINE_DEPTH, 3));
-            cluster.change(change -> change.limit(Limit.PIPELINE_DEPTH, 2));
-            for (ClusterConfig.ReplicaInfo replica : first.replicas()) {
-                PublicKey next =
-                        ClusterFolder.newKey(ClusterFolder.next(cluster.folder().replicaKey(replica.number())));
-                cluster.change(change -> change.replicaKey(replica.id(), next));
-                cluster.awaitCaughtUp();
-                cluster.restart(replica.number());
-                if (replica.number() == 0) {
-                    cluster.change(ClusterChange::raiseLevel); // So the receipt has whole configurations and excerpts.
-                }
+            for (ClusterConfig.ReplicaInfo replica : first.replicas().subList(1, first.n())) {
+                rotate(cluster, replica);
             }
             Receipt late = receipt(cluster.connect(0), "late");
 
-            assertThat(early.check(despiteDoubts(sameKeys)).epoch()).isZero();
+            assertThat(early.check(sameKeys).epoch()).isEqualTo(3);
             assertThat(late.forChecker(first).check(despiteDoubts(first)).epoch())
                     .isEqualTo(3 + first.n());
             assertThat(late.forChecker(cluster.config()).encode().length()).isLessThan(400);
-            assertThatThrownBy(() -> early.check(cluster.config())).hasMessageContaining("names epoch 0");
+            assertThatThrownBy(() -> early.check(cluster.config())).hasMessageContaining("names epoch 3");
 
             assertThat(script(first, late)).startsWith("warning").contains("outcome: 'answered'", "result: b'late'");
-            assertThat(script(sameKeys, early)).startsWith("warning: the receipt may have been undone");
+            assertThat(script(sameKeys, early)).doesNotContain("warning").contains("result: b'early'");
             assertThat(script(cluster.config(), early)).startsWith("refused: too few signatures");
             assertThat(script(first, late.forChecker(cluster.config()))).startsWith("refused: too few signatures");
         }
@@ -171,11 +166,16 @@ class ReceiptsTest {
         return ClusterHistory.of(outdated).reportingTo(doubt -> {});
     }
 
-    private static TestCluster openAtLevel4(Protocol protocol) throws Exception {
-        return TestCluster.of(Echo::new)
-                .protocol(protocol)
-                .versions(new Versions(4, 0))
-                .open();
+    private static TestCluster openAtLevel4(Protocol protocol) {
+        return OldLevels.open(TestCluster.of(Echo::new).protocol(protocol), 4);
+    }
+
+    private static void rotate(TestCluster cluster, ClusterConfig.ReplicaInfo replica) throws Exception {
+        PublicKey next =
+                ClusterFolder.newKey(ClusterFolder.next(cluster.folder().replicaKey(replica.number())));
+        cluster.change(change -> change.replicaKey(replica.id(), next));
+        cluster.awaitCaughtUp();
+        cluster.restart(replica.number());
     }
 
     private String script(ClusterConfig config, Receipt receipt) throws Exception {

@@ -17,6 +17,7 @@ import dev.quorate.core.Versions;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
 import dev.quorate.testing.FirstCasesInGate;
+import dev.quorate.testing.OldLevels;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A service gets new code one replica at a time, and then a change raises its version. */
 class ServiceVersionsTest {
     /** From level 3 on, a migration that fails is undone instead. */
-    private static final Versions LEVEL_2 = new Versions(2, 0);
+    private static final int HALTING_LEVEL = 2;
 
     /** Version 0 counts euros. */
     private static class Euros implements ReplicatedService {
@@ -84,6 +85,12 @@ class ServiceVersionsTest {
         public void restore(SnapshotReader in) throws IOException {
             sum = in.serviceVersion() == 0 ? in.readLong() : Long.parseLong(in.readString());
         }
+    }
+
+    /** Gives a service a first state, for a level at which no call can. */
+    private static Euros withSeven(Euros service) {
+        service.sum = 7;
+        return service;
     }
 
     private static long add(TestCluster cluster, long addend) {
@@ -145,7 +152,7 @@ class ServiceVersionsTest {
 
     @Test
     @Tag("long")
-    void aMigrationThatFailsStopsTheReplicasAndRunsAgainWhenItIsCorrected() {
+    void aMigrationThatFailsStopsTheReplicasAndRunsAgainWhenItIsCorrected() throws IOException {
         class Broken extends Cents {
             @Override
             public void migrateToVersion(int version) {
@@ -153,8 +160,7 @@ class ServiceVersionsTest {
                 throw new IllegalStateException("half done");
             }
         }
-        try (TestCluster cluster = TestCluster.of(Broken::new).versions(LEVEL_2).open()) {
-            add(cluster, 7);
+        try (TestCluster cluster = OldLevels.open(TestCluster.of(() -> withSeven(new Broken())), HALTING_LEVEL)) {
             cluster.allowHalts();
             ClusterConfig inForce = cluster.config();
             ClusterConfig next = ClusterChange.of(inForce).raiseServiceVersion().next();
@@ -164,17 +170,19 @@ class ServiceVersionsTest {
             cluster.await("a quorum to halt", () -> cluster.replicas().size() < 3);
             assertThat(change).isNotDone();
             cluster.killAll();
-            cluster.startAll(Cents::new);
+            cluster.startAll(() -> withSeven(new Cents()));
 
-            assertThat(add(cluster, 1)).isEqualTo(800);
             assertThat(change.join().versions()).isEqualTo(next.versions());
+            cluster.folder().keep(change.join());
+            OldLevels.raiseIfAwaited(cluster);
+            assertThat(add(cluster, 1)).isEqualTo(800);
         }
     }
 
     /** Too few replicas migrate for the epoch to end. The state that they store is of this epoch, and of the next version. */
     @Test
     @Tag("long")
-    void aReplicaThatHasMigratedRestartsBeforeTheEpochEnds() {
+    void aReplicaThatHasMigratedRestartsBeforeTheEpochEnds() throws IOException {
         CountDownLatch migrated = new CountDownLatch(2);
         class Early extends Cents {
             @Override
@@ -198,15 +206,15 @@ class ServiceVersionsTest {
             }
         }
         try (TestCluster cluster =
-                TestCluster.of(Cents::new).versions(LEVEL_2).manualStart().open()) {
+                TestCluster.of(() -> withSeven(new Cents())).manualStart().open()) {
+            OldLevels.set(cluster, HALTING_LEVEL);
             for (int number = 0; number < 4; number++) {
-                cluster.start(number, number < 2 ? new Early() : new Late());
+                cluster.start(number, withSeven(number < 2 ? new Early() : new Late()));
             }
-            add(cluster, 7);
             cluster.allowHalts();
             ClusterConfig inForce = cluster.config();
             ClusterConfig next = ClusterChange.of(inForce).raiseServiceVersion().next();
-            CompletableFuture<ClusterConfig> unused =
+            CompletableFuture<ClusterConfig> change =
                     cluster.client(1).change(SignedChange.of(inForce, next, signers(cluster)));
             assertThat(List.of(cluster.awaitHalt(2), cluster.awaitHalt(3)))
                     .allMatch(halt -> halt.getMessage().contains("migration"));
@@ -215,6 +223,8 @@ class ServiceVersionsTest {
             cluster.start(0);
             cluster.start(2);
 
+            cluster.folder().keep(change.join());
+            OldLevels.raiseIfAwaited(cluster);
             assertThat(add(cluster, 1)).isEqualTo(800);
         }
     }
@@ -225,10 +235,10 @@ class ServiceVersionsTest {
     void aVersionCannotBeRaisedOrLoweredByEditingTheFile() {
         for (int version = 0; version <= 1; version++) {
             try (TestCluster cluster = TestCluster.of(Cents::new)
-                    .versions(new Versions(2, version))
+                    .versions(new Versions(Versions.newestLevel(), version))
                     .open()) {
                 cluster.stop(1);
-                ClusterConfig edited = cluster.config().withVersions(new Versions(2, 1 - version));
+                ClusterConfig edited = cluster.config().withVersions(new Versions(Versions.newestLevel(), 1 - version));
 
                 assertThatThrownBy(() -> cluster.start(1, new Cents(), builder -> builder.cluster(edited)))
                         .hasMessageContainingAll("store is in service version " + version, "Undo the edit");

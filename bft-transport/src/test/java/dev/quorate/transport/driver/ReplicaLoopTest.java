@@ -10,7 +10,6 @@ import dev.quorate.core.ReplicaFiles;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.core.Versions;
 import dev.quorate.core.View;
 import dev.quorate.core.driver.ReplicaDriver;
 import dev.quorate.core.runtime.Platform;
@@ -82,7 +81,6 @@ class ReplicaLoopTest {
     @TempDir
     private Path folder;
 
-    private Versions versions = Versions.FIRST;
     private ReplicaLifecycle lifecycle;
     private ReplicaDriver driver;
     private ReplicaLoop loop;
@@ -107,6 +105,7 @@ class ReplicaLoopTest {
     @Test
     void effectsThatMayBlockAreAppliedOnTheReplicaThread() {
         start(true, () -> List.of(PERSIST, STOP_TIMER));
+        loop.onLoad(true, 0);
         bringEvent();
         eventually().until(() -> steps.size() >= 3);
         assertThat(steps).containsExactly(onCaller(EVENT), onReplicaThread(PERSIST), onReplicaThread(STOP_TIMER));
@@ -114,7 +113,6 @@ class ReplicaLoopTest {
 
     @Test
     void theCallerSyncsUnderALightLoadOnly() {
-        versions = Versions.newest();
         start(true, () -> List.of(PERSIST, STOP_TIMER));
         bringEvent();
         assertThat(steps).containsExactly(onCaller(EVENT), onCaller(PERSIST), onCaller(STOP_TIMER));
@@ -130,7 +128,6 @@ class ReplicaLoopTest {
 
     @Test
     void aNewSegmentIsLeftToTheReplicaThread() {
-        versions = Versions.newest();
         start(
                 true,
                 () -> List.of(new Effect.Persist(new SequenceNumber(1), Bytes.wrap(new byte[16 << 20])), STOP_TIMER));
@@ -162,6 +159,7 @@ class ReplicaLoopTest {
             driver.stop();
             return List.of(PERSIST);
         });
+        loop.onLoad(true, 0);
         bringEvent();
         running.get();
         bringEvent();
@@ -287,7 +285,7 @@ class ReplicaLoopTest {
         };
         Optional<StoreProvider> store = storeMayBlock ? Optional.of(FileStore.in(folder)) : Optional.empty();
         ReplicaSetup setup = new ReplicaSetup(
-                keys.config().withVersions(versions),
+                keys.config(),
                 keys.replica(0),
                 new Counter(),
                 ReplicaObserver.NONE,

@@ -10,8 +10,8 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.Versions;
 import dev.quorate.junit.TestCluster;
+import dev.quorate.testing.OldLevels;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -42,11 +42,11 @@ class CallKeyLevelsTest {
     }
 
     private static TestCluster atLevel2(Protocol protocol) {
-        return TestCluster.of(() -> ObjectService.of(Counter.class, Sum::new))
-                .protocol(protocol)
-                .versions(new Versions(2, 0))
-                .clients(1)
-                .open();
+        return OldLevels.open(
+                TestCluster.of(() -> ObjectService.of(Counter.class, Sum::new))
+                        .protocol(protocol)
+                        .clients(1),
+                2);
     }
 
     private static void allowKeys(TestCluster cluster) {
@@ -69,11 +69,10 @@ class CallKeyLevelsTest {
             BftClient client = cluster.client(0);
 
             assertThatThrownBy(() -> counter(KEY.on(client)).add(1))
-                    .hasMessageContaining("need level 3")
+                    .hasMessageContaining("upgrade level DIR 7")
                     .isInstanceOfSatisfying(
                             InvocationException.class,
                             e -> assertThat(e.reason()).isEqualTo(InvocationException.Reason.REFUSED));
-            assertThat(counter(client).add(0)).isZero();
 
             allowKeys(cluster);
             assertThat(KEY.outcome(client).join()).isEmpty();

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
-import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterFolder;
-import dev.quorate.core.Epoch;
+import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.Restore;
+import dev.quorate.core.Versions;
+import dev.quorate.core.backup.StoreBackup;
 import dev.quorate.core.storage.StoppedStore;
 import dev.quorate.core.storage.disk.DirectoryDisk;
 import dev.quorate.junit.TestCluster;
@@ -21,6 +23,8 @@ import dev.quorate.objects.tools.Toolbox;
 import dev.quorate.objects.tools.ToolboxRules;
 import dev.quorate.objects.tools.WorkItem;
 import dev.quorate.objects.tools.WorkQueue;
+import dev.quorate.testing.FirstCasesInGate;
+import dev.quorate.testing.OldLevels;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -36,14 +40,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Clusters of objects that earlier releases wrote open whole. Each sample has four PBFT replicas. */
+/** Clusters of objects that earlier releases wrote open whole. Each sample has four PBFT replicas, and a level that awaits a raise. */
 class EarlierObjectsTest {
     private static final int REPLICAS = 4;
     private static final long LAST_FENCING = 6;
@@ -60,21 +67,21 @@ class EarlierObjectsTest {
      * 1000, withdraw 300, fail to withdraw 5000, draw a random number, add 21 to a counter, put a job into a map and into a queue,
      * and acquire a lock for a second.
      */
-    @Test
-    void allIsThereAndTheClusterServes() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    @FirstCasesInGate
+    void allIsThereAndTheClusterServes(Way way) throws Exception {
         unpack("58424897-objects");
-        try (TestCluster cluster = TestCluster.of(
-                        () -> Toolbox.service(ToolboxRules.forExistingCluster().openToAll())
-                                .and(Accounts.class, Ledger::new))
-                .folder(directory)
-                .open()) {
+        try (TestCluster cluster = open(
+                way,
+                () -> Toolbox.service(ToolboxRules.forExistingCluster().openToAll())
+                        .and(Accounts.class, Ledger::new))) {
             BftClient client = cluster.client(0);
             Accounts accounts = ObjectClient.of(Accounts.class, client);
             assertThat(accounts.balance("ann")).contains(1400L);
             assertThat(accounts.lastDeposit("ann")).contains(Instant.parse("2026-12-26T06:59:45.975Z"));
             assertThat(accounts.deposit("ann", 1)).isEqualTo(1401);
             requireToolsIntact(Toolbox.of(client, "reader"));
-            requireNoneRejoins(cluster);
         }
     }
 
@@ -82,14 +89,13 @@ class EarlierObjectsTest {
      * This sample's checkpoint has a null key, which that release could not restore. Its log has a put that failed on that key and
      * used up version 3, a put with version 4, and a replacement of that version.
      */
-    @Test
+    @ParameterizedTest
+    @EnumSource
     @Tag("long")
-    void aStoreWithANullKeyOpens() throws Exception {
+    void aStoreWithANullKeyOpens(Way way) throws Exception {
         unpack("58424897-null-key");
-        try (TestCluster cluster = TestCluster.of(
-                        () -> Toolbox.service(ToolboxRules.forExistingCluster().openToAll()))
-                .folder(directory)
-                .open()) {
+        try (TestCluster cluster = open(
+                way, () -> Toolbox.service(ToolboxRules.forExistingCluster().openToAll()))) {
             Toolbox tools = Toolbox.of(cluster.client(0), "reader");
             for (int start = 0; start < 2; start++) {
                 assertThat(tools.map("cache", String.class).get("null")).contains(new Versioned<>("x", 2));
@@ -108,8 +114,10 @@ class EarlierObjectsTest {
      * The sample filed the items 1 to 3 and polled once. It proved all items, and stopped with a checkpoint. Then it filed the items 4
      * and 5, polled once, and was refused a null key. Then all replicas were killed, so that those calls are in the log only.
      */
-    @Test
-    void storedCollectionsAndTheirProofOpen() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    @FirstCasesInGate
+    void storedCollectionsAndTheirProofOpen(Way way) throws Exception {
         unpack("66cf7964-collections");
         List<Item> items = IntStream.rangeClosed(1, 5).mapToObj(Item::of).toList();
         EntryProof proof = EntryProof.decode(Files.readAllBytes(directory.resolve("items.proof")));
@@ -120,9 +128,7 @@ class EarlierObjectsTest {
                         .mapToObj(n -> Map.entry(Archive.Key.of(n), Item.of(n)))
                         .toList());
 
-        try (TestCluster cluster = TestCluster.of(() -> ObjectService.of(Archive.class, Archive.Stored::new))
-                .folder(directory)
-                .open()) {
+        try (TestCluster cluster = open(way, () -> ObjectService.of(Archive.class, Archive.Stored::new))) {
             Archive archive = ObjectClient.of(Archive.class, cluster.client(0));
             Archive.Contents contents = archive.contents();
             assertThat(contents.items()).isEqualTo(items);
@@ -133,7 +139,6 @@ class EarlierObjectsTest {
             assertThat(contents.calls()).isEqualTo(5);
             assertThat(archive.item(Archive.Key.of(2))).contains(Item.of(2));
             assertThat(archive.file(Archive.Key.of(6), Item.of(6), 6)).isEqualTo(5);
-            requireNoneRejoins(cluster);
         }
     }
 
@@ -160,18 +165,15 @@ class EarlierObjectsTest {
     @Tag("long")
     void theCallKeysOfLevel3KeepTheirOutcomes() throws Exception {
         unpack("dcca7163-call-keys");
-        try (TestCluster cluster = TestCluster.of(
-                        () -> Toolbox.service(ToolboxRules.forExistingCluster().openToAll())
-                                .and(Tags.class, StoredTags::new))
-                .folder(directory)
-                .open()) {
+        try (TestCluster cluster = open(
+                Way.RAISE,
+                () -> Toolbox.service(ToolboxRules.forExistingCluster().openToAll())
+                        .and(Tags.class, StoredTags::new))) {
             Function<String, Integer> add = key -> ObjectClient.of(Tags.class, new CallKey(key).on(cluster.client(0)))
                     .add(new TreeSet<>(List.of("aa", "b")));
             assertThat(Toolbox.of(cluster.client(0), "reader").counters().get("invoices"))
                     .isEqualTo(42);
-            requireNoneRejoins(cluster);
 
-            cluster.change(ClusterChange::raiseLevel);
             assertThat(List.of("state", "log", "new")).map(add).containsExactly(1, 2, 3);
         }
     }
@@ -234,12 +236,49 @@ class EarlierObjectsTest {
         }
     }
 
-    /** A replica that had not understood its store would rejoin, and so end the epoch. */
-    private static void requireNoneRejoins(TestCluster cluster) {
-        assertThat(cluster.replicas()).hasSize(REPLICAS).allSatisfy(replica -> {
-            assertThat(replica.status().rejoining()).isEmpty();
-            assertThat(replica.cluster().epoch()).isEqualTo(Epoch.FIRST);
-        });
+    /** How a sample comes to serve calls again. */
+    private enum Way {
+        RAISE,
+        RESTORE
+    }
+
+    /** Returns the sample's cluster after it has come to serve calls, was killed, and has started again. */
+    private TestCluster open(Way way, Supplier<ReplicatedService> service) throws IOException {
+        ClusterFolder folder = new ClusterFolder(directory);
+        if (way == Way.RESTORE) {
+            folder = restore(folder, service.get());
+        } else if (!Files.exists(folder.administratorKey(0))) {
+            folder.addAdministrators(1, 1); // The sample lacks that key. In the first epoch, only the file names it.
+        }
+        TestCluster cluster = TestCluster.of(service).folder(folder.path()).open();
+        try {
+            if (way == Way.RAISE) {
+                OldLevels.raiseToNewest(cluster);
+            }
+            cluster.killAll();
+            cluster.startAll();
+            cluster.awaitCaughtUp();
+            // A replica that had not understood its store would rejoin, and so renew the epoch.
+            assertThat(cluster.replicas()).hasSize(REPLICAS).allSatisfy(replica -> {
+                assertThat(replica.status().rejoining()).isEmpty();
+                assertThat(replica.cluster().epoch()).isEqualTo(cluster.config().epoch());
+                assertThat(replica.cluster().epoch().renewals()).isZero();
+            });
+
+            return cluster;
+        } catch (RuntimeException | AssertionError e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    private ClusterFolder restore(ClusterFolder old, ReplicatedService service) throws IOException {
+        Path backup = directory.resolve("stores.backup");
+        ClusterFolder restored = new ClusterFolder(directory.resolve("restored"));
+        StoreBackup.write(old, List.of(0, 1, 2, 3), List.of(), new TreeMap<>(), backup, step -> {});
+        Restore.of(List.of(backup), old, step -> {}).withKeysOf(old, restored.path(), service);
+        assertThat(restored.config().versions().level()).isEqualTo(Versions.oldestLevel());
+        return restored;
     }
 
     private static void requireToolsIntact(Toolbox tools) throws InterruptedException {

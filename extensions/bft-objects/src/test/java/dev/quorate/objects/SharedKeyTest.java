@@ -7,7 +7,6 @@ import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.Versions;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.tools.Counters;
 import dev.quorate.objects.tools.Toolbox;
@@ -20,10 +19,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Short jobs use the key of a server, in a cluster that keeps two sessions for each key. */
 class SharedKeyTest {
-    private static TestCluster cluster(Protocol protocol, int level) {
+    private static TestCluster cluster(Protocol protocol) {
         return TestCluster.of(() -> Toolbox.service(ToolboxRules.forNewCluster().openToAll()))
                 .protocol(protocol)
-                .versions(new Versions(level, 0))
                 .limit(Limit.SESSIONS_PER_CLIENT, 2)
                 .clients(1)
                 .open();
@@ -41,11 +39,20 @@ class SharedKeyTest {
         }
     }
 
+    /** Their sessions are open at the same time, so they evict the server's. */
+    private static void runTwoJobsAtOnce(TestCluster cluster) {
+        try (BftClient first = cluster.connect(0);
+                BftClient second = cluster.connect(0)) {
+            counters(first).add("jobs", 1);
+            counters(second).add("jobs", 1);
+        }
+    }
+
     @ParameterizedTest
     @EnumSource
     @FirstCasesInGate
     void closedClientsEvictNobody(Protocol protocol) throws IOException {
-        try (TestCluster cluster = cluster(protocol, 4)) {
+        try (TestCluster cluster = cluster(protocol)) {
             Counters server = counters(cluster.client(0));
             runJobs(cluster, 3);
             assertThat(server.add("jobs", 1))
@@ -59,15 +66,15 @@ class SharedKeyTest {
     @ParameterizedTest
     @EnumSource
     @Tag("long")
-    void afterAnEvictionOnlyAWriteWithoutAKeyFails(Protocol protocol) throws IOException {
-        try (TestCluster cluster = cluster(protocol, 3)) {
+    void afterAnEvictionOnlyAWriteWithoutAKeyFails(Protocol protocol) {
+        try (TestCluster cluster = cluster(protocol)) {
             BftClient server = cluster.client(0);
             counters(server).add("jobs", 1);
-            runJobs(cluster, 2);
+            runTwoJobsAtOnce(cluster);
             assertThat(counters(server).get("jobs")).isEqualTo(3);
-            runJobs(cluster, 2);
+            runTwoJobsAtOnce(cluster);
             assertThat(counters(new CallKey("once").on(server)).add("jobs", 1)).isEqualTo(6);
-            runJobs(cluster, 2);
+            runTwoJobsAtOnce(cluster);
             assertThatThrownBy(() -> counters(server).add("jobs", 1)).hasMessageContaining("evicted");
         }
     }
